@@ -56,6 +56,7 @@ class ArchitectureTest {
                 arguments(
                         "store",
                         List.of(
+                                "..tree..",
                                 "..model..",
                                 "..groups..",
                                 "..proto.store..",

@@ -1,6 +1,7 @@
 package dev.quorumgate.concurrent;
 
 import java.io.Closeable;
+import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -33,10 +34,15 @@ public final class OwnerThread implements Closeable {
     }
 
     /** Runs {@code action} after a delay; returns false after {@link #close}. */
-    @SuppressWarnings("FutureReturnValueIgnored") // guarded() logs exceptions that the future would hide
     public boolean later(long millis, Runnable action) {
+        return later(Duration.ofMillis(millis), action);
+    }
+
+    /** Runs {@code action} after a delay; returns false after {@link #close}. */
+    @SuppressWarnings("FutureReturnValueIgnored") // guarded() logs exceptions that the future would hide
+    public boolean later(Duration delay, Runnable action) {
         try {
-            executor.schedule(() -> guarded(action), millis, TimeUnit.MILLISECONDS)
+            executor.schedule(() -> guarded(action), delay.toNanos(), TimeUnit.NANOSECONDS)
                     .isDone();
             return true;
         } catch (RejectedExecutionException e) {

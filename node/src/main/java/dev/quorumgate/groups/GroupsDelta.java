@@ -7,7 +7,6 @@ import dev.quorumgate.tree.SortedTree;
 import dev.quorumgate.tree.TreePath;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +18,16 @@ final class GroupsDelta {
     private SortedTree<GroupingKey, Group> byKey;
     private SortedTree<String, SharedFamily> byName;
     private LabelNameSets labelNameSets;
+
+    /**
+     * The results of the latest searches, as hints for the next ones. The names of a push are often neighbours, and a group has the same place
+     * in all families that the same groups push.
+     */
+    private @Nullable TreePath<String, ?> lastName;
+
+    private @Nullable TreePath<GroupingKey, ?> lastGroup;
+    private @Nullable TreePath<GroupingKey, ?> lastHolder;
+
     private long stateHash;
     private long seriesCount;
     private DuplicateSeries rivals = DuplicateSeries.unlimited();
@@ -73,7 +82,22 @@ final class GroupsDelta {
 
     @Nullable
     Group group(GroupingKey key) {
-        return byKey.get(key);
+        return groupSlot(key).value();
+    }
+
+    private TreePath<GroupingKey, Group> groupSlot(GroupingKey key) {
+        TreePath<GroupingKey, Group> slot = byKey.slotNear(key, lastGroup);
+        lastGroup = slot;
+        lastHolder = slot;
+        return slot;
+    }
+
+    private SharedFamily.@Nullable Found find(SharedFamily named, GroupingKey key) {
+        SharedFamily.Found found = named.find(key, lastHolder);
+        if (found != null) {
+            lastHolder = found.slot();
+        }
+        return found;
     }
 
     long stateHash() {
@@ -125,6 +149,9 @@ final class GroupsDelta {
 
     /** Returns the families of other groups that were exposed at {@code savepoint} and are withheld now. */
     List<FamilyId> newlyWithheld(Savepoint savepoint) {
+        if (outrivaled.isEmpty()) {
+            return List.of();
+        }
         return outrivaled.stream()
                 .filter(id -> isWithheld(byName, id) && !isWithheld(savepoint.byName, id))
                 .distinct()
@@ -150,7 +177,7 @@ final class GroupsDelta {
     /** Adds or replaces a group with its two times. Its other families are added one by one. */
     void putGroup(Group given) {
         GroupingKey key = given.key();
-        TreePath<GroupingKey, Group> slot = byKey.slot(key);
+        TreePath<GroupingKey, Group> slot = groupSlot(key);
         Group old = slot.value();
         Group group = old != null && old.familyNames() == given.familyNames()
                 ? given
@@ -202,7 +229,7 @@ final class GroupsDelta {
     /** Makes {@code family} the family of an existing group under its name. */
     void place(GroupingKey key, MetricFamily family, long sequence, long timeNanos) {
         SharedFamily named = named(family.name());
-        SharedFamily.Found old = named.find(key);
+        SharedFamily.Found old = find(named, key);
         long heldSince = sequence;
         if (old != null) {
             stateHash -= old.held().hash(key);
@@ -252,24 +279,34 @@ final class GroupsDelta {
 
     private void putTime(MetricFamily family, Group group) {
         SharedFamily named = named(family.name());
-        SharedFamily.Found old = named.find(group.key());
+        SharedFamily.Found old = find(named, group.key());
         GroupFamily next = new GroupFamily(named.sharing(family, old), group.since(), 0, 0);
         exchange(named, group.key(), old, next, group.since());
     }
 
     /** Returns the family with this name, or an empty one if no group has it. */
     private SharedFamily named(String name) {
-        SharedFamily named = byName.get(name);
+        TreePath<String, SharedFamily> slot = byName.slotNear(name, lastName);
+        lastName = slot;
+        SharedFamily named = slot.value();
         return named == null ? SharedFamily.empty(name) : named;
     }
 
     /** Replaces {@code old} by {@code next}, and records whether it is not exposed. */
     private void exchange(
             SharedFamily named, GroupingKey key, SharedFamily.@Nullable Found old, GroupFamily next, long sequence) {
+        boolean isSameSeries = old != null && DuplicateSeries.sameSeries(old.held(), next);
+        if (old != null
+                && isSameSeries
+                && !old.held().isWithheld()
+                && named.isExposedAs(next.family().metadata())) {
+            // The usual push only has new values.
+            byName = byName.slotNear(named.name(), lastName).with(named.replacing(old, next));
+            return;
+        }
         GroupFamily placed;
         SharedFamily after;
-        if (old != null && DuplicateSeries.sameSeries(old.held(), next)) {
-            // The usual push has new values for known series, so its rivals remain the same.
+        if (old != null && isSameSeries) {
             placed = next.withRivals(old.held().earlierRivals());
             after = named.replacing(old, placed);
         } else {
@@ -372,7 +409,7 @@ final class GroupsDelta {
     private SharedFamily putNamed(SharedFamily before, SharedFamily after) {
         SharedFamily put = after;
         if (before.isExposedLike(after)) {
-            byName = byName.with(after.name(), after);
+            byName = byName.slotNear(after.name(), lastName).with(after);
         } else {
             if (!before.isEmpty()) {
                 collide(before, -1);
@@ -384,7 +421,7 @@ final class GroupsDelta {
         }
         if (before.differsInRecord(after)) {
             stateHash += (after.isEmpty() ? 0 : after.hash()) - (before.isEmpty() ? 0 : before.hash());
-            }
+        }
         return put;
     }
 

@@ -13,9 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Creates the command for a push. The node that received the push decides here everything that depends on the push alone, and
@@ -34,11 +32,15 @@ public final class PushCommands {
     private final String source;
     private final Reasons mistakes = new Reasons();
 
+    /** The stored labels of a metric that was pushed without any. */
+    private final List<Label> groupingLabels;
+
     private PushCommands(GroupingKey key, Command.Scope scope, PushRules rules, String source) {
         this.key = key;
         this.scope = scope;
         this.rules = rules;
         this.source = source;
+        this.groupingLabels = TimeFamilies.labels(key);
     }
 
     /**
@@ -56,22 +58,25 @@ public final class PushCommands {
 
     private Command command(List<PushedFamily> pushed) throws LimitExceededException {
         PushSize.check(key, pushed, rules.push());
-        Optional<String> timestamp =
-                pushed.stream().flatMap(PushCommands::timestamps).findFirst();
-        if (timestamp.isPresent()) {
-            return failure(timestamp.get());
+        for (PushedFamily family : pushed) {
+            for (PushedMetric metric : family.metrics()) {
+                if (metric.timestamp().isPresent()) {
+                    return failure(timestampMistake(family, metric));
+                }
+            }
         }
-        Map<String, MetricFamily> families = new TreeMap<>(CodePointOrder.INSTANCE);
+        List<MetricFamily> families = new ArrayList<>(pushed.size());
         Map<String, MetricType> types = new HashMap<>();
         for (PushedFamily family : pushed) {
             if (!TimeFamilies.reserves(family.name())) {
-                families.put(family.name(), canonical(family));
+                families.add(canonical(family));
                 if (!family.metrics().isEmpty()) {
                     types.put(family.name(), family.type());
                 }
             }
         }
-        for (MetricFamily family : families.values()) {
+        families.sort((a, b) -> CodePointOrder.compare(a.name(), b.name()));
+        for (MetricFamily family : families) {
             if (family.metricCount() > 0) {
                 checkNames(family, types);
             }
@@ -80,16 +85,13 @@ public final class PushCommands {
             return failure(mistakes.text());
         }
         return new Command.Push(
-                key, List.copyOf(families.values()), scope, rules.checked(), rules.store(), source, Optional.empty());
+                key, List.copyOf(families), scope, rules.checked(), rules.store(), source, Optional.empty());
     }
 
-    private static Stream<String> timestamps(PushedFamily family) {
-        return family.metrics().stream()
-                .flatMap(metric -> metric.timestamp().stream()
-                        .map(timestamp -> "pushed metrics must not have timestamps\nmetric \""
-                                + Reasons.cut(family.name(), 100)
-                                + "\" " + Reasons.cut(Label.format(metric.labels()), 200) + " has the timestamp "
-                                + timestamp + "; send the value alone"));
+    private static String timestampMistake(PushedFamily family, PushedMetric metric) {
+        return "pushed metrics must not have timestamps\nmetric \"" + Reasons.cut(family.name(), 100) + "\" "
+                + Reasons.cut(Label.format(metric.labels()), 200) + " has the timestamp "
+                + metric.timestamp().orElseThrow() + "; send the value alone";
     }
 
     private Command failure(String reason) {
@@ -134,6 +136,9 @@ public final class PushCommands {
      * Returns the labels of a pushed metric as they are stored: each grouping label replaces the first pushed label of its name.
      */
     private List<Label> withGroupingLabels(List<Label> pushed) {
+        if (pushed.isEmpty()) {
+            return groupingLabels;
+        }
         List<Label> sorted = new ArrayList<>(pushed);
         sorted.sort(Label.BY_NAME); // keeps the order of labels with the same name
         List<Label> labels = new ArrayList<>(pushed.size() + key.labels().size() + 1);

@@ -76,8 +76,11 @@ final class PushTransaction {
 
     /** Returns whether the push is an import that is too old: the group was pushed here later. */
     boolean isOutdated() {
+        if (push.imported().isEmpty()) {
+            return false;
+        }
         Group group = delta.group(push.key());
-        return group != null && push.imported().isPresent() && group.pushTimeNanos() > pushedAtNanos();
+        return group != null && group.pushTimeNanos() > pushedAtNanos();
     }
 
     /** Returns the time of the push. An import keeps its time, so that alerts on old pushes still fire. */
@@ -132,8 +135,10 @@ final class PushTransaction {
 
     /** Returns the sorted names that the group has after the push; the same list instance if nothing changes. */
     private List<String> namesAfter(List<String> oldNames) {
-        if (push.scope() == Command.Scope.NAMED_FAMILIES && hasAll(oldNames, push.families())) {
-            return oldNames; // found without a look at each name of a group that may have many
+        if (push.scope() == Command.Scope.GROUP
+                ? isEach(oldNames, push.families())
+                : hasAll(oldNames, push.families())) {
+            return oldNames; // the usual case; and a group may have many names beside those of the push
         }
         Set<String> names = new TreeSet<>(CodePointOrder.INSTANCE);
         if (push.scope() == Command.Scope.NAMED_FAMILIES) {
@@ -148,6 +153,14 @@ final class PushTransaction {
         }
         List<String> after = List.copyOf(names);
         return after.equals(oldNames) ? oldNames : after;
+    }
+
+    private static boolean isEach(List<String> sortedNames, List<MetricFamily> families) {
+        boolean isSame = sortedNames.size() == families.size();
+        for (int i = 0; isSame && i < families.size(); i++) {
+            isSame = families.get(i).metricCount() > 0 && families.get(i).name().equals(sortedNames.get(i));
+        }
+        return isSame;
     }
 
     private static boolean hasAll(List<String> sortedNames, List<MetricFamily> families) {

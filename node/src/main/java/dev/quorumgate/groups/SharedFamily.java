@@ -168,9 +168,9 @@ public final class SharedFamily {
     record Found(GroupFamily held, int position, TreePath<GroupingKey, GroupFamily> slot) {}
 
     @Nullable
-    Found find(GroupingKey key) {
+    Found find(GroupingKey key, @Nullable TreePath<GroupingKey, ?> hint) {
         for (int i = 0; i < holders.size(); i++) {
-            TreePath<GroupingKey, GroupFamily> slot = holders.get(i).byKey.slot(key);
+            TreePath<GroupingKey, GroupFamily> slot = holders.get(i).byKey.slotNear(key, hint);
             GroupFamily held = slot.value();
             if (held != null) {
                 return new Found(held, i, slot);
@@ -181,7 +181,7 @@ public final class SharedFamily {
 
     /** Returns the family of a group under the name; null if it has none. */
     public @Nullable GroupFamily heldBy(GroupingKey key) {
-        Found found = find(key);
+        Found found = find(key, null);
         return found == null ? null : found.held;
     }
 
@@ -252,12 +252,22 @@ public final class SharedFamily {
 
     /** Returns a copy with the HELP text and unit of a push, if it has them. */
     SharedFamily described(FamilyMetadata pushed) {
-        Optional<String> newHelp = pushed.help().filter(text -> !text.isEmpty()).or(() -> help);
-        Optional<String> newUnit = pushed.unit().filter(text -> !text.isEmpty()).or(() -> unit);
-        if (newHelp.equals(help) && newUnit.equals(unit)) {
-            return this;
-        }
+        Optional<String> newHelp = latest(help, pushed.help());
+        Optional<String> newUnit = latest(unit, pushed.unit());
         return new SharedFamily(name, newHelp, newUnit, holders, twins, earlierCollisions, recentMetadata);
+    }
+
+    /** Returns whether the name is exposed, has only the pushed type, and keeps its HELP text and unit after the push. */
+    boolean isExposedAs(FamilyMetadata pushed) {
+        return holders.size() == 1
+                && holders.get(0).type == pushed.type()
+                && !isWithheld()
+                && latest(help, pushed.help()).equals(help)
+                && latest(unit, pushed.unit()).equals(unit);
+    }
+
+    private static Optional<String> latest(Optional<String> stored, Optional<String> pushed) {
+        return pushed.isEmpty() || pushed.get().isEmpty() ? stored : pushed;
     }
 
     int earlierCollisions() {

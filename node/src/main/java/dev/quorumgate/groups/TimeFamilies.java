@@ -8,6 +8,7 @@ import dev.quorumgate.model.MetricType;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -50,12 +51,18 @@ public final class TimeFamilies {
         return gauge(FAILURE_TIME, key, nanos);
     }
 
-    private static MetricFamily gauge(FamilyMetadata metadata, GroupingKey key, long nanos) {
-        List<Label> labels = new ArrayList<>(key.labels());
-        if (!key.has(NO_INSTANCE.name())) {
-            labels.add(NO_INSTANCE);
-            labels.sort(Label.BY_NAME);
+    /** Returns the sorted labels of the two series of a group. */
+    static List<Label> labels(GroupingKey key) {
+        int instance = Collections.binarySearch(key.labels(), NO_INSTANCE, Label.BY_NAME);
+        if (instance >= 0) {
+            return key.labels();
         }
+        List<Label> labels = new ArrayList<>(key.labels());
+        labels.add(-instance - 1, NO_INSTANCE);
+        return List.copyOf(labels);
+    }
+
+    private static MetricFamily gauge(FamilyMetadata metadata, GroupingKey key, long nanos) {
         // Metric.gauge (field 2) with Gauge.value (field 1, double).
         byte[] value = ByteBuffer.allocate(11)
                 .order(ByteOrder.LITTLE_ENDIAN)
@@ -64,6 +71,6 @@ public final class TimeFamilies {
                 .put((byte) 0x09)
                 .putDouble(nanos / NANOS_PER_SECOND)
                 .array();
-        return new MetricFamily.Builder().add(labels, value).build(metadata);
+        return new MetricFamily.Builder().add(labels(key), value).build(metadata);
     }
 }

@@ -8,7 +8,6 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -164,7 +163,8 @@ public final class GroupingKey implements Comparable<GroupingKey> {
 
     @Override
     public boolean equals(Object other) {
-        return this == other || (other instanceof GroupingKey key && Arrays.equals(encoded, key.encoded));
+        return this == other
+                || (other instanceof GroupingKey key && hash == key.hash && Arrays.equals(encoded, key.encoded));
     }
 
     @Override
@@ -179,25 +179,32 @@ public final class GroupingKey implements Comparable<GroupingKey> {
     }
 
     private static byte[] encode(String job, List<Label> sorted) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream(sorted.size() * 24);
-        writePart(out, job);
+        int characters = 0;
+        for (Label label : sorted) {
+            characters += label.name().length() + label.value().length();
+        }
+        // at most three bytes for a character, and two at the end of each part
+        byte[] out = new byte[3 * characters + 4 * sorted.size()];
+        int length = writePart(job, out, 0);
         for (Label label : sorted) {
             if (!label.name().equals(JOB)) {
-                writePart(out, label.name());
-                writePart(out, Objects.requireNonNull(label.value()));
+                length = writePart(label.value(), out, writePart(label.name(), out, length));
             }
         }
-        return out.toByteArray();
+        return Arrays.copyOf(out, length);
     }
 
-    private static void writePart(ByteArrayOutputStream out, String part) {
+    /** Returns the position after the part. */
+    private static int writePart(String part, byte[] out, int from) {
+        int at = from;
         for (byte b : part.getBytes(StandardCharsets.UTF_8)) {
-            out.write(b);
+            out[at++] = b;
             if (b == 0) {
-                out.write(ESCAPED_NUL);
+                out[at++] = ESCAPED_NUL;
             }
         }
-        out.write(ESCAPE);
-        out.write(END);
+        out[at++] = ESCAPE;
+        out[at++] = END;
+        return at;
     }
 }

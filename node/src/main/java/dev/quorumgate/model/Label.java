@@ -6,7 +6,7 @@ import java.util.List;
 /** A label name and its value, both {@linkplain Utf16#isWellFormed well-formed}. An empty value differs from an absent label. */
 public record Label(String name, String value) {
     /** Sorts by name, as labels are stored and exposed. */
-    public static final Comparator<Label> BY_NAME = Comparator.comparing(Label::name, CodePointOrder.INSTANCE);
+    public static final Comparator<Label> BY_NAME = (a, b) -> CodePointOrder.compare(a.name, b.name);
 
     /** Maximum length of the result of {@link #format} in characters, because a label value may have megabytes. */
     private static final int FORMAT_LENGTH_MAX = 1000;

@@ -74,8 +74,9 @@ public final class MetricFamily {
     }
 
     /** Returns the same family with an equal, shared instance of its metadata. */
+    @SuppressWarnings("ReferenceEquality") // the instance is what matters
     public MetricFamily withMetadata(FamilyMetadata shared) {
-        return new MetricFamily(shared, metrics, metricCount);
+        return shared == metadata ? this : new MetricFamily(shared, metrics, metricCount);
     }
 
     @Override

@@ -1,6 +1,5 @@
 package dev.quorumgate.peer;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.quorumgate.cluster.GroupDigest;
 import dev.quorumgate.cluster.Member;
@@ -67,8 +66,8 @@ public final class PeerClient implements PeerLink {
             Member member, Proposal proposal, boolean mayHandOn, Duration timeout) {
         ProposeRequest request = ProposeRequest.newBuilder()
                 .setClusterId(clusterId.get())
-                .setClientId(ByteString.copyFrom(proposal.clientId()))
-                .setCallId(proposal.callId())
+                .setClientId(proposal.id().clientId())
+                .setCallId(proposal.id().callId())
                 .setEntry(UnsafeByteOperations.unsafeWrap(proposal.entry()))
                 .setMayHandOn(mayHandOn)
                 .build();
@@ -257,8 +256,10 @@ public final class PeerClient implements PeerLink {
 
             @Override
             public void onCompleted() {
-                reply.completeExceptionally(
-                        Status.INTERNAL.withDescription("no reply").asRuntimeException());
+                if (!reply.isDone()) {
+                    reply.completeExceptionally(
+                            Status.INTERNAL.withDescription("no reply").asRuntimeException());
+                }
             }
         });
         Futures.whenDone(reply, (answer, failure) -> {

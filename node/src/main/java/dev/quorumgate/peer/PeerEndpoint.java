@@ -81,7 +81,7 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase impl
         this.reports = reports;
         this.notifications = notifications;
         AtomicInteger number = new AtomicInteger();
-        // Appending an entry to the log of Ratis may block, so it must not happen on a network thread.
+        // The check of a large batch takes long, so it must not happen on a network thread.
         this.proposing = Executors.newFixedThreadPool(PROPOSING_THREADS, task -> {
             Thread thread = new Thread(task, "peer-propose-" + number.incrementAndGet());
             thread.setDaemon(true);
@@ -107,8 +107,7 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase impl
     public void propose(ProposeRequest request, StreamObserver<ProposeReply> observer) {
         if (!isForeign(request.getClusterId(), observer)) {
             Proposal proposal = new Proposal(
-                    request.getClientId().toByteArray(),
-                    request.getCallId(),
+                    new Proposal.Id(request.getClientId(), request.getCallId()),
                     request.getEntry().toByteArray());
             Context call = Context.current();
             Duration patience = patience();

@@ -1,6 +1,8 @@
 package dev.quorumgate.raft;
 
+import com.google.protobuf.ByteString;
 import dev.quorumgate.concurrent.Futures;
+import dev.quorumgate.concurrent.Inbox;
 import dev.quorumgate.concurrent.Moment;
 import dev.quorumgate.concurrent.OwnerThread;
 import dev.quorumgate.groups.AbandonedException;
@@ -25,14 +27,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import org.apache.ratis.protocol.ClientId;
 
 /**
- * Sends commands to the leader, several in one log entry. It needs no timers: while batches are being replicated, new
- * commands wait, and leave together in the next batch. A single client thus never waits for others, and many clients share
- * the cost of an entry.
+ * Sends commands to the leader in batches. While a batch is being replicated, new commands wait, and leave together in the
+ * next one; {@link Linger} decides when.
  *
- * <p>A batch that may be in the log is sent again with the same ids until its commands time out; Ratis's retry cache applies
+ * <p>A batch that may be in the log is sent again with the same ids until its commands time out; the leader applies
  * it exactly once. A batch that is certainly not in the log, because of an election, is dissolved, and its commands wait for
  * the next batch. So a command that was reported as not stored is in no batch that could still be stored. If a leader of an
  * older version cannot read a batch, each command is sent separately, so that the readable ones succeed. If disks are full,
@@ -51,10 +51,11 @@ final class Batcher implements CommandLog, AutoCloseable {
     static final int BATCH_BYTES_MAX = 1 << 20;
 
     /**
-     * The number of batches that are replicated at the same time. The second one uses the time in which the first one is
-     * written to disk; more would only make batches smaller.
+     * The number of batches that are replicated at the same time. More would only make batches smaller.
      */
     private static final int IN_FLIGHT_MAX = 2;
+
+    private static final Duration LINGER_PER_COMMAND = Duration.ofNanos(500_000);
 
     private static final int HELD_COMMANDS_MAX = 20_000;
     private static final long HELD_BYTES_MAX = 64L << 20;
@@ -77,12 +78,14 @@ final class Batcher implements CommandLog, AutoCloseable {
     private final Duration timeout;
     private final Supplier<Moment> clock;
     private final Sender sender;
-    private final byte[] clientId = ClientId.randomId().toByteString().toByteArray();
+    private final ByteString clientId = Proposal.newClientId();
     private final OwnerThread thread = new OwnerThread("command-log");
 
     private final Deque<Waiting> waiting = new ArrayDeque<>();
     private final List<Sent> sentBatches = new ArrayList<>();
     private int inFlight;
+    private final Inbox<Waiting> arrivals = new Inbox<>(() -> thread.run(this::sendMore));
+    private final Linger linger = new Linger(LINGER_PER_COMMAND, System::nanoTime, thread::later);
     /** Why the latest batch was not stored; empty if a later one was. */
     private String lastRefusal = "";
 
@@ -188,7 +191,7 @@ final class Batcher implements CommandLog, AutoCloseable {
         // commands that a leader of an earlier version refuses must not delay others that may be in the log already
         boolean alone = encoded.format() > CommandCodec.FIRST_PROMISED_FORMAT;
         Waiting arrived = new Waiting(encoded, clock.get(), isWanted, outcome, alone);
-        if (!thread.run(() -> accept(arrived))) {
+        if (!arrivals.add(arrived)) {
             outcome.completeExceptionally(new NotAppendedException("this node is stopping"));
         }
         return outcome;
@@ -197,7 +200,9 @@ final class Batcher implements CommandLog, AutoCloseable {
     /** Completes all commands that have no result yet. */
     @Override
     public void close() {
+        arrivals.close();
         thread.run(() -> {
+            arrivals.drainTo(waiting);
             for (Waiting each : waiting) {
                 each.outcome.completeExceptionally(new NotAppendedException("this node is stopping"));
             }
@@ -209,24 +214,29 @@ final class Batcher implements CommandLog, AutoCloseable {
         thread.close();
     }
 
-    private void accept(Waiting arrived) {
-        waiting.add(arrived);
-        sendMore();
-        sweepLater();
-    }
-
     private void sendMore() {
-        while (inFlight < IN_FLIGHT_MAX && !waiting.isEmpty()) {
+        arrivals.drainTo(waiting);
+        while (inFlight < IN_FLIGHT_MAX && !waiting.isEmpty() && !lingers()) {
             List<Waiting> commands = nextCommands();
             if (!commands.isEmpty()) {
                 byte[] entry = CommandCodec.encode(
                         commands.stream().map(Waiting::command).toList());
-                Sent batch = new Sent(new Proposal(clientId, ++lastCallId, entry), commands);
+                Sent batch = new Sent(new Proposal(new Proposal.Id(clientId, ++lastCallId), entry), commands);
                 sentBatches.add(batch);
                 inFlight++;
+                linger.sent();
                 send(batch);
             }
         }
+        // While commands wait, a timer or the end of a batch wakes this thread anyway.
+        int enough = inFlight > 0 ? Linger.ENOUGH_COMMANDS : Math.min(linger.expected(), Linger.ENOUGH_COMMANDS);
+        arrivals.wakeAt(waiting.isEmpty() ? 1 : Math.max(1, enough - waiting.size()));
+        sweepLater();
+    }
+
+    private boolean lingers() {
+        boolean isFull = waiting.size() >= Linger.ENOUGH_COMMANDS || heldBytes.get() >= BATCH_BYTES_MAX;
+        return !isFull && linger.holds(waiting.size(), inFlight, this::sendMore);
     }
 
     private List<Waiting> nextCommands() {
@@ -285,8 +295,10 @@ final class Batcher implements CommandLog, AutoCloseable {
     private void settle(Sent batch, ProposeResult result) {
         if (result instanceof ProposeResult.Applied applied) {
             lastRefusal = "";
+            arrivals.drainTo(waiting);
+            linger.ended(batch.commands.size(), waiting.size());
+            finish(batch); // first, because the responses take longer
             answer(batch, applied);
-            finish(batch);
         } else if (result instanceof ProposeResult.Unknown unknown) {
             batch.mayBeAppended = true;
             if (batch.patience.compareTo(RaftSettings.TRY_TIMEOUT_MAX) < 0) {
@@ -323,7 +335,7 @@ final class Batcher implements CommandLog, AutoCloseable {
 
     /**
      * Sends a batch again after a pause. It replaces commands that were cancelled meanwhile, because this attempt might
-     * store them after newer pushes. If an earlier attempt was stored, Ratis returns the results of that one, so each
+     * store them after newer pushes. If an earlier attempt was stored, the leader returns the results of that one, so each
      * command keeps its place.
      */
     private void sendAgain(Sent batch) {
@@ -342,7 +354,7 @@ final class Batcher implements CommandLog, AutoCloseable {
                 byte[] entry = CommandCodec.encode(batch.commands.stream()
                         .map(each -> each.outcome.isDone() ? NO_EFFECT : each.command)
                         .toList());
-                batch.proposal = new Proposal(clientId, batch.proposal.callId(), entry);
+                batch.proposal = new Proposal(batch.proposal.id(), entry);
             }
             send(batch);
         });
@@ -393,6 +405,7 @@ final class Batcher implements CommandLog, AutoCloseable {
     }
 
     private void finish(Sent batch) {
+
         sentBatches.remove(batch);
         inFlight--;
         sendMore();
@@ -408,6 +421,7 @@ final class Batcher implements CommandLog, AutoCloseable {
 
     private void sweep() {
         sweeping = false;
+        arrivals.drainTo(waiting);
         Moment now = clock.get();
         Duration patience = patienceOfUnsent();
         waiting.removeIf(each -> {
@@ -427,7 +441,7 @@ final class Batcher implements CommandLog, AutoCloseable {
             }
         }
         sender.look();
-        sweepLater();
+        sendMore();
     }
 
     private static boolean isLate(Waiting each, Moment now, Duration patience) {

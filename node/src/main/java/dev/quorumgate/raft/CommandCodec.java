@@ -1,11 +1,14 @@
 package dev.quorumgate.raft;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnsafeByteOperations;
 import dev.quorumgate.groups.Batch;
 import dev.quorumgate.groups.Command;
 import dev.quorumgate.proto.log.LogEntry;
+import dev.quorumgate.proto.log.Origin;
 import dev.quorumgate.proto.log.Push;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -40,12 +43,42 @@ final class CommandCodec {
         for (EncodedCommand command : commands) {
             size += CodedOutputStream.computeBytesSize(LogEntry.COMMANDS_FIELD_NUMBER, command.bytes());
         }
-        return written(size, out -> {
+        return WireBytes.of(size, out -> {
             out.writeUInt32(LogEntry.FORMAT_VERSION_FIELD_NUMBER, format);
             for (EncodedCommand command : commands) {
                 out.writeBytes(LogEntry.COMMANDS_FIELD_NUMBER, command.bytes());
             }
         });
+    }
+
+    /** Joins the entries of several batches, which keep their ids. Only format 4 and above has them. */
+    static byte[] merge(List<Proposal> batches) {
+        ByteString merged = ByteString.EMPTY;
+        LogEntry.Builder origins = LogEntry.newBuilder();
+        for (Proposal batch : batches) {
+            // protobuf reads joined messages as one, with the fields of all
+            merged = merged.concat(UnsafeByteOperations.unsafeWrap(batch.entry()));
+            origins.addOrigins(Origin.newBuilder()
+                    .setClientId(batch.id().clientId())
+                    .setCallId(batch.id().callId())
+                    .setCommands(countCommands(batch.entry())));
+        }
+        return merged.concat(origins.build().toByteString()).toByteArray();
+    }
+
+    /** The number of commands in a readable entry. */
+    static int countCommands(byte[] entry) {
+        try {
+            CodedInputStream in = CodedInputStream.newInstance(entry);
+            int count = 0;
+            for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+                count += tag >>> 3 == LogEntry.COMMANDS_FIELD_NUMBER ? 1 : 0;
+                in.skipField(tag);
+            }
+            return count;
+        } catch (IOException e) {
+            throw new IllegalStateException("an entry that was checked cannot be read", e);
+        }
     }
 
     /** The format that an entry says, which is its first field. */
@@ -96,7 +129,7 @@ final class CommandCodec {
      */
     static byte[] encodeStamp(long proposedAtNanos, int formatForAll) {
         boolean isRaised = formatForAll > FIRST_PROMISED_FORMAT;
-        return written(
+        return WireBytes.of(
                 CodedOutputStream.computeFixed64Size(LogEntry.PROPOSED_AT_NANOS_FIELD_NUMBER, proposedAtNanos)
                         + (isRaised
                                 ? CodedOutputStream.computeUInt32Size(
@@ -110,32 +143,25 @@ final class CommandCodec {
                 });
     }
 
-    private interface Fields {
-        void writeTo(CodedOutputStream out) throws IOException;
-    }
-
-    private static byte[] written(int size, Fields fields) {
-        byte[] bytes = new byte[size];
-        try {
-            CodedOutputStream out = CodedOutputStream.newInstance(bytes);
-            fields.writeTo(out);
-            out.checkNoSpaceLeft();
-        } catch (IOException e) {
-            throw new IllegalStateException("an array refused to be written", e);
-        }
-        return bytes;
-    }
-
     /**
-     * Decodes the batch of an entry.
+     * Decodes an entry.
      *
      * @throws IOException if it is damaged or has a newer format; the message says what to do
      */
-    static Batch decode(long index, ByteBuffer bytes) throws IOException {
+    static Decoded decode(long index, ByteBuffer bytes) throws IOException {
         LogEntry entry = parse("log entry " + index, bytes);
         List<Command> commands = commands("log entry " + index, entry);
-        return new Batch(index, entry.getProposedAtNanos(), commands, entry.getFormatVersion() >= UNTYPED_FITS_FORMAT);
+        return new Decoded(
+                new Batch(index, entry.getProposedAtNanos(), commands, entry.getFormatVersion() >= UNTYPED_FITS_FORMAT),
+                entry.getOriginsList());
     }
+
+    /**
+     * A decoded entry.
+     *
+     * @param origins the batches that the commands belong to; empty if all of them are one batch
+     */
+    record Decoded(Batch batch, List<Origin> origins) {}
 
     private static List<Command> commands(String name, LogEntry entry) throws IOException {
         if (entry.getFormatVersion() > FORMAT_VERSION) {
@@ -157,7 +183,11 @@ final class CommandCodec {
      */
     static void check(byte[] entry) throws IOException {
         try {
-            commands("it", parse("it", ByteBuffer.wrap(entry)));
+            LogEntry parsed = parse("it", ByteBuffer.wrap(entry));
+            commands("it", parsed);
+            if (parsed.getOriginsCount() > 0) {
+                throw new IOException("it names the origins of its commands, which only the leader may do");
+            }
         } catch (RuntimeException e) {
             throw new IOException("it holds what no node sends: " + e.getMessage(), e);
         }

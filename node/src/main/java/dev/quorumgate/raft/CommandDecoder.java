@@ -5,13 +5,10 @@ import dev.quorumgate.groups.GroupSelector;
 import dev.quorumgate.groups.InvalidSelectorException;
 import dev.quorumgate.groups.LabelMatcher;
 import dev.quorumgate.groups.StoreLimits;
-import dev.quorumgate.model.FamilyMetadata;
 import dev.quorumgate.model.GroupingKey;
 import dev.quorumgate.model.Label;
 import dev.quorumgate.model.MetricFamily;
-import dev.quorumgate.model.MetricType;
 import dev.quorumgate.proto.log.DeleteMatching;
-import dev.quorumgate.proto.log.Family;
 import dev.quorumgate.proto.log.Push;
 import dev.quorumgate.proto.log.RecordFailure;
 import java.io.IOException;
@@ -63,15 +60,12 @@ final class CommandDecoder {
 
     private Command.Push decode(Push push) throws IOException {
         List<MetricFamily> families = new ArrayList<>(push.getFamiliesCount());
-        for (Family family : push.getFamiliesList()) {
-            MetricType type = MetricType.ofNumber(family.getType())
-                    .orElseThrow(() -> unknown("a metric type, " + family.getType() + ","));
-            FamilyMetadata metadata = new FamilyMetadata(
-                    family.getName(),
-                    type,
-                    family.hasHelp() ? Optional.of(family.getHelp()) : Optional.empty(),
-                    family.hasUnit() ? Optional.of(family.getUnit()) : Optional.empty());
-            families.add(MetricFamily.ofCanonical(metadata, family.getMetrics().toByteArray()));
+        for (int i = 0; i < push.getFamiliesCount(); i++) {
+            try {
+                families.add(FamilyCodec.decode(push.getFamilies(i)));
+            } catch (IOException e) {
+                throw unknown("a family (" + e.getMessage() + ")");
+            }
         }
         Command.Scope scope = switch (push.getScope()) {
             case GROUP -> Command.Scope.GROUP;

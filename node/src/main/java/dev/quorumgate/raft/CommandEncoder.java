@@ -1,6 +1,5 @@
 package dev.quorumgate.raft;
 
-import com.google.protobuf.UnsafeByteOperations;
 import dev.quorumgate.groups.Command;
 import dev.quorumgate.groups.LabelMatcher;
 import dev.quorumgate.groups.StoreLimits;
@@ -9,7 +8,6 @@ import dev.quorumgate.model.Label;
 import dev.quorumgate.model.MetricFamily;
 import dev.quorumgate.proto.log.Delete;
 import dev.quorumgate.proto.log.DeleteMatching;
-import dev.quorumgate.proto.log.Family;
 import dev.quorumgate.proto.log.Push;
 import dev.quorumgate.proto.log.PushGroups;
 import dev.quorumgate.proto.log.RecordFailure;
@@ -97,12 +95,7 @@ final class CommandEncoder implements Command.Cases<dev.quorumgate.proto.log.Com
             encoded.setLimits(encode(push.limits()));
         }
         for (MetricFamily family : push.families()) {
-            Family.Builder one = encoded.addFamiliesBuilder()
-                    .setName(family.name())
-                    .setType(family.type().number())
-                    .setMetrics(UnsafeByteOperations.unsafeWrap(family.metrics()));
-            family.metadata().help().ifPresent(one::setHelp);
-            family.metadata().unit().ifPresent(one::setUnit);
+            encoded.addFamilies(FamilyCodec.encode(family));
         }
         return encoded.build();
     }

@@ -20,6 +20,8 @@ import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -32,11 +34,13 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
 /** The Raft group of this node in Ratis. Calls may overlap. */
-final class Division implements ReadIndexRounds.Leadership {
+final class Division implements ReadIndexRounds.Leadership, EntryAppender.Log {
+    private volatile LogSyncTimes syncTimes = LogSyncTimes.NONE;
     private final RaftServer server;
     private final RaftGroupId groupId;
     private final RaftServer.Division division;
@@ -122,6 +126,33 @@ final class Division implements ReadIndexRounds.Leadership {
         }
     }
 
+    @Override
+    public CompletableFuture<Long> append(Proposal entry) {
+        try {
+            RaftClientRequest request = RaftClientRequest.newBuilder()
+                    .setClientId(ClientId.valueOf(UnsafeByteOperations.unsafeWrap(
+                            entry.id().clientId().toByteArray())))
+                    .setServerId(id())
+                    .setGroupId(groupId)
+                    .setCallId(entry.id().callId())
+                    .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(entry.entry())))
+                    .setType(RaftClientRequest.writeRequestType())
+                    .build();
+            // The server would pass the request to a pool of threads, and wait for it.
+            return ((RaftClientAsynchronousProtocol) division)
+                    .submitClientRequestAsync(request)
+                    .thenCompose(Division::logIndex);
+        } catch (IOException | RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private static CompletableFuture<Long> logIndex(RaftClientReply reply) {
+        return reply.isSuccess()
+                ? CompletableFuture.completedFuture(reply.getLogIndex())
+                : CompletableFuture.failedFuture(reply.getException());
+    }
+
     /**
      * Takes a snapshot, unless the newest one is up to date. Requests that overlap share one snapshot and the timeout of the first.
      *
@@ -130,10 +161,7 @@ final class Division implements ReadIndexRounds.Leadership {
     CompletableFuture<Long> takeSnapshot(Duration timeout) {
         SnapshotManagementRequest request = SnapshotManagementRequest.newCreate(
                 ClientId.randomId(), id(), groupId, CallId.getAndIncrement(), timeout.toMillis(), 1);
-        return server.snapshotManagementAsync(request)
-                .thenCompose(reply -> reply.isSuccess()
-                        ? CompletableFuture.completedFuture(reply.getLogIndex())
-                        : CompletableFuture.failedFuture(reply.getException()));
+        return server.snapshotManagementAsync(request).thenCompose(Division::logIndex);
     }
 
     long appliedIndex() {
@@ -267,7 +295,8 @@ final class Division implements ReadIndexRounds.Leadership {
     }
 
     LogSyncTimes logSyncTimes() {
-        return LogSyncTimes.of(division.getMemberId().toString());
+        syncTimes = syncTimes.updated(division.getMemberId().toString());
+        return syncTimes;
     }
 
     private RaftStatus.Role role() {

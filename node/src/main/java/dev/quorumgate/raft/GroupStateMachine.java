@@ -1,7 +1,6 @@
 package dev.quorumgate.raft;
 
 import dev.quorumgate.cluster.ByteCount;
-import dev.quorumgate.groups.Batch;
 import dev.quorumgate.groups.Groups;
 import dev.quorumgate.groups.Transition;
 import dev.quorumgate.store.CorruptStoreException;
@@ -20,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
+import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -47,7 +47,6 @@ import org.slf4j.LoggerFactory;
 final class GroupStateMachine extends BaseStateMachine {
     private static final Logger logger = LoggerFactory.getLogger(GroupStateMachine.class);
 
-    private final UUID clusterId;
     private final RaftSettings settings;
     private final Clock clock;
     private final NodeFaults faults;
@@ -58,11 +57,16 @@ final class GroupStateMachine extends BaseStateMachine {
     private final AppliedMark appliedMark;
     private final AppliedIndex applied = new AppliedIndex();
 
+    private final RecentResults results;
     private final MarkedView marked = new MarkedView();
 
     private volatile Groups view = Groups.EMPTY;
     private static final long SPARE_BYTES = 1 << 20;
 
+    /** Replaced groups stay on the heap until the store is updated, and may take several times their size in the log. */
+    private static final long STORE_LAG_BYTES_MAX = Runtime.getRuntime().maxMemory() / 128;
+
+    private final AtomicLong logBytesSinceUpdate = new AtomicLong();
     private final AtomicLong logBytesSinceSnapshot = new AtomicLong();
     private volatile boolean closing;
 
@@ -77,10 +81,11 @@ final class GroupStateMachine extends BaseStateMachine {
 
     GroupStateMachine(UUID clusterId, RaftSettings settings, Clock clock, NodeFaults faults, WriteAdmission others) {
         this.others = others;
-        this.clusterId = clusterId;
+
         this.settings = settings;
         this.clock = clock;
         this.faults = faults;
+        this.results = new RecentResults(settings.retriedFor());
         this.store = new LiveStore(DataFolders.live(settings.storage()), clusterId.toString());
         this.pins = new SnapshotPins(DataFolders.pins(settings.storage()), checkpoints);
         this.appliedMark = new AppliedMark(DataFolders.raft(settings.storage()).resolve(clusterId.toString()));
@@ -141,8 +146,8 @@ final class GroupStateMachine extends BaseStateMachine {
                 : checkpoints.getLatestSnapshot().getTermIndex();
         long index = content.groups().position().appliedIndex();
         if (index != expected.getIndex()) {
-            throw new IOException("snapshot '" + checkpoints.newestFolder().orElse(DataFolders.live(settings.storage())) + "' holds index " + index
-                    + ". " + DataFolders.SNAPSHOT_REMEDY);
+            throw new IOException("snapshot '" + checkpoints.newestFolder().orElse(DataFolders.live(settings.storage()))
+                    + "' holds index " + index + ". " + DataFolders.SNAPSHOT_REMEDY);
         }
         checkpoints.loaded(Checkpoints.Size.of(content.groups()));
         logBytesSinceSnapshot.set(0);
@@ -172,6 +177,16 @@ final class GroupStateMachine extends BaseStateMachine {
         return areNew ? CommandCodec.FORMAT_VERSION : CommandCodec.FIRST_PROMISED_FORMAT;
     }
 
+    /** Whether all members can read entries with the batches of several nodes. */
+    boolean areSharedEntriesRead() {
+        return hasNewEntries;
+    }
+
+    /** The results of the batches that this node has applied. */
+    RecentResults results() {
+        return results;
+    }
+
     /** On the leader, before an entry is appended: adds the common time of the cluster, and the format whose rules apply. */
     @Override
     public TransactionContext startTransaction(RaftClientRequest request) {
@@ -196,19 +211,22 @@ final class GroupStateMachine extends BaseStateMachine {
         long index = entry.getIndex();
         try {
             ByteString data = entry.getStateMachineLogEntry().getLogData();
-            Batch batch = CommandCodec.decode(index, data.asReadOnlyByteBuffer());
-            hasNewEntries |= batch.untypedFits();
-            Transition step = view.apply(batch);
+            CommandCodec.Decoded decoded = CommandCodec.decode(index, data.asReadOnlyByteBuffer());
+            hasNewEntries |= decoded.batch().untypedFits();
+            Transition step = view.apply(decoded.batch());
             view = step.next(); // first, so that requests that wait for the index find it
-            if (batch.commands().isEmpty()) {
+            if (decoded.batch().commands().isEmpty()) {
                 marked.set(view);
             }
+            results.add(idOf(entry.getStateMachineLogEntry()), decoded.origins(), step.outcomes());
             updateLastAppliedTermIndex(entry.getTerm(), index);
             applied.advance(index);
             appliedMark.entryApplied(index);
             logBytesSinceSnapshot.addAndGet(data.size());
-            return CompletableFuture.completedFuture(
-                    Message.valueOf(UnsafeByteOperations.unsafeWrap(OutcomeCodec.encode(step.outcomes()))));
+            if (logBytesSinceUpdate.addAndGet(data.size()) > STORE_LAG_BYTES_MAX) {
+                updateStore();
+            }
+            return CompletableFuture.completedFuture(Message.EMPTY);
         } catch (IOException | RuntimeException | Error fault) {
             logger.error("cannot apply log entry {}", index, fault);
             faults.report(
@@ -220,6 +238,11 @@ final class GroupStateMachine extends BaseStateMachine {
             // future. The index would still advance, and this replica would silently differ.
             throw new IllegalStateException("cannot apply log entry " + index, fault);
         }
+    }
+
+    private static Proposal.Id idOf(StateMachineLogEntryProto entry) {
+        return new Proposal.Id(
+                com.google.protobuf.ByteString.copyFrom(entry.getClientId().toByteArray()), entry.getCallId());
     }
 
     @Override
@@ -245,8 +268,12 @@ final class GroupStateMachine extends BaseStateMachine {
 
     /** Writes the view to the store, so that the next snapshot has little to write while pushes wait for it. */
     void updateStore() {
+        logBytesSinceUpdate.set(0);
         try {
-            store.follow(view);
+            if (store.isBehind(view)) {
+                requireRoom();
+                store.follow(view);
+            }
         } catch (IOException e) {
             logger.warn("cannot write the store, and will try again: {}", e.getMessage());
         }
@@ -286,12 +313,10 @@ final class GroupStateMachine extends BaseStateMachine {
     }
 
     private void writeSnapshot(TermIndex at) throws IOException {
-        requireRoom();
         long begun = System.nanoTime();
-        checkpoints.add(
-                at,
-                Checkpoints.Size.of(view),
-                target -> store.checkpoint(view, at.getTerm(), target));
+        updateStore();
+        requireRoom();
+        checkpoints.add(at, Checkpoints.Size.of(view), target -> store.checkpoint(view, at.getTerm(), target));
         logger.atInfo()
                 .addKeyValue("index", at.getIndex())
                 .addKeyValue("log_bytes", logBytesSinceSnapshot.get())
@@ -318,7 +343,7 @@ final class GroupStateMachine extends BaseStateMachine {
         return checkpoints.previousIndex();
     }
 
-    /** A database that failed to write its files accepts no further entries. Without a snapshot, the log just grows. */
+    /** A database that failed to write its files must be rebuilt. Without a snapshot, the log just grows. */
     private void requireRoom() throws IOException {
         // the log may be on a separate disk; snapshots are beside it
         long free = Math.min(

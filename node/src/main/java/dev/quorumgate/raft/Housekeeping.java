@@ -23,7 +23,7 @@ final class Housekeeping implements AutoCloseable {
     private static final int ROUNDS_OUTSIDE_MAX = 30;
 
     /** Of the pushes to a group in this number of rounds, the store gets only the last one. */
-    private static final int ROUNDS_PER_WRITE = 3;
+    private static final int ROUNDS_PER_WRITE = 5;
 
     private final Division division;
     private final GroupStateMachine stateMachine;
@@ -94,6 +94,7 @@ final class Housekeeping implements AutoCloseable {
         stateMachine.marked().forgetOld();
         if (stateMachine.logBytesSinceSnapshot() >= settings.snapshotLogBytes() && !snapshotUnderWay) {
             snapshotUnderWay = true;
+            stateMachine.updateStore();
             requestSnapshot();
         }
         forgetLog();

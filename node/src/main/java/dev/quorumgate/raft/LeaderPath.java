@@ -3,7 +3,6 @@ package dev.quorumgate.raft;
 import dev.quorumgate.cluster.Member;
 import dev.quorumgate.concurrent.Futures;
 import dev.quorumgate.concurrent.Moment;
-import dev.quorumgate.concurrent.OwnerThread;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -22,19 +21,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Called by the thread of the {@link Batcher}.
  */
 @SuppressWarnings("CollectionUndefinedEquality") // compares futures by identity
-final class LeaderPath implements Batcher.Sender, AutoCloseable {
+final class LeaderPath implements Batcher.Sender {
     /** The pause between two batches through members that cannot reach the leader either, as in an election. */
     private static final Duration RELAY_PAUSE = Duration.ofMillis(250);
 
     private final Division division;
     private final PeerLink link;
     private final LocalProposer proposer;
-
-    /**
-     * Passes batches to Ratis, which may block until the log accepts them. The batcher must not block, because it watches
-     * the deadlines.
-     */
-    private final OwnerThread proposing = new OwnerThread("propose");
 
     /** How long another member may take to show that it is reachable. */
     private static final Duration GREETING = Duration.ofSeconds(1);
@@ -67,7 +60,11 @@ final class LeaderPath implements Batcher.Sender, AutoCloseable {
         }
         lastLeader = leader;
         return leader.get().id().equals(division.self())
-                ? proposeHere(proposal, timeout)
+                ? proposer.propose(proposal)
+                        .completeOnTimeout(
+                                new ProposeResult.Unknown("this node leads and could not reach a majority"),
+                                timeout.toMillis(),
+                                TimeUnit.MILLISECONDS)
                 : watched(leader, link.propose(leader.get(), proposal, false, timeout));
     }
 
@@ -94,27 +91,6 @@ final class LeaderPath implements Batcher.Sender, AutoCloseable {
         if (underWay.containsKey(attempt)) {
             attempt.cancel(false);
         }
-    }
-
-    @Override
-    public void close() {
-        proposing.close();
-    }
-
-    private CompletableFuture<ProposeResult> proposeHere(Proposal proposal, Duration timeout) {
-        Moment begun = Moment.now();
-        return CompletableFuture.completedFuture(proposal)
-                .thenComposeAsync(
-                        // after its timeout, this attempt counts as unknown, and the batcher may have given up
-                        each -> begun.isPast(timeout)
-                                ? CompletableFuture.completedFuture(
-                                        new ProposeResult.NotAppended("its turn came too late"))
-                                : proposer.propose(each),
-                        proposing::run)
-                .completeOnTimeout(
-                        new ProposeResult.Unknown("this node leads and could not reach a majority"),
-                        timeout.toMillis(),
-                        TimeUnit.MILLISECONDS);
     }
 
     private CompletableFuture<ProposeResult> watched(Optional<Member> leader, CompletableFuture<ProposeResult> result) {

@@ -6,6 +6,7 @@ import dev.quorumgate.store.GroupStore;
 import dev.quorumgate.store.WorkingCopy;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,10 @@ final class LiveStore {
     @GuardedBy("this")
     private boolean isBroken;
 
+    @GuardedBy("this")
+    private boolean isClosed = true;
+
+    private volatile long writtenIndex;
     private volatile long bytes;
 
     LiveStore(Path folder, String clusterId) {
@@ -35,53 +40,66 @@ final class LiveStore {
     /** Replaces the database by a copy of the snapshot, or by an empty one, and reads it. */
     synchronized GroupStore.Content open(Optional<Path> snapshot) throws IOException {
         close();
+        isClosed = false;
+        isBroken = true;
         WorkingCopy.make(snapshot, folder);
         GroupStore opened = GroupStore.open(folder, clusterId);
         store = opened;
+        GroupStore.Content content = opened.load();
+        writtenIndex = content.groups().position().appliedIndex();
+        bytes = Math.max(bytes, opened.bytes());
         isBroken = false;
-        return opened.load();
+        return content;
+    }
+
+    /** Whether the view is newer than the one that was written last. */
+    boolean isBehind(Groups view) {
+        return writtenIndex < view.position().appliedIndex();
     }
 
     /** Writes what has changed since the last call. Does nothing if the database is closed. */
     synchronized void follow(Groups view) throws IOException {
-        if (store != null) {
-            use(opened -> opened.write(view));
-            bytes = store.bytes();
+        if (!isClosed && isBehind(view)) {
+            write(view, opened -> opened.write(view));
         }
     }
 
     /** Writes the view as a snapshot to {@code target}, which must not exist. */
     synchronized void checkpoint(Groups view, long term, Path target) throws IOException {
-        use(opened -> opened.checkpoint(view, term, target));
+        write(view, opened -> opened.checkpoint(view, term, target));
     }
 
     private interface Write {
         void to(GroupStore opened) throws IOException;
     }
 
-    private synchronized void use(Write write) throws IOException {
-        if (store == null) {
+    private synchronized void write(Groups view, Write write) throws IOException {
+        if (isClosed) {
             throw new IOException("the store is closed");
         }
         if (isBroken) {
             open(Optional.empty());
         }
+        GroupStore opened = Objects.requireNonNull(store);
         isBroken = true;
-        write.to(store);
+        write.to(opened);
         isBroken = false;
+        writtenIndex = view.position().appliedIndex();
+        bytes = opened.bytes();
     }
 
-    /** The number of bytes in memory that a snapshot writes to disk. */
+    /** The number of bytes that a snapshot writes to disk: those in memory, or all if the database must be rebuilt. */
     synchronized long unwrittenBytes() {
-        return store == null ? 0 : store.unwrittenBytes();
+        return store == null || isBroken ? bytes : store.unwrittenBytes();
     }
 
-    /** The size at the last {@link #follow}. */
+    /** The size after the last write. */
     long bytes() {
         return bytes;
     }
 
     synchronized void close() {
+        isClosed = true;
         if (store != null) {
             store.close();
             store = null;

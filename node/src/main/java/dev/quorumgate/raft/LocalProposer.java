@@ -1,24 +1,12 @@
 package dev.quorumgate.raft;
 
-import com.google.protobuf.UnsafeByteOperations;
 import dev.quorumgate.concurrent.PauseWatch;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.atomic.LongAdder;
-import org.apache.ratis.protocol.ClientId;
-import org.apache.ratis.protocol.Message;
-import org.apache.ratis.protocol.RaftClientReply;
-import org.apache.ratis.protocol.RaftClientRequest;
-import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
-import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
-import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
-import org.apache.ratis.protocol.exceptions.StateMachineException;
-import org.jspecify.annotations.Nullable;
 
-/** Appends batches to the log if this node leads. Calls may overlap. */
+/** Decides whether this node can append a batch to the log. Calls may overlap. */
 final class LocalProposer {
     /** Long enough to read all requests that arrived while this node was paused. */
     private static final Duration AFTER_A_PAUSE = Duration.ofMillis(200);
@@ -34,18 +22,23 @@ final class LocalProposer {
     private volatile boolean hasAsked;
 
     private final int entryBytesMax;
-    private final LongAdder commits = new LongAdder();
-    private final LongAdder commitNanos = new LongAdder();
+    private final EntryAppender appender;
 
     /** @param entryBytesMax size of the largest log entry that this node can store */
-    LocalProposer(Division division, GroupStateMachine stateMachine, WriteAdmission space, int entryBytesMax) {
+    LocalProposer(
+            Division division,
+            GroupStateMachine stateMachine,
+            WriteAdmission space,
+            int entryBytesMax,
+            EntryAppender appender) {
+        this.appender = appender;
         this.stateMachine = stateMachine;
         this.entryBytesMax = entryBytesMax;
         this.division = division;
         this.space = space;
     }
 
-    /** Never completes exceptionally. Ratis's apply thread may complete it. */
+    /** Never completes exceptionally. */
     CompletableFuture<ProposeResult> propose(Proposal proposal) {
         if (!division.isReadyLeader()) {
             return CompletableFuture.completedFuture(new ProposeResult.NotAppended(notLeading()));
@@ -82,22 +75,7 @@ final class LocalProposer {
         if (noSpace.isPresent() && stores(proposal)) {
             return CompletableFuture.completedFuture(new ProposeResult.NoSpace(noSpace.get()));
         }
-        RaftClientRequest request = RaftClientRequest.newBuilder()
-                .setClientId(ClientId.valueOf(shaded(proposal.clientId())))
-                .setServerId(division.id())
-                .setGroupId(division.groupId())
-                .setCallId(proposal.callId())
-                .setMessage(Message.valueOf(shaded(proposal.entry())))
-                .setType(RaftClientRequest.writeRequestType())
-                .build();
-        long begun = System.nanoTime();
-        return division.submit(request).handle((reply, failure) -> {
-            if (reply != null && reply.isSuccess()) {
-                commits.increment();
-                commitNanos.add(System.nanoTime() - begun);
-            }
-            return result(reply, failure);
-        });
+        return appender.append(proposal);
     }
 
     private static boolean stores(Proposal proposal) {
@@ -108,52 +86,11 @@ final class LocalProposer {
         }
     }
 
-    /** The number of batches that were proposed here and applied. */
-    long commits() {
-        return commits.sum();
-    }
-
-    /** Their total time. */
-    Duration commitTime() {
-        return Duration.ofNanos(commitNanos.sum());
-    }
-
-    private ProposeResult result(@Nullable RaftClientReply reply, @Nullable Throwable failure) {
-        if (reply != null && reply.isSuccess()) {
-            // The array was created for this reply alone, so it can be wrapped. The two types are the shaded one and
-            // ours.
-            return new ProposeResult.Applied(UnsafeByteOperations.unsafeWrap(
-                    reply.getMessage().getContent().asReadOnlyByteBuffer()));
-        }
-        Throwable cause = reply == null ? failure : reply.getException();
-        while (cause instanceof CompletionException && cause.getCause() != null) {
-            cause = cause.getCause();
-        }
-        String reason = String.valueOf(cause == null ? null : cause.getMessage());
-        return isBeforeAppending(cause) ? new ProposeResult.NotAppended(reason) : new ProposeResult.Unknown(reason);
-    }
-
-    /**
-     * Whether Ratis throws this only before it changes the log. NotLeaderException and ResourceUnavailableException are
-     * excluded: a leader that steps down returns the first for entries that it has appended, and the second is also thrown
-     * after appending.
-     */
-    private static boolean isBeforeAppending(@Nullable Throwable cause) {
-        return cause instanceof LeaderNotReadyException
-                || cause instanceof LeaderSteppingDownException
-                || cause instanceof ServerNotReadyException
-                || cause instanceof StateMachineException;
-    }
-
     private String notLeading() {
         return division.leader()
                 .map(leader -> leader.id().equals(division.self())
                         ? "this node was elected and is catching up"
                         : "this node does not lead, it takes " + leader.name() + " for the leader")
                 .orElse("this node knows no leader");
-    }
-
-    private static org.apache.ratis.thirdparty.com.google.protobuf.ByteString shaded(byte[] bytes) {
-        return org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations.unsafeWrap(bytes);
     }
 }

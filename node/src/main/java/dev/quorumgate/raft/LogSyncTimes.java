@@ -11,18 +11,26 @@ import org.apache.ratis.thirdparty.com.codahale.metrics.Timer;
 
 /** The times that the disk needs to confirm writes of the log. Ratis measures them in its own registry. */
 record LogSyncTimes(long count, Duration median, Duration p99) {
-    private static final LogSyncTimes NONE = new LogSyncTimes(0, Duration.ZERO, Duration.ZERO);
+    static final LogSyncTimes NONE = new LogSyncTimes(0, Duration.ZERO, Duration.ZERO);
 
     /**
+     * Returns the current times, which are these if nothing was written since. Quantiles are too expensive for an idle node to compute
+     * several times a second.
+     *
      * @param member Ratis's name of this node in the group
      */
-    static LogSyncTimes of(String member) {
+    LogSyncTimes updated(String member) {
         return timer(member)
-                .map(timer -> new LogSyncTimes(
-                        timer.getCount(),
-                        Duration.ofNanos((long) timer.getSnapshot().getMedian()),
-                        Duration.ofNanos((long) timer.getSnapshot().get99thPercentile())))
-                .orElse(NONE);
+                .filter(timer -> timer.getCount() != count)
+                .map(LogSyncTimes::of)
+                .orElse(this);
+    }
+
+    private static LogSyncTimes of(Timer timer) {
+        long count = timer.getCount();
+        var times = timer.getSnapshot();
+        return new LogSyncTimes(
+                count, Duration.ofNanos((long) times.getMedian()), Duration.ofNanos((long) times.get99thPercentile()));
     }
 
     private static Optional<Timer> timer(String member) {

@@ -1,14 +1,12 @@
 package dev.quorumgate.raft;
 
+import com.google.protobuf.ByteString;
 import dev.quorumgate.cluster.NodeException;
 import dev.quorumgate.cluster.NotLeaderException;
+import dev.quorumgate.concurrent.Futures;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.apache.ratis.protocol.ClientId;
-import org.apache.ratis.protocol.Message;
-import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.rpc.CallId;
-import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 /**
  * Appends marks to the log: entries without a command. A mark that can be committed shows that the cluster works. Each node keeps its view as
@@ -18,7 +16,7 @@ final class Markers {
     private static final byte[] MARK = CommandCodec.encode(List.of());
 
     private final Division division;
-    private final ClientId clientId = ClientId.randomId();
+    private final ByteString clientId = Proposal.newClientId();
 
     Markers(Division division) {
         this.division = division;
@@ -34,18 +32,8 @@ final class Markers {
         if (!division.isReadyLeader()) {
             return CompletableFuture.failedFuture(new NotLeaderException("this node does not lead"));
         }
-        RaftClientRequest request = RaftClientRequest.newBuilder()
-                .setClientId(clientId)
-                .setServerId(division.id())
-                .setGroupId(division.groupId())
-                .setCallId(CallId.getAndIncrement())
-                .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(MARK)))
-                .setType(RaftClientRequest.writeRequestType())
-                .build();
-        return division.submit(request)
-                .thenCompose(reply -> reply.isSuccess()
-                        ? CompletableFuture.completedFuture(reply.getLogIndex())
-                        : CompletableFuture.failedFuture(new NodeException(
-                                String.valueOf(reply.getException().getMessage()))));
+        return division.append(new Proposal(new Proposal.Id(clientId, CallId.getAndIncrement()), MARK))
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        new NodeException(String.valueOf(Futures.cause(failure).getMessage()))));
     }
 }

@@ -99,8 +99,11 @@ public final class OfflineLog {
                 entries.batch(
                         at,
                         CommandCodec.decode(
-                                at.index(),
-                                entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer()));
+                                        at.index(),
+                                        entry.getStateMachineLogEntry()
+                                                .getLogData()
+                                                .asReadOnlyByteBuffer())
+                                .batch());
             case CONFIGURATIONENTRY -> entries.configuration(at, OfflineRaft.configuration(entry));
             case METADATAENTRY, LOGENTRYBODY_NOT_SET -> entries.other(at);
         }

@@ -9,14 +9,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Encodes and decodes the results of the commands of an entry. Ratis keeps each reply for a while, so they are small. */
+/** Encodes and decodes the results of the commands of an entry. They are kept for a while, so they are small. */
 final class OutcomeCodec {
     private OutcomeCodec() {}
 
-    static byte[] encode(List<Outcome> outcomes) {
+    static ByteString encode(List<Outcome> outcomes) {
         Outcomes.Builder encoded = Outcomes.newBuilder();
         outcomes.forEach(outcome -> encoded.addOutcomes(encode(outcome)));
-        return encoded.build().toByteArray();
+        return encoded.build().toByteString();
     }
 
     /**

@@ -1,29 +1,34 @@
 package dev.quorumgate.raft;
 
-/** A batch to be appended to the log. Immutable; the arrays must not change. @see RaftNode#propose */
+import com.google.protobuf.ByteString;
+import org.apache.ratis.protocol.ClientId;
+
+/** A batch to be appended to the log. Immutable; the array must not change. */
 public final class Proposal {
-    private final byte[] clientId;
-    private final long callId;
+    private final Id id;
     private final byte[] entry;
 
     /**
-     * @param clientId of the node that accepted the commands, the same for every retry. Together with {@code callId} it
-     *     makes the batch exactly-once
+     * Identifies a batch through all attempts to append it, so that it is applied once.
+     *
+     * @param clientId of the node that accepted the commands
      * @param callId unique for the client id
-     * @param entry an encoded log entry without its time
      */
-    public Proposal(byte[] clientId, long callId, byte[] entry) {
-        this.clientId = clientId;
-        this.callId = callId;
+    public record Id(ByteString clientId, long callId) {}
+
+    /** @param entry an encoded log entry without its time */
+    public Proposal(Id id, byte[] entry) {
+        this.id = id;
         this.entry = entry;
     }
 
-    public byte[] clientId() {
-        return clientId;
+    /** Returns a random client id, in the form that Ratis requires. */
+    static ByteString newClientId() {
+        return ByteString.copyFrom(ClientId.randomId().toByteString().asReadOnlyByteBuffer());
     }
 
-    public long callId() {
-        return callId;
+    public Id id() {
+        return id;
     }
 
     public byte[] entry() {

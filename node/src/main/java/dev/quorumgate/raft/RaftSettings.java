@@ -57,6 +57,11 @@ public record RaftSettings(
     /** Each node accepts commands of this size from other members, whatever its own limit is. It is the largest command with the default limit. */
     private static final int COMMAND_BYTES_OF_ALL = 16 << 20;
 
+    /** For how long after its first attempt a batch may be sent again. Its first result must be kept for this time. */
+    Duration retriedFor() {
+        return pushTimeout.plus(TRY_TIMEOUT_MAX.multipliedBy(2));
+    }
+
     /** The size of the largest log entry: each batch has room for one command of the largest size. */
     public int entryBytesMax() {
         return entryBytesMax(commandBytesMax);

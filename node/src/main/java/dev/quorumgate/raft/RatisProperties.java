@@ -152,9 +152,7 @@ final class RatisProperties {
         RaftServerConfigKeys.Write.setElementLimit(properties, 1024);
         RaftServerConfigKeys.Write.setByteLimit(
                 properties, SizeInBytes.valueOf(Math.max(32L * MEBIBYTE, 4L * entryBytesMax)));
-        // a retry must find its first attempt here for as long as the batcher may retry
-        RaftServerConfigKeys.RetryCache.setExpiryTime(
-                properties, time(settings.pushTimeout().plus(RaftSettings.TRY_TIMEOUT_MAX.multipliedBy(2))));
+        RaftServerConfigKeys.RetryCache.setExpiryTime(properties, time(settings.retriedFor()));
     }
 
     private static TimeDuration millis(long millis) {

@@ -37,6 +37,7 @@ final class RunningRaft implements Closeable {
     private final RaftServer server;
     private final GroupStateMachine stateMachine;
     private final Division division;
+    private final EntryAppender appender;
     private final LocalProposer proposer;
     private final LeaderPath leaderPath;
     private final Markers markers;
@@ -63,7 +64,8 @@ final class RunningRaft implements Closeable {
         this.server = started.server();
         this.stateMachine = started.stateMachine();
         this.division = new Division(server, RaftGroupId.valueOf(clusterId));
-        this.proposer = new LocalProposer(division, stateMachine, space, settings.entryBytesMax());
+        this.appender = new EntryAppender(division, stateMachine.results(), stateMachine::areSharedEntriesRead);
+        this.proposer = new LocalProposer(division, stateMachine, space, settings.entryBytesMax(), appender);
         this.leaderPath = new LeaderPath(division, link, proposer);
         this.markers = new Markers(division);
         this.rounds = new ReadIndexRounds(division, link, TERM_TIMEOUT);
@@ -143,8 +145,8 @@ final class RunningRaft implements Closeable {
         return new ReplicationFigures(
                 stateMachine.elections(),
                 division.followers(),
-                proposer.commits(),
-                proposer.commitTime(),
+                appender.commits(),
+                appender.commitTime(),
                 syncs.count(),
                 syncs.median(),
                 syncs.p99(),
@@ -204,7 +206,7 @@ final class RunningRaft implements Closeable {
     @Override
     public void close() throws IOException {
         stateMachine.expectClose();
-        leaderPath.close();
+        appender.close();
         connections.close();
         housekeeping.close();
         membership.close();

@@ -6,7 +6,7 @@ import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
 
-/** Options of the database, including important defaults. One thread writes the database, and it is read only at a start. */
+/** Options of the database, including important defaults. One thread at a time writes the database, and it is read only at a start. */
 final class RocksSettings {
     private static final long MEMTABLE_BYTES = 16L << 20;
     private static final int MEMTABLES = 2;

@@ -109,6 +109,7 @@ final class ViewWriter {
     }
 
     private IOException failure(RocksDBException cause) {
-        return new IOException("cannot write to the store in '" + database.getName() + "': " + cause.getMessage(), cause);
+        return new IOException(
+                "cannot write to the store in '" + database.getName() + "': " + cause.getMessage(), cause);
     }
 }

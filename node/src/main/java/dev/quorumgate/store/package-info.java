@@ -1,5 +1,5 @@
 /**
- * The durable form of the groups, in RocksDB. Each log entry is one atomic batch with the applied index in it.
+ * The durable form of the groups, in RocksDB. Each checkpoint holds the view at one log index.
  *
  * <p>A running node does not read from the store; restarts and snapshots need it. The open database is a disposable copy of the
  * newest checkpoint with the later changes of the log. It needs no write-ahead log, because the Raft log has that role.

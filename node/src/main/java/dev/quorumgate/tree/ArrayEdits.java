@@ -19,8 +19,10 @@ final class ArrayEdits {
         return copy;
     }
 
-    static <T> T[] replace(T[] array, int position, T element) {
-        T[] copy = array.clone();
+    /** Does not use {@code clone}, which is a slow call into the JVM unless the optimizing compiler has replaced it. */
+    static Object[] replace(Object[] array, int position, Object element) {
+        Object[] copy = new Object[array.length];
+        System.arraycopy(array, 0, copy, 0, array.length);
         copy[position] = element;
         return copy;
     }

@@ -10,34 +10,34 @@ final class Branch<K, V> extends Node<K, V> {
     static final int CHILDREN_MAX = 32;
 
     private final Object[] firstKeys;
-    private final Node<K, V>[] children;
+    private final Object[] children;
     private final int size;
 
-    private Branch(Object[] firstKeys, Node<K, V>[] children, int size) {
+    private Branch(Object[] firstKeys, Object[] children, int size) {
         this.firstKeys = firstKeys;
         this.children = children;
         this.size = size;
     }
 
-    private static <K, V> Branch<K, V> counted(Object[] firstKeys, Node<K, V>[] children) {
+    private static <K, V> Branch<K, V> counted(Object[] firstKeys, Object[] children) {
         int entries = 0;
-        for (Node<K, V> child : children) {
-            entries += child.size();
+        for (Object child : children) {
+            entries += ((Node<?, ?>) child).size();
         }
         return new Branch<>(firstKeys, children, entries);
     }
 
-    @SuppressWarnings({"unchecked", "rawtypes"}) // an array of a generic type has no other constructor
     static <K, V> Branch<K, V> of(Node<K, V> left, Node<K, V> right) {
-        return counted(new Object[] {left.firstKey(), right.firstKey()}, new Node[] {left, right});
+        return counted(new Object[] {left.firstKey(), right.firstKey()}, new Object[] {left, right});
     }
 
     int childCount() {
         return children.length;
     }
 
+    @SuppressWarnings("unchecked") // only nodes of this type are ever stored
     Node<K, V> child(int position) {
-        return children[position];
+        return (Node<K, V>) children[position];
     }
 
     @Override
@@ -87,18 +87,23 @@ final class Branch<K, V> extends Node<K, V> {
 
     /** Joins the child at {@code position} with a neighbour if it has become sparse and both fit into one node. */
     private Branch<K, V> mended(int position) {
-        if (!children[position].isSparse()) {
+        if (!child(position).isSparse()) {
             return this;
         }
         for (int left : new int[] {position - 1, position}) {
             if (left >= 0 && left + 1 < children.length) {
-                Node<K, V> joined = children[left].joinedWith(children[left + 1]);
+                Node<K, V> joined = child(left).joinedWith(child(left + 1));
                 if (joined != null) {
                     return removing(left + 1).replacing(left, joined);
                 }
             }
         }
         return this;
+    }
+
+    /** Returns a copy in which the child at {@code position} has other values for the same keys. */
+    Branch<K, V> withValues(int position, Node<K, V> child) {
+        return new Branch<>(firstKeys, ArrayEdits.replace(children, position, child), size);
     }
 
     private Branch<K, V> replacing(int position, Node<K, V> child) {
@@ -108,19 +113,19 @@ final class Branch<K, V> extends Node<K, V> {
         return new Branch<>(
                 newKeys,
                 ArrayEdits.replace(children, position, child),
-                size - children[position].size() + child.size());
+                size - child(position).size() + child.size());
     }
 
     private Branch<K, V> removing(int position) {
         return new Branch<>(
                 ArrayEdits.remove(firstKeys, position),
                 ArrayEdits.remove(children, position),
-                size - children[position].size());
+                size - child(position).size());
     }
 
     private Grown<K, V> inserting(int position, Node<K, V> child) {
         Object[] keys = ArrayEdits.insert(firstKeys, position, Objects.requireNonNull(child.firstKey()));
-        Node<K, V>[] nodes = ArrayEdits.insert(children, position, child);
+        Object[] nodes = ArrayEdits.insert(children, position, child);
         if (nodes.length <= CHILDREN_MAX) {
             return Grown.one(new Branch<>(keys, nodes, size + child.size()));
         }

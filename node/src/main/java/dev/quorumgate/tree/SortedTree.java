@@ -42,7 +42,7 @@ public final class SortedTree<K, V> implements Iterable<Leaf<K, V>> {
 
     /** Returns the path to {@code key}, or to the place where it would be. */
     public TreePath<K, V> slot(K key) {
-        return new TreePath<>(order, root, key);
+        return TreePath.search(order, root, key);
     }
 
     /** Returns the lowest key; null if the tree is empty. */
@@ -74,6 +74,14 @@ public final class SortedTree<K, V> implements Iterable<Leaf<K, V>> {
     /** Returns this map with {@code value} for {@code key}, which may have had another value before. */
     public SortedTree<K, V> with(K key, V value) {
         return slot(key).with(value);
+    }
+
+    /**
+     * Returns the place of a key, which is probably that of {@code hint} or the next one. The hint may be from any tree; a wrong one only
+     * costs time.
+     */
+    public TreePath<K, V> slotNear(K key, @Nullable TreePath<K, ?> hint) {
+        return hint == null ? slot(key) : TreePath.near(hint, order, root, key);
     }
 
     /** Returns this map without {@code key}; this instance if it does not have the key. */

@@ -9,32 +9,60 @@ import org.jspecify.annotations.Nullable;
  * further comparisons of keys. For immediate use.
  */
 public final class TreePath<K, V> {
-    private static final int DEPTH_USUAL = 4;
-
     private final Comparator<? super K> order;
+    private final @Nullable Node<K, V> root;
     private final K key;
 
-    /** The branches from the root down, each with the position of the selected child. */
-    private @Nullable Object[] branches = new Object[DEPTH_USUAL];
-
-    private int[] taken = new int[DEPTH_USUAL];
-    private int depth;
+    /** The position of the selected child in each branch, from the root down. Never changed, and shared between paths. */
+    private final int[] taken;
 
     private final @Nullable Leaf<K, V> leaf;
     /** The position in the leaf, as returned by {@link Leaf#position}. */
     private final int position;
 
-    TreePath(Comparator<? super K> order, @Nullable Node<K, V> root, K key) {
+    private TreePath(
+            Comparator<? super K> order,
+            @Nullable Node<K, V> root,
+            K key,
+            int[] taken,
+            @Nullable Leaf<K, V> leaf,
+            int position) {
         this.order = order;
+        this.root = root;
         this.key = key;
+        this.taken = taken;
+        this.leaf = leaf;
+        this.position = position;
+    }
+
+    /** Searches for the key from the root. */
+    static <K, V> TreePath<K, V> search(Comparator<? super K> order, @Nullable Node<K, V> root, K key) {
+        int[] taken = {};
         Node<K, V> node = root;
-        while (node instanceof Branch<K, V> branch) {
-            int child = branch.childFor(key, order);
-            enter(branch, child);
-            node = branch.child(child);
+        for (int level = 0; node instanceof Branch<K, V> branch; level++) {
+            taken = Arrays.copyOf(taken, level + 1);
+            taken[level] = branch.childFor(key, order);
+            node = branch.child(taken[level]);
         }
-        this.leaf = (Leaf<K, V>) node;
-        this.position = leaf == null ? -1 : leaf.position(key, order);
+        Leaf<K, V> leaf = (Leaf<K, V>) node;
+        return new TreePath<>(order, root, key, taken, leaf, leaf == null ? -1 : leaf.position(key, order));
+    }
+
+    /** Looks at the place of {@code hint} and the one after it, and searches if the key is at neither. */
+    static <K, V> TreePath<K, V> near(
+            TreePath<K, ?> hint, Comparator<? super K> order, @Nullable Node<K, V> root, K key) {
+        Node<K, V> node = root;
+        for (int child : hint.taken) {
+            node = node instanceof Branch<K, V> branch && child < branch.childCount() ? branch.child(child) : null;
+        }
+        if (node instanceof Leaf<K, V> leaf && hint.position >= 0) {
+            for (int at = hint.position; at <= hint.position + 1 && at < leaf.size(); at++) {
+                if (key.equals(leaf.key(at))) {
+                    return new TreePath<>(order, root, key, hint.taken, leaf, at);
+                }
+            }
+        }
+        return search(order, root, key);
     }
 
     /** Returns the value of the key; null if the tree does not have it. */
@@ -44,45 +72,44 @@ public final class TreePath<K, V> {
 
     /** Returns the tree with {@code value} for the key. */
     public SortedTree<K, V> with(V value) {
-        if (leaf == null) {
+        if (root == null) {
             return new SortedTree<>(order, Leaf.of(key, value));
         }
-        Node.Grown<K, V> grown = position >= 0
-                ? Node.Grown.one(leaf.withValue(position, value))
-                : leaf.inserting(-position - 1, key, value);
-        for (int level = depth - 1; level >= 0; level--) {
-            grown = branch(level).withChild(taken[level], grown);
+        if (position >= 0) {
+            return new SortedTree<>(order, replaced(root, 0, value));
         }
+        Node.Grown<K, V> grown = inserted(root, 0, value);
         Node<K, V> right = grown.right();
         return new SortedTree<>(order, right == null ? grown.left() : Branch.of(grown.left(), right));
     }
 
     /** Returns the tree without the key, which must exist. */
     SortedTree<K, V> without() {
-        if (leaf == null || position < 0) {
+        if (root == null || position < 0) {
             throw new IllegalStateException("the tree does not hold " + key);
         }
-        Node<K, V> reduced = leaf.removing(position);
-        for (int level = depth - 1; level >= 0; level--) {
-            reduced = branch(level).withReducedChild(taken[level], reduced);
-        }
+        Node<K, V> reduced = removed(root, 0);
         while (reduced instanceof Branch<K, V> branch && branch.childCount() == 1) {
             reduced = branch.child(0);
         }
         return new SortedTree<>(order, reduced);
     }
 
-    private void enter(Branch<K, V> branch, int child) {
-        if (depth == taken.length) {
-            branches = Arrays.copyOf(branches, depth * 2);
-            taken = Arrays.copyOf(taken, depth * 2);
-        }
-        branches[depth] = branch;
-        taken[depth++] = child;
+    private Node<K, V> replaced(Node<K, V> node, int level, V value) {
+        return node instanceof Branch<K, V> branch
+                ? branch.withValues(taken[level], replaced(branch.child(taken[level]), level + 1, value))
+                : ((Leaf<K, V>) node).withValue(position, value);
     }
 
-    @SuppressWarnings({"unchecked", "NullAway"}) // below depth, enter() stores only branches of this type
-    private Branch<K, V> branch(int level) {
-        return (Branch<K, V>) branches[level];
+    private Node.Grown<K, V> inserted(Node<K, V> node, int level, V value) {
+        return node instanceof Branch<K, V> branch
+                ? branch.withChild(taken[level], inserted(branch.child(taken[level]), level + 1, value))
+                : ((Leaf<K, V>) node).inserting(-position - 1, key, value);
+    }
+
+    private @Nullable Node<K, V> removed(Node<K, V> node, int level) {
+        return node instanceof Branch<K, V> branch
+                ? branch.withReducedChild(taken[level], removed(branch.child(taken[level]), level + 1))
+                : ((Leaf<K, V>) node).removing(position);
     }
 }

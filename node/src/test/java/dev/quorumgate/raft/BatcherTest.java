@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.google.protobuf.ByteString;
 import dev.quorumgate.concurrent.Moment;
 import dev.quorumgate.groups.AbandonedException;
 import dev.quorumgate.groups.Command;
@@ -37,6 +36,7 @@ class BatcherTest {
     private record Sent(Proposal proposal, CompletableFuture<ProposeResult> result) {
         int size() throws IOException {
             return CommandCodec.decode(0, ByteBuffer.wrap(proposal.entry()))
+                    .batch()
                     .commands()
                     .size();
         }
@@ -46,7 +46,7 @@ class BatcherTest {
         }
 
         void accept(List<Outcome> outcomes) {
-            result.complete(new ProposeResult.Applied(ByteString.copyFrom(OutcomeCodec.encode(outcomes))));
+            result.complete(new ProposeResult.Applied(OutcomeCodec.encode(outcomes)));
         }
     }
 
@@ -114,8 +114,10 @@ class BatcherTest {
 
         assertThat(outcome.get(60, TimeUnit.SECONDS)).isEqualTo(Outcome.ACCEPTED);
         for (Sent again : List.of(second, third)) {
-            assertThat(again.proposal.callId()).isEqualTo(first.proposal.callId());
-            assertThat(again.proposal.clientId()).isEqualTo(first.proposal.clientId());
+            assertThat(again.proposal.id().callId())
+                    .isEqualTo(first.proposal.id().callId());
+            assertThat(again.proposal.id().clientId())
+                    .isEqualTo(first.proposal.id().clientId());
             assertThat(again.proposal.entry()).isEqualTo(first.proposal.entry());
         }
     }
@@ -237,14 +239,16 @@ class BatcherTest {
             }
         }
         Sent next = next();
-        List<Command> commands =
-                CommandCodec.decode(0, ByteBuffer.wrap(next.proposal.entry())).commands();
+        List<Command> commands = CommandCodec.decode(0, ByteBuffer.wrap(next.proposal.entry()))
+                .batch()
+                .commands();
         while (commands.contains(delete("early"))) {
             // It was on its way when the time was up: then nobody knew.
             assertThatThrownBy(early::join).hasCauseInstanceOf(OutcomeUnknownException.class);
             next.result.complete(new ProposeResult.NotAppended("no leader"));
             next = next();
             commands = CommandCodec.decode(0, ByteBuffer.wrap(next.proposal.entry()))
+                    .batch()
                     .commands();
         }
         next.accept();
@@ -313,7 +317,7 @@ class BatcherTest {
         Sent second = next();
         second.accept();
 
-        assertThat(second.proposal.callId()).isEqualTo(first.proposal.callId());
+        assertThat(second.proposal.id().callId()).isEqualTo(first.proposal.id().callId());
         assertThat(commands(first)).containsExactly(delete("pipe"), delete("abandoned"), delete("other"));
         assertThat(commands(second))
                 .hasSize(3)
@@ -329,8 +333,8 @@ class BatcherTest {
         AtomicReference<Moment> now = new AtomicReference<>(new Moment(0, 0));
         batcher = new Batcher(COMMAND_BYTES_MAX, Duration.ofSeconds(30), now::get, this::send);
         CompletableFuture<Outcome> refused = batcher.append(delete("refused"));
-        CompletableFuture<Outcome> unknown = batcher.append(delete("unknown"));
         Sent first = next();
+        CompletableFuture<Outcome> unknown = batcher.append(delete("unknown"));
         Sent second = next();
 
         // The monotonic clock stands still with a suspended machine.
@@ -364,7 +368,7 @@ class BatcherTest {
                 throw new IllegalStateException("broken");
             }
             return CompletableFuture.completedFuture(
-                    new ProposeResult.Applied(ByteString.copyFrom(OutcomeCodec.encode(List.of(Outcome.ACCEPTED)))));
+                    new ProposeResult.Applied(OutcomeCodec.encode(List.of(Outcome.ACCEPTED))));
         });
 
         assertThat(batcher.append(delete("a")).join()).isEqualTo(Outcome.ACCEPTED);
@@ -412,6 +416,7 @@ class BatcherTest {
         next.accept();
 
         assertThat(CommandCodec.decode(0, ByteBuffer.wrap(next.proposal.entry()))
+                        .batch()
                         .commands())
                 .containsSubsequence(commands);
         for (CompletableFuture<Outcome> each : outcomes) {
@@ -426,13 +431,14 @@ class BatcherTest {
         List<CompletableFuture<Outcome>> readable = List.of(batcher.append(delete("a")), batcher.append(delete("b")));
         CompletableFuture<Outcome> unreadable = batcher.append(delete("unreadable"));
         CompletableFuture<Outcome> last = batcher.append(delete("c"));
-        underWay.forEach(each -> each.result.complete(
-                new ProposeResult.Applied(ByteString.copyFrom(OutcomeCodec.encode(List.of(Outcome.ACCEPTED))))));
+        underWay.forEach(each ->
+                each.result.complete(new ProposeResult.Applied(OutcomeCodec.encode(List.of(Outcome.ACCEPTED)))));
 
         await().until(() -> {
             Sent next = sent.poll();
             if (next != null) {
                 boolean holdsIt = CommandCodec.decode(0, ByteBuffer.wrap(next.proposal.entry()))
+                        .batch()
                         .commands()
                         .contains(delete("unreadable"));
                 if (holdsIt) {
@@ -490,7 +496,7 @@ class BatcherTest {
         List<Sent> underWay = new ArrayList<>();
         while (true) {
             batcher.append(delete("pipe")).exceptionally(failure -> Outcome.ACCEPTED);
-            Sent next = sent.poll(200, TimeUnit.MILLISECONDS);
+            Sent next = sent.poll(underWay.size() < 2 ? 60_000 : 200, TimeUnit.MILLISECONDS);
             if (next == null) {
                 return underWay;
             }
@@ -515,7 +521,9 @@ class BatcherTest {
     }
 
     private static List<Command> commands(Sent batch) throws IOException {
-        return CommandCodec.decode(0, ByteBuffer.wrap(batch.proposal.entry())).commands();
+        return CommandCodec.decode(0, ByteBuffer.wrap(batch.proposal.entry()))
+                .batch()
+                .commands();
     }
 
     private static Command delete(String job) {

@@ -50,7 +50,8 @@ class CommandCodecTest {
                     batch.proposedAtNanos(),
                     batch.untypedFits() ? CommandCodec.FORMAT_VERSION : CommandCodec.FIRST_PROMISED_FORMAT));
 
-            assertThat(CommandCodec.decode(batch.index(), ByteBuffer.wrap(entry.toByteArray())))
+            assertThat(CommandCodec.decode(batch.index(), ByteBuffer.wrap(entry.toByteArray()))
+                            .batch())
                     .isEqualTo(batch);
         }
     }
@@ -68,7 +69,8 @@ class CommandCodecTest {
     void readsFormat1EntriesWithTheirOriginalMeaning() throws IOException {
         byte[] entry = HexFormat.of().parseHex(ENTRY_OF_FORMAT_1);
 
-        Transition step = Groups.EMPTY.apply(CommandCodec.decode(5, ByteBuffer.wrap(entry)));
+        Transition step = Groups.EMPTY.apply(
+                CommandCodec.decode(5, ByteBuffer.wrap(entry)).batch());
 
         // The hash that the version before had after it.
         assertThat(step.next().position())
@@ -127,7 +129,7 @@ class CommandCodecTest {
                 Outcome.ACCEPTED,
                 new Outcome.Rejected(Outcome.Cause.LIMIT, "because", 3),
                 new Outcome.Rejected(Outcome.Cause.INCONSISTENT, "", 0));
-        ByteString encoded = ByteString.copyFrom(OutcomeCodec.encode(outcomes));
+        ByteString encoded = OutcomeCodec.encode(outcomes);
 
         assertThat(OutcomeCodec.decode(encoded, 9)).isEqualTo(outcomes);
         assertThatThrownBy(() -> OutcomeCodec.decode(encoded, 2)).hasMessage("9 outcomes for 2 commands");
@@ -145,7 +147,9 @@ class CommandCodecTest {
                                         .setName("m")
                                         .setType(1)
                                         // a metric that says it has 2^32 - 1 bytes
-                                        .setMetrics(ByteString.copyFrom(new byte[] {34, -1, -1, -1, -1, 15})))))
+                                        .setMetrics(ByteString.copyFrom(new byte[] {34, -1, -1, -1, -1, 15}))
+                                        .build()
+                                        .toByteString())))
                 .build()
                 .toByteArray();
 

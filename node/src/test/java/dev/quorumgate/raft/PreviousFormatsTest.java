@@ -87,7 +87,8 @@ class PreviousFormatsTest {
                 LogEntry entry = LogEntry.parseDelimitedFrom(in);
                 long index = Long.parseLong(state.substring(0, state.indexOf(' ')));
                 Transition step = groups.apply(
-                        CommandCodec.decode(index, entry.toByteString().asReadOnlyByteBuffer()));
+                        CommandCodec.decode(index, entry.toByteString().asReadOnlyByteBuffer())
+                                .batch());
                 states.add(state(step));
                 groups = step.next();
             }
@@ -135,7 +136,8 @@ class PreviousFormatsTest {
         for (int i = 0; i < entries.size(); i++) {
             String state = states.get(i);
             long index = Long.parseLong(state.substring(0, state.indexOf(' ')));
-            batches.add(CommandCodec.decode(index, entries.get(i).toByteString().asReadOnlyByteBuffer()));
+            batches.add(CommandCodec.decode(index, entries.get(i).toByteString().asReadOnlyByteBuffer())
+                    .batch());
         }
         return batches;
     }
@@ -158,6 +160,6 @@ class PreviousFormatsTest {
         return at.appliedIndex() + " " + at.sequence() + " " + at.timeNanos() + " "
                 + HexFormat.of().toHexDigits(at.comparableHash()) + " "
                 + step.next().seriesCount() + " "
-                + HexFormat.of().formatHex(OutcomeCodec.encode(step.outcomes()));
+                + HexFormat.of().formatHex(OutcomeCodec.encode(step.outcomes()).toByteArray());
     }
 }

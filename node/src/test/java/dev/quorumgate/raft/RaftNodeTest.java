@@ -24,7 +24,6 @@ import dev.quorumgate.proto.log.LogEntry;
 import dev.quorumgate.store.CorruptStoreException;
 import dev.quorumgate.store.StoreLoader;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -155,7 +154,7 @@ class RaftNodeTest {
     void appliesARepeatedBatchOnce() throws Exception {
         byte[] entry =
                 CommandCodec.encode(List.of(CommandCodec.encode(TestPushes.failure(TestPushes.key("a"), "first"))));
-        Proposal proposal = new Proposal(uuid(), 1, entry);
+        Proposal proposal = new Proposal(new Proposal.Id(Proposal.newClientId(), 1), entry);
         node.propose(proposal, Duration.ZERO).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         long sequence = read().position().sequence();
 
@@ -174,7 +173,8 @@ class RaftNodeTest {
                 .build()
                 .toByteArray();
 
-        CompletableFuture<ProposeResult> proposed = node.proposeHere(new Proposal(uuid(), 1, fromTheFuture));
+        CompletableFuture<ProposeResult> proposed =
+                node.proposeHere(new Proposal(new Proposal.Id(Proposal.newClientId(), 1), fromTheFuture));
 
         await().until(() -> !faults.isEmpty());
         assertThat(faults.get(0))
@@ -216,7 +216,8 @@ class RaftNodeTest {
         byte[] fromTheFuture =
                 LogEntry.newBuilder().setFormatVersion(99).build().toByteArray();
 
-        ProposeResult result = node.propose(new Proposal(uuid(), 1, fromTheFuture), Duration.ZERO)
+        ProposeResult result = node.propose(
+                        new Proposal(new Proposal.Id(Proposal.newClientId(), 1), fromTheFuture), Duration.ZERO)
                 .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
 
         assertThat(result)
@@ -234,8 +235,9 @@ class RaftNodeTest {
         byte[] large = CommandCodec.encode(
                 List.of(CommandCodec.encode(TestPushes.failure(TestPushes.key("a"), "x".repeat(20 << 20)))));
 
-        ProposeResult result =
-                node.propose(new Proposal(uuid(), 1, large), Duration.ZERO).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        ProposeResult result = node.propose(
+                        new Proposal(new Proposal.Id(Proposal.newClientId(), 1), large), Duration.ZERO)
+                .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
 
         assertThat(result)
                 .isInstanceOfSatisfying(
@@ -430,13 +432,5 @@ class RaftNodeTest {
                 Files.delete(file);
             }
         }
-    }
-
-    private static byte[] uuid() {
-        UUID uuid = UUID.randomUUID();
-        return ByteBuffer.allocate(16)
-                .putLong(uuid.getMostSignificantBits())
-                .putLong(uuid.getLeastSignificantBits())
-                .array();
     }
 }

@@ -71,6 +71,23 @@ class SortedTreeTest {
     }
 
     @Test
+    void aHintFromAnotherTreeNeverChangesTheResult() {
+        Random random = new Random(3);
+        SortedTree<Integer, Integer> tree = SortedTree.empty(Comparator.naturalOrder());
+        SortedTree<Integer, Integer> older = tree;
+        for (int step = 0; step < 20_000; step++) {
+            int key = random.nextInt(4000);
+            TreePath<Integer, Integer> slot = tree.slotNear(key, older.slot(key - random.nextInt(3)));
+            assertThat(slot.value()).isEqualTo(tree.get(key));
+            SortedTree<Integer, Integer> next = slot.with(step);
+            assertThat(next.get(key)).isEqualTo(step);
+            assertThat(next.size()).isEqualTo(tree.with(key, step).size());
+            older = random.nextInt(200) == 0 ? tree : older;
+            tree = next;
+        }
+    }
+
+    @Test
     void findsAFewDifferencesWithoutComparingTheRest() {
         AtomicInteger comparisons = new AtomicInteger();
         SortedTree<Integer, String> before = SortedTree.empty((a, b) -> {
@@ -80,7 +97,8 @@ class SortedTreeTest {
         for (int key = 0; key < 100_000; key++) {
             before = before.with(key, "");
         }
-        SortedTree<Integer, String> after = before.with(500, "new").without(77_777).with(200_000, "added");
+        SortedTree<Integer, String> after =
+                before.with(500, "new").without(77_777).with(200_000, "added");
         comparisons.set(0);
         List<String> found = new ArrayList<>();
 

@@ -41,13 +41,13 @@ final class TextFamilies implements SampleFamilies<TextFamilyBuilder> {
 
     /** Whether earlier samples turn out to be parts of a summary or histogram of this name. */
     boolean hasPartsOf(String name, MetricType type) {
-        return isPart(name + SamplePart.SUM_SUFFIX, type.hasSumAndCount())
-                || isPart(name + SamplePart.COUNT_SUFFIX, type.hasSumAndCount())
-                || isPart(name + SamplePart.BUCKET_SUFFIX, type.hasBuckets());
+        return (type.hasSumAndCount()
+                        && (isPart(name + SamplePart.SUM_SUFFIX) || isPart(name + SamplePart.COUNT_SUFFIX)))
+                || (type.hasBuckets() && isPart(name + SamplePart.BUCKET_SUFFIX));
     }
 
-    private boolean isPart(String sampleName, boolean hasSuch) {
-        TextFamilyBuilder family = hasSuch ? bySampleName.get(sampleName) : null;
+    private boolean isPart(String sampleName) {
+        TextFamilyBuilder family = bySampleName.get(sampleName);
         return family != null
                 && family.name().equals(sampleName)
                 && family.hasSamples()

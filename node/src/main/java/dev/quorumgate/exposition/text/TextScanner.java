@@ -39,10 +39,11 @@ public final class TextScanner {
         if (position >= end) {
             return false;
         }
-        lineEnd = position;
-        while (lineEnd < end && body[lineEnd] != '\n') {
-            lineEnd++;
+        int lineFeed = position;
+        while (lineFeed < end && body[lineFeed] != '\n') {
+            lineFeed++;
         }
+        lineEnd = lineFeed;
         contentEnd = lineEnd;
         while (contentEnd > position && isPadding(body[contentEnd - 1])) {
             contentEnd--;

@@ -4,6 +4,7 @@ import dev.quorumgate.exposition.Decimals;
 import dev.quorumgate.exposition.GoQuote;
 import dev.quorumgate.exposition.MalformedPushException;
 import dev.quorumgate.exposition.NameRules;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the elements of lines: names of metrics and labels, label values, help texts and numbers. The syntax of a name is checked first,
@@ -12,6 +13,9 @@ import dev.quorumgate.exposition.NameRules;
 public final class TextStrings {
     private final TextScanner scanner;
     private final NameRules rules;
+
+    /** Was checked already. Most lines repeat the name of the line before. */
+    private @Nullable String lastMetricName;
 
     public TextStrings(TextScanner scanner, NameRules rules) {
         this.scanner = scanner;
@@ -72,9 +76,10 @@ public final class TextStrings {
     /** The token as metric name. */
     public String metricName(Token token) throws MalformedPushException {
         String name = token.text();
-        if (name == null || !rules.allowsMetric(name)) {
+        if (name == null || !(name.equals(lastMetricName) || rules.allowsMetric(name))) {
             throw scanner.error("invalid metric name ", token, ErrorHints.PLAIN_NAMES);
         }
+        lastMetricName = name;
         return name;
     }
 

@@ -5,9 +5,12 @@ import dev.quorumgate.exposition.NameRules;
 import dev.quorumgate.http.server.RequestException;
 import dev.quorumgate.http.server.RequestPath;
 import dev.quorumgate.model.GroupingKey;
+import dev.quorumgate.model.Label;
+import dev.quorumgate.model.Utf8Length;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -112,9 +115,9 @@ public final class GroupingKeyPath {
                     "too many grouping labels: " + labels.size() + ", the limit is " + GroupingKey.LABELS_MAX
                             + "\nlabels whose value differs between series belong to the metrics");
         }
-        Map<String, String> decoded = new TreeMap<>();
+        List<Label> decoded = new ArrayList<>(labels.size());
         for (Map.Entry<String, String> label : labels.entrySet()) {
-            decoded.put(label.getKey(), utf8(label.getKey(), label.getValue()));
+            decoded.add(new Label(label.getKey(), utf8(label.getKey(), label.getValue())));
         }
         return GroupingKey.of(decoded);
     }
@@ -212,6 +215,9 @@ public final class GroupingKeyPath {
 
     /** Decodes UTF-8; empty if it is malformed. */
     private static Optional<String> text(String bytes) {
+        if (Utf8Length.of(bytes) == bytes.length()) {
+            return Optional.of(bytes); // ASCII
+        }
         try {
             return Optional.of(StandardCharsets.UTF_8
                     .newDecoder()

@@ -2,6 +2,7 @@ package dev.quorumgate.http.push;
 
 import dev.quorumgate.groups.Command;
 import dev.quorumgate.groups.Outcome;
+import dev.quorumgate.http.server.AccessLog;
 import dev.quorumgate.http.server.Answer;
 import dev.quorumgate.http.server.Exchange;
 import dev.quorumgate.http.server.RequestException;
@@ -9,6 +10,7 @@ import dev.quorumgate.http.server.RequestPath;
 import dev.quorumgate.http.server.Route;
 import dev.quorumgate.model.GroupingKey;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 
 /** PUT and POST of a group: the response follows when the push is on disk on a majority. */
 public final class PushHandler implements Route {
@@ -34,7 +36,13 @@ public final class PushHandler implements Route {
         GroupingKey key = GroupingKeyPath.parse(path, reader.names());
         return reader.command(exchange, key, scope)
                 .thenCompose(command -> appender.append(exchange, command))
-                .thenAcceptAsync(outcome -> answer(exchange, key, outcome), exchange.pool());
+                .thenCompose(outcome ->
+                        CompletableFuture.runAsync(() -> answer(exchange, key, outcome), responder(exchange, outcome)));
+    }
+
+    /** The current thread, which serves all pushes, can send a small response without blocking. But a line in the log may block. */
+    private static Executor responder(Exchange exchange, Outcome outcome) {
+        return outcome instanceof Outcome.Rejected || AccessLog.isEnabled() ? exchange.pool() : Runnable::run;
     }
 
     private void answer(Exchange exchange, GroupingKey key, Outcome outcome) {

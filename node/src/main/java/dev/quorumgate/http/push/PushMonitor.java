@@ -7,10 +7,10 @@ import dev.quorumgate.http.server.RequestException;
 import dev.quorumgate.telemetry.NodeMetrics;
 import dev.quorumgate.telemetry.RefusalTally;
 import jakarta.servlet.http.HttpServletRequest;
-import java.util.Collections;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.eclipse.jetty.http.HttpField;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -77,11 +77,8 @@ public final class PushMonitor {
                 + (long) exchange.rawPath().length()
                 + request.getProtocol().length()
                 + Math.max(0, request.getContentLengthLong());
-        for (String name : Collections.list(request.getHeaderNames())) {
-            bytes += name.length();
-            for (String value : Collections.list(request.getHeaders(name))) {
-                bytes += value.length();
-            }
+        for (HttpField header : exchange.incoming().getHeaders()) {
+            bytes += header.getName().length() + header.getValue().length();
         }
         return bytes;
     }

@@ -6,6 +6,7 @@ import dev.quorumgate.webconfig.WebConfigFile;
 import io.javalin.Javalin;
 import io.javalin.compression.CompressionStrategy;
 import io.javalin.http.Context;
+import io.javalin.http.servlet.DefaultTasks;
 import io.javalin.util.JavalinException;
 import java.io.Closeable;
 import java.io.IOException;
@@ -25,6 +26,7 @@ import org.eclipse.jetty.server.ConnectionFactory;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
+import org.eclipse.jetty.server.LowResourceMonitor;
 import org.eclipse.jetty.server.NetworkConnectionLimit;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
@@ -96,6 +98,11 @@ public final class HttpServer implements Closeable {
             config.http.compressionStrategy = CompressionStrategy.NONE; // scrapes have rules of their own
             config.http.asyncTimeout = 0; // each future completes in time by itself
             config.jetty.threadPool = pool;
+            config.jetty.modifyServletContextHandler(
+                    context -> context.getSessionHandler().setUsingCookies(false));
+            config.unsafe.servletRequestLifecycle =
+                    List.of(DefaultTasks.INSTANCE.getBEFORE()); // the other stages have no handlers
+
             config.jetty.modifyHttpConfiguration(HttpServer::configure);
             config.jetty.modifyServer(server -> configure(server, auth));
             passed.ifPresentOrElse(
@@ -257,6 +264,9 @@ public final class HttpServer implements Closeable {
     }
 
     private static void configure(Server server, Handler.Wrapper auth) {
+        // Javalin adds these two, which work for each request and each second. Nothing reads their results.
+        server.setHandler((Handler) null);
+        server.removeBean(server.getBean(LowResourceMonitor.class));
         server.setRequestLog(new AccessLog());
         server.setStopTimeout(STOP_TIMEOUT.toMillis());
         server.insertHandler(new ServerWideOptions());

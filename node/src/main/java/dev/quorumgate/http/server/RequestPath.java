@@ -1,5 +1,6 @@
 package dev.quorumgate.http.server;
 
+import dev.quorumgate.model.Utf8Length;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -28,6 +29,9 @@ public record RequestPath(String decoded) {
             // The web server replaces bytes that it cannot decode with this character, so that different paths would
             // name one group.
             throw new RequestException(400, "invalid UTF-8 in the path; if U+FFFD itself is meant, percent-encode it");
+        }
+        if (raw.indexOf('%') < 0 && !raw.contains("/.") && raw.startsWith("/") && Utf8Length.of(raw) == raw.length()) {
+            return new RequestPath(raw); // nothing to decode or refuse
         }
         for (String component : raw.split("/", -1)) {
             if (component.equals(".") || component.equals("..")) {

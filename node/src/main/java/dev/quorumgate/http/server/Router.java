@@ -162,11 +162,12 @@ public final class Router {
         if (resource != null) {
             return Optional.of(resource);
         }
-        return areas.stream()
-                .filter(area -> area.paths().test(path))
-                .map(Resource.Area::resource)
-                .filter(there -> there.isThereFor(method))
-                .findFirst();
+        for (Resource.Area area : areas) {
+            if (area.paths().test(path) && area.resource().isThereFor(method)) {
+                return Optional.of(area.resource());
+            }
+        }
+        return Optional.empty();
     }
 
     private Optional<String> withoutTrailingSlash(RequestPath path) {

@@ -1,0 +1,60 @@
+package dev.quorumgate.raft;
+
+import com.google.protobuf.ByteString;
+import dev.quorumgate.groups.Outcome;
+import dev.quorumgate.proto.log.Origin;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The results of the batches that this node has applied recently, by which a leader recognizes a batch that is sent again. Every node
+ * has them, since any may become the leader. The thread that applies entries adds results; any thread may look for one.
+ */
+final class RecentResults {
+    private final long keptNanos;
+    private final Map<Proposal.Id, ByteString> results = new ConcurrentHashMap<>();
+    private final Deque<Applied> byAge = new ArrayDeque<>();
+
+    private record Applied(Proposal.Id id, long atNanos) {}
+
+    /** @param kept for how long a batch may be sent again */
+    RecentResults(Duration kept) {
+        this.keptNanos = kept.toNanos();
+    }
+
+    /**
+     * Adds the outcomes of an entry.
+     *
+     * @param origins its batches; empty if it is one batch, which has the id of the entry
+     */
+    void add(Proposal.Id entry, List<Origin> origins, List<Outcome> outcomes) {
+        if (origins.isEmpty()) {
+            keep(entry, outcomes);
+        }
+        int first = 0;
+        for (Origin origin : origins) {
+            int end = first + origin.getCommands();
+            keep(new Proposal.Id(origin.getClientId(), origin.getCallId()), outcomes.subList(first, end));
+            first = end;
+        }
+    }
+
+    private void keep(Proposal.Id id, List<Outcome> outcomes) {
+        long now = System.nanoTime();
+        results.put(id, OutcomeCodec.encode(outcomes));
+        byAge.add(new Applied(id, now));
+        for (Applied oldest = byAge.peek(); oldest != null && now - oldest.atNanos > keptNanos; oldest = byAge.peek()) {
+            byAge.remove();
+            results.remove(oldest.id);
+        }
+    }
+
+    Optional<ProposeResult> find(Proposal.Id id) {
+        return Optional.ofNullable(results.get(id)).map(ProposeResult.Applied::new);
+    }
+}
