@@ -1,19 +1,31 @@
 package dev.quorumgate.bench;
 
-import java.util.List;
+import java.io.IOException;
 
 /**
- * How much is measured.
+ * How long the benchmarks measure.
  *
- * @param groups numbers of groups held, rising; each group holds 12 series
- * @param rounds measurements of each kind, of which the median counts; in each round all subjects have their turn
- * @param secondsEach length of one measurement under load
- * @param warmUpSeconds load before the first measurement
- * @param faults how often the leader is killed
+ * @param rounds measurements of each kind, of which the median counts; the subjects take turns in each round
+ * @param scale factor for all times and numbers of groups
  */
-record Plan(List<Integer> groups, int rounds, double secondsEach, double warmUpSeconds, int faults) {
-    static final Plan FULL = new Plan(List.of(1_000, 10_000, 100_000), 3, 4, 15, 5);
+record Plan(int rounds, double scale) {
+    static final Plan FULL = new Plan(3, 1);
 
-    /** Says whether everything works, little of how fast. */
-    static final Plan QUICK = new Plan(List.of(100, 1_000), 1, 1, 1, 1);
+    /** Shows that everything works. Its figures mean little. */
+    static final Plan QUICK = new Plan(1, 0.1);
+
+    static final int CLIENTS = 64;
+
+    double seconds(double full) {
+        return full * scale;
+    }
+
+    int groups(int full) {
+        return (int) (full * scale);
+    }
+
+    /** Pushes to 1,000 groups over all connections, each as fast as it is answered. */
+    PushLoad.Result saturate(Subject subject, double fullSeconds) throws IOException, InterruptedException {
+        return new PushLoad(subject, groups(1_000)).run(CLIENTS, seconds(fullSeconds));
+    }
 }

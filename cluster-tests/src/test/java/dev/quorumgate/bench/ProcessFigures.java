@@ -12,6 +12,9 @@ final class ProcessFigures {
     /** Of /proc/PID/stat, counted from the field after the name. */
     private static final int USER_TICKS = 11;
 
+    /** Of the first line of /proc/stat. */
+    private static final int STOLEN_TICKS = 8;
+
     private ProcessFigures() {}
 
     static double residentMib(long pid) throws IOException {
@@ -24,8 +27,18 @@ final class ProcessFigures {
         throw new IOException("process " + pid + " has no VmRSS");
     }
 
-    /** User and system time since its start. */
-    static double cpuSeconds(long pid) throws IOException {
+    /** The time that the host of this virtual machine has taken from all of its cores so far. */
+    static double stolenSeconds() throws IOException {
+        return Long.parseLong(Files.readAllLines(Path.of("/proc/stat")).get(0).split(" +", -1)[STOLEN_TICKS])
+                / TICKS_PER_SECOND;
+    }
+
+    /** User and system time since its start. For strace, that of the traced process. */
+    static double cpuSeconds(long started) throws IOException {
+        long pid = ProcessHandle.of(started)
+                .flatMap(process -> process.children().findFirst())
+                .map(ProcessHandle::pid)
+                .orElse(started);
         String stat = Files.readString(Path.of("/proc", Long.toString(pid), "stat"));
         // The name may have anything in it, also blanks and parentheses.
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);

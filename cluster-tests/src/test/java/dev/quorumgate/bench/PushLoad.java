@@ -1,7 +1,6 @@
 package dev.quorumgate.bench;
 
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,20 +17,21 @@ final class PushLoad {
     private static final int FAMILIES = 10;
     private static final long LATENCY_MICROS_MAX = TimeUnit.MINUTES.toMicros(10);
 
-    private final List<InetSocketAddress> nodes;
+    private final Subject subject;
     private final int groups;
 
-    PushLoad(List<InetSocketAddress> nodes, int groups) {
-        this.nodes = nodes;
+    PushLoad(Subject subject, int groups) {
+        this.subject = subject;
         this.groups = groups;
     }
 
     /**
-     * What came of it.
+     * The result of a run in which all pushes succeeded.
      *
      * @param latencies in microseconds
+     * @param cpuMicros processor time of all processes of the subject, for each push
      */
-    record Result(double perSecond, Histogram latencies, long failures) {
+    record Result(double perSecond, Histogram latencies, double cpuMicros) {
         double p50Millis() {
             return latencies.getValueAtPercentile(50) / 1000.0;
         }
@@ -53,19 +53,14 @@ final class PushLoad {
 
     /** Pushes to each group once, so that all of them exist. */
     void fill(int clients) throws IOException, InterruptedException {
-        fill(clients, groups);
-    }
-
-    /** Pushes to the first so many groups once. */
-    void fill(int clients, int count) throws IOException, InterruptedException {
         ExecutorService threads = Executors.newFixedThreadPool(clients);
         List<Future<?>> all = new ArrayList<>();
         for (int client = 0; client < clients; client++) {
             int first = client;
             all.add(threads.submit(() -> {
-                try (RawHttp http = new RawHttp(nodes.get(first % nodes.size()))) {
+                try (RawHttp http = subject.connect(first)) {
                     Random random = new Random(first);
-                    for (int group = first; group < count; group += clients) {
+                    for (int group = first; group < groups; group += clients) {
                         requireSuccess(http.send(push(group, random)));
                     }
                 }
@@ -79,16 +74,16 @@ final class PushLoad {
         ExecutorService threads = Executors.newFixedThreadPool(clients);
         List<Future<?>> all = new ArrayList<>();
         Histogram latencies = new Histogram(LATENCY_MICROS_MAX, 3);
-        long[] failures = new long[1];
+        double cpuBefore = subject.cpuSeconds();
         long begun = System.nanoTime();
         long end = begun + (long) (seconds * 1e9);
         for (int client = 0; client < clients; client++) {
             int number = client;
             all.add(threads.submit(() -> {
                 Histogram own = new Histogram(LATENCY_MICROS_MAX, 3);
-                long failed = 0;
+
                 Random random = new Random(number + 1000);
-                try (RawHttp http = new RawHttp(nodes.get(number % nodes.size()))) {
+                try (RawHttp http = subject.connect(number)) {
                     long next = begun + (long) (pauseSeconds * 1e9 * number / clients);
                     while (System.nanoTime() < end) {
                         if (pauseSeconds > 0) {
@@ -97,30 +92,34 @@ final class PushLoad {
                             next = System.nanoTime();
                         }
                         byte[] request = push(random.nextInt(groups), random);
-                        int status = http.send(request).status();
+                        requireSuccess(http.send(request));
                         // At a steady rate, the time counts from when the push was due, because a stall delays all
                         // later ones.
                         own.recordValue(Math.min(LATENCY_MICROS_MAX, (System.nanoTime() - next) / 1000));
-                        failed += status == 200 || status == 202 ? 0 : 1;
+
                         next += (long) (pauseSeconds * 1e9);
                     }
                 }
                 synchronized (latencies) {
                     latencies.add(own);
-                    failures[0] += failed;
                 }
                 return null;
             }));
         }
         join(threads, all);
         double took = (System.nanoTime() - begun) / 1e9;
-        return new Result(latencies.getTotalCount() / took, latencies, failures[0]);
+        return new Result(
+                latencies.getTotalCount() / took,
+                latencies,
+                (subject.cpuSeconds() - cpuBefore) * 1e6 / latencies.getTotalCount());
     }
 
-    private static byte[] push(int group, Random random) {
-        StringBuilder body = new StringBuilder(FAMILIES * 40);
+    private byte[] push(int group, Random random) {
+        StringBuilder body = new StringBuilder(FAMILIES * 128);
         for (int family = 0; family < FAMILIES; family++) {
-            body.append("# TYPE batch_metric_")
+            body.append("# HELP batch_metric_")
+                    .append(family)
+                    .append(" Records that the last run has read.\n# TYPE batch_metric_")
                     .append(family)
                     .append(" gauge\nbatch_metric_")
                     .append(family)
@@ -131,7 +130,7 @@ final class PushLoad {
                     .append('\n');
         }
         byte[] bytes = body.toString().getBytes(StandardCharsets.US_ASCII);
-        return RawHttp.put("/metrics/job/batch/instance/host-" + group, bytes, bytes.length);
+        return subject.push(group, bytes);
     }
 
     private static void requireSuccess(RawHttp.Answer answer) {

@@ -1,71 +1,79 @@
 package dev.quorumgate.bench;
 
 import dev.quorumgate.clustertests.harness.Build;
-import dev.quorumgate.clustertests.harness.ClusterNode;
+import dev.quorumgate.clustertests.harness.Certificates;
 import dev.quorumgate.clustertests.harness.Program;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
 import java.io.IOException;
-import java.net.InetAddress;
+import java.io.InputStream;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
 import java.util.List;
+import javax.net.SocketFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
 
 /** Nodes of this checkout, started as the README says and with no flag that a user would not set. */
-final class QuorumgateSubject implements Subject {
-    private static final int FILLING_CLIENTS = 16;
-
+record QuorumgateSubject(TestCluster cluster, SocketFactory sockets) implements Subject {
     private static final Program AS_SHIPPED =
             temporary -> List.of(Build.root().resolve("scripts/quorumgate").toString(), "serve");
 
-    private final String name;
-    private final TestCluster cluster;
-
-    private QuorumgateSubject(String name, TestCluster cluster) {
-        this.name = name;
-        this.cluster = cluster;
+    /** @param prefix of the command of each node */
+    static QuorumgateSubject start(TestRun run, int nodes, List<String> prefix)
+            throws IOException, InterruptedException {
+        TestCluster.Builder builder = run.cluster().nodes(nodes);
+        for (int node = 1; node <= nodes; node++) {
+            builder.prefixOf("n" + node, prefix);
+        }
+        return start(builder, SocketFactory.getDefault());
     }
 
-    static QuorumgateSubject start(TestRun run, int nodes) throws IOException, InterruptedException {
-        TestCluster cluster = run.cluster()
-                .nodes(nodes)
-                .program(AS_SHIPPED)
-                .flagsOfTheProduct()
-                .flags("--log.level=warn")
-                .start();
-        return new QuorumgateSubject(nodes == 1 ? "1 node" : nodes + " nodes", cluster);
+    private static QuorumgateSubject start(TestCluster.Builder builder, SocketFactory sockets)
+            throws IOException, InterruptedException {
+        QuorumgateSubject subject = new QuorumgateSubject(
+                builder.program(AS_SHIPPED)
+                        .flagsOfTheProduct()
+                        .flags("--log.level=warn")
+                        .build(),
+                sockets);
+        subject.cluster.startAll();
+        subject.awaitReady("/-/ready");
+        return subject;
     }
 
-    TestCluster cluster() {
-        return cluster;
-    }
-
-    @Override
-    public String name() {
-        return name;
+    /** Starts one node that serves HTTPS. */
+    static QuorumgateSubject startWithTls(TestRun run)
+            throws IOException, InterruptedException, GeneralSecurityException {
+        Certificates certificates = Certificates.make(run.folder("tls"), "node");
+        Path config = Files.writeString(
+                run.folder("tls").resolve("web.yml"), "tls_server_config: {cert_file: node.crt, key_file: node.key}\n");
+        KeyStore authorities = KeyStore.getInstance(KeyStore.getDefaultType());
+        authorities.load(null, null);
+        try (InputStream pem = Files.newInputStream(certificates.authority())) {
+            authorities.setCertificateEntry(
+                    "ca", CertificateFactory.getInstance("X.509").generateCertificate(pem));
+        }
+        TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        trust.init(authorities);
+        SSLContext tls = SSLContext.getInstance("TLS");
+        tls.init(null, trust.getTrustManagers(), null);
+        return start(run.cluster().nodes(1).flagsOf("n1", "--web.config.file=" + config), tls.getSocketFactory());
     }
 
     @Override
     public List<InetSocketAddress> addresses() {
-        return cluster.all().stream().map(QuorumgateSubject::address).toList();
-    }
-
-    static InetSocketAddress address(ClusterNode node) {
-        return new InetSocketAddress(
-                InetAddress.getLoopbackAddress(), node.address().httpPort());
-    }
-
-    @Override
-    public void hold(int groups) throws Exception {
-        new PushLoad(addresses(), groups).fill(FILLING_CLIENTS);
+        return cluster.running().stream()
+                .map(node -> Subject.loopback(node.address().httpPort()))
+                .toList();
     }
 
     @Override
     public List<Long> pids() {
         return cluster.running().stream().map(node -> node.process().pid()).toList();
-    }
-
-    @Override
-    public boolean isSlowWhenFull() {
-        return false;
     }
 }

@@ -8,16 +8,18 @@ import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import javax.net.SocketFactory;
 
 /** One kept-alive connection, with as little work as can be: the load comes from the same cores as what it measures. */
 final class RawHttp implements Closeable {
     private static final int TIMEOUT_MILLIS = 120_000;
 
-    private final Socket socket = new Socket();
+    private final Socket socket;
     private final InputStream in;
     private final byte[] scratch = new byte[64 << 10];
 
-    RawHttp(InetSocketAddress address) throws IOException {
+    RawHttp(InetSocketAddress address, SocketFactory sockets) throws IOException {
+        socket = sockets.createSocket();
         socket.setTcpNoDelay(true);
         socket.setSoTimeout(TIMEOUT_MILLIS);
         socket.connect(address, TIMEOUT_MILLIS);
@@ -68,8 +70,9 @@ final class RawHttp implements Closeable {
                 .getBytes(StandardCharsets.US_ASCII);
     }
 
-    static byte[] put(String path, byte[] body, int length) {
-        byte[] head = ("PUT " + path + " HTTP/1.1\r\nHost: bench\r\nContent-Length: " + length + "\r\n\r\n")
+    static byte[] withBody(String method, String path, byte[] body) {
+        int length = body.length;
+        byte[] head = (method + " " + path + " HTTP/1.1\r\nHost: bench\r\nContent-Length: " + length + "\r\n\r\n")
                 .getBytes(StandardCharsets.US_ASCII);
         byte[] request = new byte[head.length + length];
         System.arraycopy(head, 0, request, 0, head.length);

@@ -1,8 +1,6 @@
 package dev.quorumgate.bench;
 
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -14,11 +12,12 @@ final class ScrapeLoad {
     private static final byte[] IDENTITY = RawHttp.get("/metrics");
     private static final byte[] GZIP = RawHttp.get("/metrics", "Accept-Encoding: gzip");
 
-    private final List<InetSocketAddress> nodes;
+    private final Subject subject;
     private int turn;
+    private long bytes;
 
-    ScrapeLoad(List<InetSocketAddress> nodes) {
-        this.nodes = nodes;
+    ScrapeLoad(Subject subject) {
+        this.subject = subject;
     }
 
     /** Seconds that one took until its last byte was there. */
@@ -28,6 +27,11 @@ final class ScrapeLoad {
 
     double gzip() throws IOException {
         return once(GZIP);
+    }
+
+    /** The size of the latest response. */
+    long bytes() {
+        return bytes;
     }
 
     /** Does {@code work} while it scrapes each second, as a Prometheus would. */
@@ -55,13 +59,14 @@ final class ScrapeLoad {
     }
 
     private double once(byte[] request) throws IOException {
-        try (RawHttp http = new RawHttp(nodes.get(turn++ % nodes.size()))) {
+        try (RawHttp http = subject.connect(turn++)) {
             long begun = System.nanoTime();
             RawHttp.Answer answer = http.send(request);
             double seconds = (System.nanoTime() - begun) / 1e9;
             if (answer.status() != 200 || answer.bodyBytes() == 0) {
                 throw new IOException("a scrape was answered with " + answer);
             }
+            bytes = answer.bodyBytes();
             return seconds;
         }
     }

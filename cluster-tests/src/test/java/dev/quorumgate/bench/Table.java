@@ -19,7 +19,13 @@ final class Table {
         this.columns = Arrays.asList(columns);
     }
 
+    List<String> columns() {
+        return columns;
+    }
+
+    /** Adds a measurement, and shows it as progress. */
     void add(String row, String column, double value) {
+        System.err.println("bench: " + column + ": " + row + ": " + number(value));
         rows.computeIfAbsent(row, name -> new LinkedHashMap<>())
                 .computeIfAbsent(column, name -> new ArrayList<>())
                 .add(value);

@@ -3,9 +3,13 @@ package dev.quorumgate.clustertests.harness;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Makes a node wait whenever it has the disk confirm a write. Needs {@code strace}. */
 public final class SlowDisk {
@@ -22,7 +26,7 @@ public final class SlowDisk {
                 "-e",
                 "trace=fdatasync",
                 "-e",
-                "inject=fdatasync:delay_enter=" + TimeUnit.NANOSECONDS.toMicros(eachSync.toNanos()),
+                delay(eachSync),
                 "-o",
                 "/dev/null");
         Shell.Result tried = Shell.run(List.of("strace", "-f", "-qq", "--seccomp-bpf", "-o", "/dev/null", "true"));
@@ -30,5 +34,37 @@ public final class SlowDisk {
                 tried.succeeded(),
                 "skipped: no process can be traced here: " + tried.output().strip());
         return prefix;
+    }
+
+    /** Slows the log of a running node until {@code run} ends. Only the thread that writes the log is traced. */
+    public static void attach(TestRun run, long pid, Duration eachSync) throws IOException, InterruptedException {
+        String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+        Matcher writer = Pattern.compile("SegmentedRaftLogWorker\" .* nid=(\\w+)")
+                .matcher(Shell.require(List.of(jcmd, Long.toString(pid), "Thread.print")));
+        if (!writer.find()) {
+            throw new IOException("process " + pid + " has no thread that writes a Raft log");
+        }
+        String thread = Long.decode(writer.group(1)).toString();
+        run.process(
+                        "strace-" + pid,
+                        List.of(
+                                "strace",
+                                "-qq",
+                                "-p",
+                                thread,
+                                "-e",
+                                "trace=fdatasync",
+                                "-e",
+                                delay(eachSync),
+                                "-o",
+                                "/dev/null"))
+                .start();
+        Waiting.until(
+                "strace is attached, which may need root",
+                () -> !Files.readAllLines(Path.of("/proc", thread, "status")).contains("TracerPid:\t0"));
+    }
+
+    private static String delay(Duration eachSync) {
+        return "inject=fdatasync:delay_enter=" + TimeUnit.NANOSECONDS.toMicros(eachSync.toNanos());
     }
 }

@@ -1,0 +1,86 @@
+package dev.quorumgate.bench;
+
+import dev.quorumgate.clustertests.harness.ClusterNode;
+import dev.quorumgate.clustertests.harness.SlowDisk;
+import dev.quorumgate.clustertests.harness.TestRun;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+/** Compares three nodes with three members of etcd: cold and warm, on the disk of this machine and on a slower one. */
+final class ClusterBench {
+    private static final Duration SLOW_SYNC = Duration.ofMillis(2);
+    private static final double COLD_SECONDS = 10;
+    private static final double WARM_UP_SECONDS = 130;
+    private static final String OURS = "3 nodes";
+
+    private final Plan plan;
+    private final Table table = new Table("etcd", OURS, "etcd");
+
+    ClusterBench(Plan plan) {
+        this.plan = plan;
+    }
+
+    Table run() throws IOException, InterruptedException {
+        List<String> slowDisk = SlowDisk.prefix(SLOW_SYNC);
+        try (TestRun run = new TestRun(Path.of("bench/three"))) {
+            QuorumgateSubject nodes = onThisDisk(run);
+            try (TestRun slow = new TestRun(Path.of("bench/slow"))) {
+                Subject etcd = EtcdSubject.start(slow, slowDisk);
+                cold("slow disk, ", "etcd", etcd);
+                for (long pid : nodes.pids()) {
+                    SlowDisk.attach(slow, pid, SLOW_SYNC);
+                }
+                new Pair(plan, table, nodes, etcd).pushes("slow disk, warm");
+            }
+            killLeaders(nodes);
+        }
+        try (TestRun run = new TestRun(Path.of("bench/three-slow"))) {
+            cold("slow disk, ", OURS, QuorumgateSubject.start(run, 3, slowDisk));
+        }
+        return table;
+    }
+
+    /** Returns the nodes, which are warm by then. */
+    private QuorumgateSubject onThisDisk(TestRun ofNodes) throws IOException, InterruptedException {
+        try (TestRun run = new TestRun(Path.of("bench/etcd"))) {
+            Subject etcd = EtcdSubject.start(run, List.of());
+            plan.saturate(etcd, COLD_SECONDS); // warms up the JVM of the load
+        }
+        try (TestRun run = new TestRun(Path.of("bench/etcd"))) {
+            Subject etcd = EtcdSubject.start(run, List.of());
+            cold("", "etcd", etcd);
+            QuorumgateSubject nodes = QuorumgateSubject.start(ofNodes, 3, List.of());
+            cold("", OURS, nodes);
+            table.add(
+                    "pushes/s, next %.0f s".formatted(plan.seconds(COLD_SECONDS)),
+                    OURS,
+                    plan.saturate(nodes, COLD_SECONDS).perSecond());
+            plan.saturate(nodes, WARM_UP_SECONDS);
+            Pair pair = new Pair(plan, table, nodes, etcd);
+            pair.pushes("warm");
+            pair.idle();
+            return nodes;
+        }
+    }
+
+    private void cold(String condition, String column, Subject subject) throws IOException, InterruptedException {
+        table.add(
+                "pushes/s, %sfirst %.0f s".formatted(condition, plan.seconds(COLD_SECONDS)),
+                column,
+                plan.saturate(subject, COLD_SECONDS).perSecond());
+    }
+
+    private void killLeaders(QuorumgateSubject nodes) throws IOException, InterruptedException {
+        for (int round = 0; round < plan.rounds(); round++) {
+            ClusterNode leader = nodes.cluster().leader();
+            long killed = System.nanoTime();
+            leader.kill();
+            new PushLoad(nodes, 1).fill(1);
+            table.add("from the kill of the leader to the next push, s", OURS, (System.nanoTime() - killed) / 1e9);
+            leader.start();
+            nodes.cluster().awaitAllReady();
+        }
+    }
+}

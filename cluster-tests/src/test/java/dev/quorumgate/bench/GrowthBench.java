@@ -1,0 +1,72 @@
+package dev.quorumgate.bench;
+
+import dev.quorumgate.clustertests.harness.ClusterNode;
+import dev.quorumgate.clustertests.harness.TestCluster;
+import dev.quorumgate.clustertests.harness.TestRun;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** Measures one node with more and more groups of 12 series. */
+record GrowthBench(Plan plan, Table table, QuorumgateSubject node, int groups) {
+    private static final double ROUND_SECONDS = 5;
+
+    /** An idle node returns unused heap within this time. */
+    private static final double SHRINK_SECONDS = 130;
+
+    static Table run(Plan plan) throws IOException, InterruptedException {
+        List<Integer> sizes = List.of(plan.groups(1_000), plan.groups(10_000), plan.groups(100_000));
+        Table table = new Table(
+                column(sizes.get(0)), sizes.stream().map(GrowthBench::column).toArray(String[]::new));
+        try (TestRun run = new TestRun(Path.of("bench/growth"))) {
+            QuorumgateSubject node = QuorumgateSubject.start(run, 1, List.of());
+            plan.saturate(node, NodeBench.WARM_UP_SECONDS);
+            for (int groups : sizes) {
+                new GrowthBench(plan, table, node, groups).measure();
+            }
+            new GrowthBench(plan, table, node, sizes.get(sizes.size() - 1)).restAndRestart();
+        }
+        return table;
+    }
+
+    private void measure() throws IOException, InterruptedException {
+        PushLoad load = new PushLoad(node, groups);
+        load.fill(Plan.CLIENTS);
+        for (int round = 0; round < plan.rounds(); round++) {
+            PushLoad.Result result = load.run(Plan.CLIENTS, plan.seconds(ROUND_SECONDS));
+            add("pushes/s", result.perSecond());
+            add("CPU for a push, µs", result.cpuMicros());
+        }
+        add("push p50, one client, ms", load.run(1, plan.seconds(ROUND_SECONDS)).p50Millis());
+        ScrapeLoad scrapes = new ScrapeLoad(node);
+        add("gzip scrape, all groups changed, ms", scrapes.gzip() * 1e3);
+        for (int round = 0; round < plan.rounds(); round++) {
+            new PushLoad(node, groups / 100).fill(Plan.CLIENTS);
+            add("gzip scrape, 1 % changed, ms", scrapes.gzip() * 1e3);
+            add("gzip scrape, unchanged, ms", scrapes.gzip() * 1e3);
+            add("plain scrape, unchanged, ms", scrapes.identity() * 1e3);
+            add("first byte of the web page, ms", new PageLoad(node).open().firstByteSeconds() * 1e3);
+        }
+        add("memory after the load, MiB", ProcessFigures.residentMib(node.pids().get(0)));
+    }
+
+    private void restAndRestart() throws IOException, InterruptedException {
+        TimeUnit.SECONDS.sleep((long) plan.seconds(SHRINK_SECONDS));
+        add("memory when idle, MiB", ProcessFigures.residentMib(node.pids().get(0)));
+        ClusterNode only = node.cluster().node("n1");
+        only.process().stop();
+        long begun = System.nanoTime();
+        only.start();
+        TestCluster.awaitReady(only);
+        add("start until ready, s", (System.nanoTime() - begun) / 1e9);
+    }
+
+    private void add(String row, double value) {
+        table.add(row, column(groups), value);
+    }
+
+    private static String column(int groups) {
+        return "%,d groups".formatted(groups);
+    }
+}

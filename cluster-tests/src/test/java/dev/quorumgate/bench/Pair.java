@@ -1,0 +1,47 @@
+package dev.quorumgate.bench;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** Two subjects that are measured in turn, so that other work on the machine affects both. */
+record Pair(Plan plan, Table table, Subject ours, Subject reference) {
+    private static final double ROUND_SECONDS = 4;
+    private static final double IDLE_SECONDS = 15;
+
+    List<Subject> both() {
+        return List.of(ours, reference);
+    }
+
+    void add(String row, Subject subject, double value) {
+        table.add(row, table.columns().get(both().indexOf(subject)), value);
+    }
+
+    /** Measures the rate and the processor time of pushes. */
+    void pushes(String condition) throws IOException, InterruptedException {
+        for (int round = 0; round < plan.rounds(); round++) {
+            for (Subject subject : both()) {
+                PushLoad.Result result = plan.saturate(subject, ROUND_SECONDS);
+                add("pushes/s, " + condition, subject, result.perSecond());
+                add("CPU for a push, " + condition + ", µs", subject, result.cpuMicros());
+            }
+        }
+    }
+
+    /** Measures the processor time without requests. */
+    void idle() throws IOException, InterruptedException {
+        double seconds = plan.seconds(IDLE_SECONDS);
+        double[] before = {ours.cpuSeconds(), reference.cpuSeconds()};
+        TimeUnit.MILLISECONDS.sleep((long) (seconds * 1e3));
+        for (int i = 0; i < before.length; i++) {
+            Subject subject = both().get(i);
+            add(
+                    "idle, % of a core for each process",
+                    subject,
+                    100
+                            * (subject.cpuSeconds() - before[i])
+                            / seconds
+                            / subject.pids().size());
+        }
+    }
+}
