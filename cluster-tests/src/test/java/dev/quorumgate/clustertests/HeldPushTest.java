@@ -79,6 +79,8 @@ class HeldPushTest {
         long before = index(cluster.awaitEqualStates());
         double term = leader.gateway().nodeMetrics().valueOf("quorumgate_raft_term");
 
+        // Otherwise the third node would forward the push, and return the answer.
+        network.cutOneWay(cluster.followers().get(1), follower);
         network.cutOneWay(leader, follower);
         CompletableFuture<Answer> push = follower.gateway().pushAsync("/job/held", "held 2\n");
         Waiting.until("the leader has applied the push", () -> value(leader, "held{instance=\"\",job=\"held\"}") == 2);

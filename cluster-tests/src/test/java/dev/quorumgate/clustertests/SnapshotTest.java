@@ -100,7 +100,7 @@ class SnapshotTest {
 
         scenario.endAndCheck();
         assertThat(Folders.filesBelow(away.storage().resolve("raft")))
-                .noneMatch(file -> file.toString().contains("/tmp/"));
+                .noneMatch(file -> away.storage().relativize(file).toString().contains("/tmp/"));
     }
 
     /** Text that RocksDB cannot compress. */
