@@ -71,8 +71,10 @@ class HeldPushTest {
     @Test
     void appliesAPushOnceWhenTheReplyBetweenNodesIsLost(TestRun run) throws Exception {
         NamespaceNetwork network = NamespaceNetwork.create(run);
-        TestCluster cluster =
-                run.cluster().network(network).flags(TestCluster.NO_ELECTION).start();
+        TestCluster cluster = run.cluster()
+                .network(network)
+                .flags(TestCluster.NO_ELECTION, "--push.timeout=30s") // longer than the cut
+                .start();
         ClusterNode leader = cluster.leader();
         ClusterNode follower = cluster.followers().get(0);
         assertThat(follower.gateway().push("/job/held", "held 1\n").status()).isEqualTo(200);
