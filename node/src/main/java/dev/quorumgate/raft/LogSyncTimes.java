@@ -1,5 +1,6 @@
 package dev.quorumgate.raft;
 
+import dev.quorumgate.concurrent.Moment;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -10,18 +11,21 @@ import org.apache.ratis.server.metrics.SegmentedRaftLogMetrics;
 import org.apache.ratis.thirdparty.com.codahale.metrics.Timer;
 
 /** The times that the disk needs to confirm writes of the log. Ratis measures them in its own registry. */
-record LogSyncTimes(long count, Duration median, Duration p99) {
-    static final LogSyncTimes NONE = new LogSyncTimes(0, Duration.ZERO, Duration.ZERO);
+record LogSyncTimes(long count, Duration median, Duration p99, Moment taken) {
+    static final LogSyncTimes NONE = new LogSyncTimes(0, Duration.ZERO, Duration.ZERO, Moment.now());
+
+    /** Quantiles also change without writes, as old samples lose their weight. */
+    private static final Duration KEPT = Duration.ofSeconds(10);
 
     /**
-     * Returns the current times, which are these if nothing was written since. Quantiles are too expensive for an idle node to compute
-     * several times a second.
+     * Returns the current times, which are these if they are recent and nothing was written since. Quantiles are too expensive for an idle
+     * node to compute several times a second.
      *
      * @param member Ratis's name of this node in the group
      */
     LogSyncTimes updated(String member) {
         return timer(member)
-                .filter(timer -> timer.getCount() != count)
+                .filter(timer -> timer.getCount() != count || taken.isPast(KEPT))
                 .map(LogSyncTimes::of)
                 .orElse(this);
     }
@@ -30,7 +34,10 @@ record LogSyncTimes(long count, Duration median, Duration p99) {
         long count = timer.getCount();
         var times = timer.getSnapshot();
         return new LogSyncTimes(
-                count, Duration.ofNanos((long) times.getMedian()), Duration.ofNanos((long) times.get99thPercentile()));
+                count,
+                Duration.ofNanos((long) times.getMedian()),
+                Duration.ofNanos((long) times.get99thPercentile()),
+                Moment.now());
     }
 
     private static Optional<Timer> timer(String member) {
