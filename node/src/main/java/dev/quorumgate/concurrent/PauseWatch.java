@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PauseWatch {
     private static final Duration PAUSE_MIN = Duration.ofSeconds(1);
-    private static final long LOOK_MILLIS = 100;
+    private static final long LOOK_MILLIS = 250;
 
     private static final PauseWatch OF_THIS_PROCESS = started();
 

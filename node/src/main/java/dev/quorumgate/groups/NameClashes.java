@@ -17,9 +17,7 @@ import java.util.Map;
  */
 final class NameClashes {
     private static final String BUCKET = "_bucket";
-    private static final String COUNT = "_count";
-    private static final String SUM = "_sum";
-    private static final List<String> SUFFIXES = List.of(COUNT, SUM, BUCKET);
+    private static final List<String> SUFFIXES = List.of("_count", "_sum", BUCKET);
 
     private NameClashes() {}
 
@@ -28,9 +26,6 @@ final class NameClashes {
 
     /** Returns the families in {@code types} that collide with one of this name and type, sorted by name. */
     static List<Colliding> of(String name, MetricType type, Map<String, MetricType> types) {
-        if (!type.hasSumAndCount() && !name.endsWith(COUNT) && !name.endsWith(SUM) && !name.endsWith(BUCKET)) {
-            return List.of();
-        }
         List<Colliding> colliding = new ArrayList<>();
         for (Related other : related(name, type)) {
             MetricType otherType = types.get(other.name);

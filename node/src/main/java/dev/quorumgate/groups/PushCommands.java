@@ -8,7 +8,6 @@ import dev.quorumgate.model.MetricType;
 import dev.quorumgate.model.PushedFamily;
 import dev.quorumgate.model.PushedMetric;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -153,11 +152,7 @@ public final class PushCommands {
             }
         }
         labels.addAll(sorted.subList(next, sorted.size()));
-        int instance = Collections.binarySearch(labels, TimeFamilies.NO_INSTANCE, Label.BY_NAME);
-        if (instance < 0) {
-            labels.add(-instance - 1, TimeFamilies.NO_INSTANCE);
-        }
-        return labels;
+        return TimeFamilies.withInstance(labels);
     }
 
     private void checkMetric(PushedFamily family, PushedMetric metric) {

@@ -53,11 +53,16 @@ public final class TimeFamilies {
 
     /** Returns the sorted labels of the two series of a group. */
     static List<Label> labels(GroupingKey key) {
-        int instance = Collections.binarySearch(key.labels(), NO_INSTANCE, Label.BY_NAME);
+        return withInstance(key.labels());
+    }
+
+    /** Returns sorted labels with an empty instance, unless they have one. */
+    static List<Label> withInstance(List<Label> sorted) {
+        int instance = Collections.binarySearch(sorted, NO_INSTANCE, Label.BY_NAME);
         if (instance >= 0) {
-            return key.labels();
+            return sorted;
         }
-        List<Label> labels = new ArrayList<>(key.labels());
+        List<Label> labels = new ArrayList<>(sorted);
         labels.add(-instance - 1, NO_INSTANCE);
         return List.copyOf(labels);
     }

@@ -9,10 +9,11 @@ public final class Utf16 {
 
     /** Returns whether each surrogate has its other half. */
     public static boolean isWellFormed(String text) {
-        char[] units = text.toCharArray(); // several times as fast as charAt without the optimizing compiler
-        for (int i = 0; i < units.length; i++) {
-            if (Character.isSurrogate(units[i])) {
-                boolean pair = i + 1 < units.length && Character.isSurrogatePair(units[i], units[i + 1]);
+        for (int i = 0; i < text.length(); i++) {
+            if (Character.isSurrogate(text.charAt(i))) {
+                boolean pair = Character.isHighSurrogate(text.charAt(i))
+                        && i + 1 < text.length()
+                        && Character.isLowSurrogate(text.charAt(i + 1));
                 if (!pair) {
                     return false;
                 }

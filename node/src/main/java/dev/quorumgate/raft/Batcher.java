@@ -230,7 +230,8 @@ final class Batcher implements CommandLog, AutoCloseable {
         }
         // While commands wait, a timer or the end of a batch wakes this thread anyway.
         int enough = inFlight > 0 ? Linger.ENOUGH_COMMANDS : Math.min(linger.expected(), Linger.ENOUGH_COMMANDS);
-        arrivals.wakeAt(waiting.isEmpty() ? 1 : Math.max(1, enough - waiting.size()));
+        int missing = inFlight < IN_FLIGHT_MAX ? Math.max(1, enough - waiting.size()) : Integer.MAX_VALUE;
+        arrivals.wakeAt(waiting.isEmpty() ? 1 : missing);
         sweepLater();
     }
 
