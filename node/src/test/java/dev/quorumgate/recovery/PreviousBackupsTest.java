@@ -22,7 +22,9 @@ class PreviousBackupsTest {
 
     static List<Path> versions() throws IOException {
         try (Stream<Path> folders = Files.list(FORMATS)) {
-            return folders.filter(Files::isDirectory).sorted().toList();
+            return folders.filter(folder -> Files.exists(folder.resolve("backup.qgb")))
+                    .sorted()
+                    .toList();
         }
     }
 
