@@ -93,6 +93,18 @@
       <artifactId>jte-runtime</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.commonmark</groupId>
+      <artifactId>commonmark</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.commonmark</groupId>
+      <artifactId>commonmark-ext-gfm-tables</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.commonmark</groupId>
+      <artifactId>commonmark-ext-heading-anchor</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.xerial.snappy</groupId>
       <artifactId>snappy-java</artifactId>
     </dependency>
@@ -184,6 +196,9 @@
         <directory>${project.basedir}/..</directory>
         <includes>
           <include>README.md</include>
+          <include>docs/*.md</include>
+          <include>docker/*.md</include>
+          <include>docker/runbooks/*.md</include>
         </includes>
         <targetPath>page</targetPath>
       </resource>

@@ -421,6 +421,21 @@ tests:
         eval_time: 1480m
         exp_samples:
           - {labels: 'ALERTS{alertname="QuorumgateGroupOld", alertstate="firing", severity="info", job="etl", instance=""}', value: 1}
+  - name: a job is overdue until it pushes, and another one only seems so to a follower
+    interval: 1m
+    input_series:
+      - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n1"}', values: '1x30'}
+      - {series: 'quorumgate_raft_is_leader{job="quorumgate-nodes", instance="n1"}', values: '1x30'}
+      - {series: 'quorumgate_raft_is_leader{job="quorumgate-nodes", instance="n2"}', values: '0x30'}
+      - {series: 'quorumgate_job_overdue_seconds{job="quorumgate-nodes", instance="n1", pushed_job="etl"}', values: '0+60x15 stale'}
+      - {series: 'quorumgate_job_overdue_seconds{job="quorumgate-nodes", instance="n2", pushed_job="db"}', values: '0+60x30'}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 5m, exp_samples: []}
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 10m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="QuorumgateJobOverdue", alertstate="firing", severity="warning", job="quorumgate-nodes", pushed_job="etl"}', value: 1}
+      - {expr: ALERTS, eval_time: 20m, exp_samples: []}
   - name: the last push of a group was refused, that of another one before it
     interval: 1m
     input_series:

@@ -171,6 +171,15 @@ groups:
           summary: Scrapes of Quorumgate are {{ $labels.result }}.
           description: Without a majority, a node cannot know whether it is up to date. Refused scrapes leave gaps in Prometheus. Stale ones, which --scrape.max-staleness allows, return old values.
           runbook_url: docker/runbooks/QuorumgateScrapesFail.md
+      - alert: QuorumgateJobOverdue
+        # Only the leader counts, because a node that is cut off sees no pushes.
+        expr: max by (job, pushed_job) (quorumgate_job_overdue_seconds and on (job, instance) quorumgate_raft_is_leader == 1) > 300
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: The job {{ $labels.pushed_job }} is overdue.
+          description: By its usual interval, the job should have pushed {{ $value | humanizeDuration }} ago. Scrapes return the metrics of its last run.
+          runbook_url: docker/runbooks/QuorumgateJobOverdue.md
       - alert: QuorumgateGroupOld
         expr: time() - (push_time_seconds > 0) > 86400
         labels: {severity: info}

@@ -6,18 +6,17 @@
 @template.layout(frame = frame, title = "Cluster", content = @`
 <h1>Cluster</h1>
 <dl class="tiles">
-<div><dt>Leader</dt><dd id="leader">@if(page.leader().isPresent())<span class="mono">${page.leader().get()}</span>@else<span class="bad">none confirmed by a majority</span>@endif</dd></div>
-<div><dt>Reachable members</dt><dd id="answering">${page.answering()}</dd></div>
+<div><dt>Leader</dt><dd id="leader">@if(page.leader().isPresent())<span class="mono">${page.leader().get()}</span>@else<span class="bad">No leader</span>@endif</dd></div>
+<div><dt>Members online</dt><dd id="answering">${page.answering()}</dd></div>
 <div><dt>Answered by</dt><dd class="mono">${page.node().self().name()}</dd></div>
 <div><dt>Term</dt><dd>${Format.count(page.view().term())}</dd></div>
 <div><dt>Commit index</dt><dd>${page.commitIndex()}</dd></div>
 <div><dt>Applied index here</dt><dd id="applied">${page.appliedIndex()}</dd></div>
 </dl>
-<p class="quorum" id="quorum"><span class="dot ${page.quorumMood()}"></span>${page.view().safety().words()}.</p>
 <div class="scroll" role="region" aria-label="Members" tabindex="0">
 <table class="members">
 <caption class="unseen">Members of the cluster</caption>
-<thead><tr><th scope="col">Member</th><th scope="col">Role</th><th scope="col">Health</th><th scope="col" class="n">Contact</th><th scope="col" class="n">Lag</th><th scope="col" class="n">Applied</th><th scope="col" class="n">Groups</th><th scope="col" class="n">Disk free</th><th scope="col">Version</th><th scope="col" class="n">Up for</th></tr></thead>
+<thead><tr><th scope="col" title="With its Raft address and its admin address">Member</th><th scope="col">Role</th><th scope="col">Health</th><th scope="col" class="n" title="Time since the member last answered the leader">Last seen</th><th scope="col" class="n" title="Log entries that the member still lacks">Lag</th><th scope="col" class="n">Applied</th><th scope="col" class="n">Groups</th><th scope="col" class="n">Disk free</th><th scope="col">Version</th><th scope="col" class="n">Up for</th></tr></thead>
 <tbody>
 @for(var member : page.members())
 <tr data-key="${member.member().id().toString()}">
@@ -36,7 +35,7 @@
 </tbody>
 </table>
 </div>
-<p class="muted">Below each name: its addresses for Raft and for operators. Contact is the time since a member last answered the leader. Lag is the number of log entries that it may still lack. <code>quorumgate status</code> shows the same in a shell.</p>
+<p class="muted"><code>quorumgate status</code> shows the same in a shell.</p>
 @if(!page.clusterId().isEmpty())
 <p class="muted">Cluster id <code>${page.clusterId()}</code></p>
 @endif

@@ -1,7 +1,9 @@
 @import dev.quorumgate.ui.FamilyView
 @import dev.quorumgate.ui.Format
 @import dev.quorumgate.ui.Frame
+@import dev.quorumgate.ui.GroupRow
 @param Frame frame
+@param GroupRow group
 @param FamilyView family
 @param boolean open
 <details class="family" data-key="${family.name()}" open="${open}">
@@ -14,9 +16,9 @@
 <span class="when">@template.time(frame = frame, time = family.pushed())</span></summary>
 <div class="within">
 @if(family.isWithheld())
-<p class="notice warning"><strong>Not exposed:</strong> an older group has one of the same series.</p>
+<p class="notice warning"><strong>Not exposed:</strong> another group already has the same series.</p>
 @endif
-<p class="help">@if(family.help().isEmpty())<span class="muted">No help text.</span>@else${Format.cut(family.help(), 2000)}@endif@if(!family.unit().isEmpty()) <span class="muted">Unit: ${family.unit()}.</span>@endif</p>
+<p class="help">${Format.cut(family.help(), 2000)}@if(!family.unit().isEmpty()) <span class="muted">Unit: ${family.unit()}.</span>@endif@if(frame.prometheus().isPresent()) <a class="graph" href="${family.graph(frame.prometheus().get(), group)}">Graph in Prometheus</a>@endif</p>
 @if(family.unlabelled().isPresent())
 @if(family.unlabelled().get().distribution().isPresent())
 @template.distribution(shown = family.unlabelled().get().distribution().get())
@@ -27,7 +29,7 @@
 <tbody>
 @for(var series : family.series())
 <tr data-key="${series.key()}">
-<td>@if(series.labels().isEmpty())<span class="muted">no other labels</span>@else@template.labels(labels = series.labels(), most = 400)@endif</td>
+<td>@if(series.labels().isEmpty())<span class="muted">no labels</span>@else@template.labels(labels = series.labels(), most = 400)@endif</td>
 @if(series.distribution().isPresent())
 <td class="spread">@template.distribution(shown = series.distribution().get())</td>
 @else

@@ -7,16 +7,16 @@
 !{var prefix = host.contains("/") ? host.substring(host.indexOf('/')) : "";}
 !{var scheme = base.startsWith("https:") ? "https" : "http";}
 <section class="first" id="first">
-<h2>Nothing has been pushed yet</h2>
-<p>Push a metric, and it appears on this page.</p>
-<h3>From a shell</h3>
+<h1>No metrics yet</h1>
+<p>Push a metric and it will show up here within seconds. Deleted groups are in the <a href="trash">trash</a>.</p>
+<h2>From a shell</h2>
 @template.copyable(base = frame.base(), text = "echo \"some_metric 3.14\" | curl --data-binary @- " + base + "/metrics/job/some_job", what = "the curl line")
-<h3>Scrape with Prometheus</h3>
+<h2>Scrape with Prometheus</h2>
 @template.copyable(base = frame.base(), text = "scrape_configs:\n  - job_name: quorumgate\n    honor_labels: true\n    scheme: " + scheme + "\n    metrics_path: " + prefix + telemetryPath + "\n    static_configs:\n      - targets: [\"" + address + "\"]", what = "the scrape configuration")
-<h3>From Python</h3>
+<h2>From Python</h2>
 @template.copyable(base = frame.base(), text = "from prometheus_client import CollectorRegistry, Gauge, push_to_gateway\n\nregistry = CollectorRegistry()\nGauge('job_last_success_unixtime', 'Last success', registry=registry).set_to_current_time()\npush_to_gateway('" + base + "', job='some_job', registry=registry)", what = "the Python lines")
-<h3>From Go</h3>
+<h2>From Go</h2>
 @template.copyable(base = frame.base(), text = "done := prometheus.NewGauge(prometheus.GaugeOpts{\n\tName: \"job_last_success_unixtime\",\n\tHelp: \"Last success\",\n})\ndone.SetToCurrentTime()\nif err := push.New(\"" + base + "\", \"some_job\").Collector(done).Push(); err != nil {\n\tlog.Print(\"cannot push: \", err)\n}", what = "the Go lines")
-<h3>From Java</h3>
+<h2>From Java</h2>
 @template.copyable(base = frame.base(), text = "Gauge done = Gauge.builder().name(\"job_last_success_unixtime\").help(\"Last success\").register();\ndone.set(System.currentTimeMillis() / 1000.0);\nPushGateway.builder().address(\"" + host + "\")" + (scheme.equals("https") ? ".scheme(Scheme.HTTPS)" : "") + ".job(\"some_job\").build().push();", what = "the Java lines")
 </section>

@@ -4,9 +4,9 @@
 @param Frame frame
 @param GroupView group
 @template.layout(frame = frame, title = group.row().title(), content = @`
-<p class="crumb"><a href="./">← All groups</a></p>
+<p class="crumb"><a href="groups">← All groups</a></p>
 <div class="title">
-<h1>@template.labels(labels = group.row().labels(), most = 20000)</h1>
+<h1>@template.labels(labels = group.row().labels(), most = 20000, search = "")</h1>
 @if(group.row().address().path().isPresent())
 <button type="button" class="danger" data-script hidden data-delete="${group.row().address().path().get()}">Delete this group…</button>
 @endif

@@ -1,10 +1,14 @@
-@import dev.quorumgate.model.Label
 @import dev.quorumgate.ui.Format
+@import dev.quorumgate.ui.Links
+@import dev.quorumgate.model.Label
 @import java.util.List
 @param List<Label> labels
 @param int most
+@param String search = null
+@param String list = "groups"
+<%-- With a search, each label is a link that adds it to that search. --%>
 <span class="labels">
 @for(var label : labels)
-<span class="label${label.name().equals("job") ? " job" : ""}"><span class="name">${Format.label(label.name(), most)}</span><span class="eq">=</span><span class="value">"${Format.label(label.value(), most)}"</span></span> 
+<a class="label${label.name().equals("job") ? " job" : ""}" href="${search == null ? null : Links.narrowed(list, search, label)}">${Format.label(label.name(), most)}=<span class="value">"${Format.label(label.value(), most)}"</span></a>
 @endfor
 </span>

@@ -1,4 +1,3 @@
-@import dev.quorumgate.ui.Format
 @import dev.quorumgate.ui.Frame
 @import gg.jte.Content
 @param Frame frame
@@ -18,7 +17,8 @@
 </head>
 <body data-now="${frame.nowMillis()}">
 <a class="skip" href="#main">Skip to the content</a>
-<header class="bar">
+<header>
+<div class="bar">
 <a class="brand" href="./"><svg class="mark" viewBox="0 0 20 20" aria-hidden="true"><path d="M10 4 4 15h12z"/><circle cx="10" cy="4" r="3"/><circle cx="4" cy="15" r="3"/><circle cx="16" cy="15" r="3"/></svg>Quorumgate</a>
 <nav aria-label="Pages">
 @for(var tab : Frame.Tab.values())
@@ -30,6 +30,12 @@
 <label class="refresh" data-script hidden><input type="checkbox" id="refresh" autocomplete="off" checked> Auto-refresh</label>
 <button type="button" id="theme" class="quiet" data-script hidden aria-label="Switch between light and dark">◐</button>
 </div>
+</div>
+<p id="health" class="${frame.health().mood()}" data-leader="${frame.health().hasLeader() ? "yes" : "no"}"><span class="dot ${frame.health().mood()}"></span><a href="cluster">${frame.health().sentence()}</a>
+@if(!frame.health().nodes().isEmpty())
+<span class="online">Online:@for(var node : frame.health().nodes()) <a href="${node.href().orElse(null)}">${node.name()}</a>@endfor</span>
+@endif
+</p>
 </header>
 <div id="notices" aria-live="polite" aria-relevant="additions">
 @for(var notice : frame.notices())
@@ -40,10 +46,7 @@
 <main id="main" tabindex="-1">
 ${content}
 </main>
-<footer class="foot">
-<span>Answered by <span class="mono">${frame.node()}</span>@if(frame.appliedIndex() >= 0) at index <span class="mono">${Format.count(frame.appliedIndex())}</span>@endif, <time datetime="${Format.second(frame.now())}">${Format.second(frame.now())}</time></span>
-<span><a href="api/v2/openapi.json">API</a> · <a href="static/README.md">Documentation</a></span>
-</footer>
+<p id="held" data-own hidden>The list has changed. Its rows stay in place while you point at it.</p>
 <p id="told" role="status" aria-live="polite" data-own></p>
 <p id="heard" class="unseen" role="status" aria-live="polite" data-own></p>
 </body>

@@ -3,47 +3,52 @@
 @import dev.quorumgate.ui.GroupView
 @param Frame frame
 @param GroupView group
-<section id="opened" class="opened" aria-label="Metrics of the group">
+<section id="opened" class="opened">
 @if(group.lastFailure().isPresent())
-<div class="notice ${group.row().failure().isPresent() ? "error" : "past"}"><strong>${group.row().failure().isPresent() ? "The last push failed" : "A push failed before the last one that succeeded"}</strong> @template.time(frame = frame, time = group.lastFailure().get().time())@if(!group.lastFailure().get().source().isEmpty()), from <span class="mono">${group.lastFailure().get().source()}</span>@endif<p class="reason">${group.lastFailure().get().reason()}</p></div>
+<div class="notice ${group.row().failure().isPresent() ? "error" : "past"}"><strong>${group.row().failure().isPresent() ? "The last push was refused" : "An earlier push was refused"}</strong> @template.time(frame = frame, time = group.lastFailure().get().time())@if(!group.lastFailure().get().source().isEmpty()), from <span class="mono">${group.lastFailure().get().source()}</span>@endif${group.row().failure().isPresent() ? "" : "; the latest one succeeded"}<pre class="reason">${group.lastFailure().get().reason()}</pre></div>
 @endif
 @if(group.rival().isPresent())
-<div class="notice warning"><strong>Two hosts keep replacing this group:</strong> <span class="mono">${group.lastSource()}</span> and <span class="mono">${group.rival().get()}</span>. Each PUT deletes the metrics of the other host; give each its own grouping label, such as instance.</div>
+<div class="notice warning"><strong>Two hosts keep overwriting this group:</strong> <span class="mono">${group.lastSource()}</span> and <span class="mono">${group.rival().get()}</span>. Each PUT overwrites the other's metrics. Add a grouping label such as <code>instance</code>.</div>
 @endif
 <dl class="facts">
 <div><dt>Last push</dt><dd>@if(group.row().pushed().isPresent())@template.time(frame = frame, time = group.row().pushed().get())@else never@endif</dd></div>
 @if(!group.lastSource().isEmpty())
-<div><dt>Replaced by</dt><dd class="mono">${group.lastSource()}</dd></div>
+<div><dt>Last PUT from</dt><dd class="mono">${group.lastSource()}</dd></div>
 @endif
-<div><dt>Families</dt><dd>${Format.count(group.row().families())}</dd></div>
+<div><dt>Metrics</dt><dd>${Format.count(group.row().families())}</dd></div>
 <div><dt>Series</dt><dd>${Format.count(group.row().size().series())}</dd></div>
 <div><dt>Size</dt><dd>${Format.bytes(group.row().size().bytes())}</dd></div>
 </dl>
+<ul class="values times">
+@for(var time : group.times())
+<li title="${time.help()}"><a href="${frame.prometheus().map(url -> time.graph(url, group.row())).orElse(null)}">${time.name()}</a> <b>${time.series().get(0).value()}</b></li>
+@endfor
+</ul>
 @if(group.families().isEmpty())
 <p class="empty">There are no metrics in this group.</p>
 @endif
 @for(var family : group.families())
-@template.family(frame = frame, family = family, open = group.isSmall())
+@template.family(frame = frame, family = family, group = group.row(), open = group.isSmall())
 @endfor
 @if(group.hiddenFamilies() > 0)
-<p class="muted">${Format.count(group.hiddenFamilies(), "more family")} are not shown. <a href="${group.row().address().text()}">All of them, as text</a></p>
+<p class="muted">${Format.count(group.hiddenFamilies(), "more metric")} not shown. <a href="${group.row().address().text()}">All of them, as text</a></p>
 @endif
 <details class="extra" data-key="/text"><summary>Exposition text</summary>
 @if(!group.text().isEmpty())
 @template.copyable(base = "", text = group.text(), what = "the exposition text")
 @endif
-<p class="muted">@if(!group.textIsWhole())This text is incomplete. @endif<a href="${group.row().address().text()}">${group.textIsWhole() ? "Open on a separate page" : "Open the complete text"}</a>. The text format has no native histograms, so their buckets are missing.</p>
+<p class="muted">@if(!group.textIsWhole())This text is incomplete. @endif<a href="${group.row().address().text()}">${group.textIsWhole() ? "Open as plain text" : "Open the complete text"}</a>. Native histogram buckets cannot be shown in this format.</p>
 </details>
 <details class="extra" data-key="/curl"><summary>Push and delete with curl</summary>
 @if(group.row().address().path().isPresent())
-<p>Replace the group with the metrics in a file:</p>
+<p>Replace the whole group with the contents of a file:</p>
 @template.copyable(base = frame.base(), text = "curl -T metrics.txt " + frame.base() + "/metrics" + group.row().address().path().get(), what = "the line that replaces the group")
-<p>Replace only metrics with the same names:</p>
+<p>Update only the metrics in the file:</p>
 @template.copyable(base = frame.base(), text = "curl --data-binary @metrics.txt " + frame.base() + "/metrics" + group.row().address().path().get(), what = "the line that pushes to the group")
 <p>Delete the group:</p>
 @template.copyable(base = frame.base(), text = "curl -X DELETE " + frame.base() + "/metrics" + group.row().address().path().get(), what = "the line that deletes the group")
 @else
-<p class="muted">This group has no path on this node, because its label names need --push.enable-utf8-names.</p>
+<p class="muted">This group cannot be addressed by URL: its label names need --push.enable-utf8-names.</p>
 @endif
 </details>
 </section>

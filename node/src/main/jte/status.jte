@@ -22,7 +22,7 @@
 <div><dt>${fact.name()}</dt><dd>${fact.value()}</dd></div>
 @endfor
 </dl></section>
-<section><h2>Elsewhere</h2><ul class="links">
+<section><h2>Endpoints</h2><ul class="links">
 @for(var link : page.links())
 <li><a href="${link.href()}">${link.title()}</a> <span class="muted">${link.text()}</span></li>
 @endfor

@@ -1,11 +1,13 @@
-// What pages do beyond being read: they refresh themselves, open groups in place, delete, copy and change their colours.
-// All of it is made by the server; this only asks for a page again and takes over what has changed.
+// Refreshes pages, opens groups in place, deletes, restores, copies, and changes the colours.
+// The server creates all content. This script only requests a page again and applies what has changed.
+
+import { morph } from "./morph.js";
+import { confirmed, tell } from "./dialog.js";
 
 const REFRESH_MS = document.querySelector(".members") ? 2000 : 5000;
 const PATIENCE_MS = 10000;
-const DELETION_PATIENCE_MS = 60000;
+const CHANGE_PATIENCE_MS = 60000;
 const SEARCH_PAUSE_MS = 300;
-const TOLD_MS = 8000;
 
 const main = document.getElementById("main");
 const searchField = () => document.getElementById("q"); // not there on a first visit
@@ -15,6 +17,7 @@ let clock = Number(document.body.dataset.now) - Date.now(); // the server's, les
 
 let tag = null;
 let asked = 0;
+let wanted = false;
 
 /** Beside this page, without the password that its own address may have in it. */
 const at = (address) => new URL(address, location.origin + location.pathname).href;
@@ -35,89 +38,88 @@ async function fetched(address, known) {
   return { page, tag: answer.headers.get("ETag") };
 }
 
-/** Makes `old` like `made` with as few changes as possible: what is opened, focused, selected or typed stays so. */
-function morph(old, made) {
-  for (const { name } of [...old.attributes]) {
-    if (!made.hasAttribute(name) && !isOurs(old, name)) old.removeAttribute(name);
-  }
-  for (const { name, value } of [...made.attributes]) {
-    if (!isOurs(old, name) && old.getAttribute(name) !== value) old.setAttribute(name, value);
-  }
-  let next = old.firstChild;
-  for (const child of [...made.childNodes]) {
-    if (child.nodeType === Node.ELEMENT_NODE && child.hasAttribute("data-own")) continue;
-    while (next && isOwn(next)) next = next.nextSibling;
-    const same = counterpart(next, child, old);
-    if (!same) {
-      old.insertBefore(document.importNode(child, true), next);
-    } else {
-      if (same === next) next = next.nextSibling;
-      else old.insertBefore(same, next);
-      if (child.nodeType === Node.ELEMENT_NODE) morph(same, child);
-      else if (same.nodeValue !== child.nodeValue) same.nodeValue = child.nodeValue;
-    }
-  }
-  while (next) {
-    const rest = next;
-    next = next.nextSibling;
-    if (!isOwn(rest)) rest.remove();
-  }
+// ---- Applying a page, without moving the row that the user is about to use
+
+const ROW = ".list > tbody > tr";
+const held = document.getElementById("held");
+let pointed = null;
+let pending = null;
+
+const rowInUse = () => (pointed?.isConnected ? pointed : main.querySelector(`${ROW}:has(:focus-visible)`));
+const rowsOf = (page) => new Map([...page.querySelectorAll(`${ROW}[data-key]`)].map((row) => [row.dataset.key, row]));
+
+function release() {
+  if (!pending || rowInUse() || !unreachable.hidden) return;
+  show(pending);
+  refreshOpened(false);
 }
-
-/** What the page itself has made, or the user. */
-const isOwn = (node) => node.nodeType === Node.ELEMENT_NODE && node.hasAttribute("data-own");
-const isOurs = (element, name) =>
-  (name === "open" && element.localName === "details") ||
-  (name === "aria-expanded" && element.localName === "button") ||
-  (name === "class" && element.localName === "tr") ||
-  (name === "hidden" && element.hasAttribute("data-script")) ||
-  (element.id === "q" && name === "value");
-
-function counterpart(next, child, parent) {
-  const key = child.dataset?.key;
-  if (key !== undefined) {
-    return [...parent.children].find((each) => each.dataset.key === key && each.localName === child.localName && !isOwn(each));
-  }
-  return next && next.nodeName === child.nodeName && next.dataset?.key === undefined ? next : null;
+for (const type of ["pointerover", "pointerout"]) {
+  document.addEventListener(type, (event) => {
+    const target = type === "pointerover" ? event.target : event.relatedTarget;
+    pointed = event.pointerType === "mouse" ? target?.closest(ROW) : null;
+    release();
+  });
 }
+document.addEventListener("focusin", release);
 
-/** Takes over a page that the server has made. */
-function show(made) {
-  clock = Number(made.body.dataset.now) - Date.now();
-  const known = new Set([...document.querySelectorAll("tr.group")].map((row) => row.dataset.key));
-  for (const part of ["notices", "main"]) morph(document.getElementById(part), made.getElementById(part));
-  for (const part of [".standing .node", ".foot"]) morph(document.querySelector(part), made.querySelector(part));
-  for (const row of document.querySelectorAll("tr.group")) {
-    row.classList.toggle("new", known.size > 0 && !known.has(row.dataset.key));
+/** Applies a page from the server. With an anchor, rows get new contents, but none comes, goes or changes its place. */
+function show(made, anchor = null) {
+  const top = anchor?.getBoundingClientRect().top;
+  const [shown, coming] = [rowsOf(document), rowsOf(made)];
+  pending = anchor && String([...shown.keys()]) !== String([...coming.keys()]) ? made : null;
+  held.hidden = !pending;
+  document.title = made.title;
+  for (const part of ["#health", "#notices", ".bar nav", ".standing .node"]) morph(document.querySelector(part), made.querySelector(part));
+  if (pending) {
+    for (const [key, row] of shown) if (coming.has(key)) morph(row, coming.get(key));
+  } else {
+    morph(main, made.getElementById("main"));
+    for (const [key, row] of rowsOf(document)) row.classList.toggle("new", shown.size > 0 && !shown.has(key));
   }
   placeOpened();
   prepare(document);
+  if (anchor?.isConnected) scrollBy(0, anchor.getBoundingClientRect().top - top);
 }
 
-const unreachable = document.getElementById("unreachable");
-
-/** Shows what there is now at an address; false if the node did not say. */
-async function refresh(address = location.search || "?", known = tag) {
+/**
+ * Requests the page again, and returns whether the node has answered.
+ * `isWanted` means that the user has caused a change and waits for it, so rows may move.
+ */
+async function refresh(isWanted = false) {
   const mine = ++asked;
+  wanted ||= isWanted;
   try {
-    const answer = await fetched(address, known);
+    const answer = await fetched(location.search || "?", wanted || !unreachable.hidden ? null : tag);
+    if (mine !== asked) return true; // a newer request is under way
     unreachable.hidden = true;
-    if (mine !== asked) return true; // something newer was asked for meanwhile
+    document.body.classList.remove("lost");
     if (answer) {
       tag = answer.tag;
-      show(answer.page);
+      clock = Number(answer.page.body.dataset.now) - Date.now();
+      show(answer.page, wanted ? null : rowInUse());
+      wanted = false;
     }
     await refreshOpened(Boolean(answer));
     return true;
   } catch (failure) {
-    if (mine === asked) {
-      const since = unreachable.hidden ? new Date().toLocaleTimeString() : unreachable.dataset.since;
-      unreachable.dataset.since = since;
-      unreachable.hidden = false;
-      unreachable.textContent = `No answer from this node since ${since}; what is shown is what it said before. ${words(failure)}`;
-    }
+    if (mine === asked && unreachable.hidden) showLost(failure);
     return false;
   }
+}
+
+const unreachable = document.getElementById("unreachable");
+
+function showLost(failure) {
+  const node = document.querySelector(".standing .node .mono").textContent;
+  const others = [...document.querySelectorAll("#health .online a[href]")].filter((link) => link.textContent !== node);
+  unreachable.replaceChildren(
+    `Connection to ${node} lost at ${new Date().toLocaleTimeString("en-GB")}. ${words(failure)} Showing the last known data.`,
+    ...others.flatMap((link, i) => [i === 0 ? " Try " : " or ", link.cloneNode(true)]),
+    others.length > 0 ? "." : "",
+  );
+  unreachable.hidden = false;
+  document.body.classList.add("lost");
+  document.title = `Disconnected · ${document.title}`;
 }
 
 const words = (failure) =>
@@ -168,11 +170,11 @@ document.addEventListener("input", (event) => {
 function searchNow() {
   const typed = searchField()?.value.trim();
   const parameters = new URLSearchParams(location.search);
-  parameters.delete("cursor");
+  for (const name of ["cursor", "offset"]) parameters.delete(name);
   if (typed) parameters.set("q", typed);
   else parameters.delete("q");
   history.replaceState(null, "", `?${parameters}`);
-  refresh(`?${parameters}`, null).then(() => {
+  refresh(true).then(() => {
     heard.textContent = main.querySelector(".found p")?.innerText ?? "";
   });
 }
@@ -252,7 +254,7 @@ async function refreshOne(key) {
   if (!row || !shown) return;
   const cell = shown.place.cells[0];
   try {
-    const answer = await fetched(row.querySelector("th a").getAttribute("href"), shown.tag);
+    const answer = await fetched(row.querySelector("a.details").getAttribute("href"), shown.tag);
     if (!answer) return;
     shown.tag = answer.tag;
     const made = answer.page.getElementById("opened");
@@ -273,122 +275,89 @@ async function refreshOne(key) {
 const refreshOpened = (hasChanged) =>
   Promise.all([...opened].filter(([, shown]) => hasChanged || !shown.tag).map(([key]) => refreshOne(key)));
 
-// ---- Deleting
+// ---- Deleting and restoring
 
-const told = document.getElementById("told");
-let telling;
-function tell(text) {
-  clearTimeout(telling);
-  told.textContent = text;
-  telling = setTimeout(() => (told.textContent = ""), TOLD_MS);
-}
-
-/** Asks whether it is meant; `act` gives a text to tell, or rejects with what is to be said in the dialog. */
-function confirmed({ title, text, subject, ask, action, act }) {
-  const dialog = document.createElement("dialog");
-  dialog.dataset.own = "";
-  dialog.setAttribute("aria-labelledby", "ask-title");
-  dialog.setAttribute("aria-describedby", "ask-subject ask-text");
-  dialog.innerHTML = `<form method="dialog"><h2 id="ask-title"></h2><p class="subject" id="ask-subject"></p><p class="text" id="ask-text"></p>
-    <label hidden><span></span><input type="text" inputmode="numeric" autocomplete="off"></label>
-    <p class="mistake" role="alert"></p>
-    <p class="choices"><button type="button" value="no">Cancel</button><button type="submit" class="danger sure"></button></p></form>`;
-  const part = (selector) => dialog.querySelector(selector);
-  const input = part("input");
-  const sure = part(".sure");
-  part("h2").textContent = title;
-  part(".subject").textContent = subject;
-  part(".text").textContent = text;
-  sure.textContent = action;
-  const askFor = (count) => {
-    part("label").hidden = false;
-    part("label span").textContent = `Type ${count} to say so`;
-    sure.disabled = input.value.trim() !== String(count);
-    input.oninput = () => (sure.disabled = input.value.trim() !== String(count));
-  };
-  if (ask !== undefined) askFor(ask);
-  part('[value="no"]').onclick = () => dialog.close();
-  part("form").onsubmit = async (event) => {
-    event.preventDefault();
-    sure.disabled = true;
-    part(".mistake").textContent = "";
-    try {
-      const result = await act();
-      dialog.close();
-      tell(result);
-      await refresh(undefined, null);
-      if (document.activeElement === document.body) main.focus(); // what had the focus has gone
-    } catch (failure) {
-      if (!dialog.open) return tell(words(failure));
-      part(".mistake").textContent = words(failure);
-      input.value = "";
-      if (failure.matching !== undefined) {
-        ask = failure.matching;
-        part("h2").textContent = `Delete ${groups(ask)}?`;
-        part(".text").textContent = "";
-        askFor(ask);
-      } else sure.disabled = ask !== undefined;
-    }
-  };
-  const before = document.activeElement;
-  dialog.onclose = () => {
-    dialog.remove();
-    (before?.isConnected ? before : main).focus();
-  };
-  document.body.append(dialog);
-  dialog.showModal();
-  (ask === undefined ? part('[value="no"]') : input).focus();
-}
-
-/** Sends a deletion; gives how many groups are gone. */
-async function deletion(address) {
-  const answer = await fetch(at(address), { method: "DELETE", signal: AbortSignal.timeout(DELETION_PATIENCE_MS) }).catch(() => {
-    throw new Error("There was no response, so the deletion may have happened. Check the list before you try again.");
+/** Sends a change, shows its effect, and returns the answer. `done` is "deleted" or "restored". */
+async function change(method, address, done) {
+  // Without a leader, the node would hold the request until it times out. A page tells at once.
+  const { page } = await fetched("status").catch((failure) => {
+    throw new Error(`Not ${done}. ${words(failure)}`);
+  });
+  if (page.getElementById("health")?.dataset.leader === "no") {
+    throw new Error(`Not ${done}: the cluster has no leader right now. Try again.`);
+  }
+  const answer = await fetch(at(address), { method, signal: AbortSignal.timeout(CHANGE_PATIENCE_MS) }).catch(() => {
+    throw new Error(`No response. The groups may or may not have been ${done}; check the list before you try again.`);
   });
   const body = await answer.json().catch(() => ({}));
-  if (answer.ok) return body.deleted;
-  const failure = new Error(body.detail || `The node refused it (${answer.status}).`);
-  if (answer.status === 409) failure.matching = body.matching;
-  throw failure;
+  if (!answer.ok) throw Object.assign(new Error(body.detail || `The node refused it (${answer.status}).`), { matching: body.matching });
+  await refresh(true);
+  return body;
 }
 
 const groups = (count) => `${count.toLocaleString("en-US")} ${count === 1 ? "group" : "groups"}`;
+const undo = ({ deleted, not_restorable: lost = 0 }) => [
+  lost ? ` The trash had no room for ${groups(lost)}.` : "",
+  lost < deleted ? Object.assign(document.createElement("a"), { href: "trash", textContent: "Undo…" }) : "",
+];
+const searchIn = (address) => new URL(at(address)).searchParams.get("search");
 
 function deleteOne(button) {
   const row = button.closest("tr.group, .title");
-  const name = (row.querySelector(".labels")?.textContent || "").replace(/\s+/g, " ").trim();
-  confirmed({
-    title: "Delete this group?",
-    subject: name,
-    text: "The next scrape will not have its metrics. The next push of the job creates the group again.",
-    action: "Delete the group",
-    act: async () => {
-      const gone = await deletion(`api/v2/groups${button.dataset.delete}`);
-      close(row.dataset.key);
-      return gone ? "The group was deleted." : "The group did not exist any more.";
-    },
+  const address = `api/v2/groups${button.dataset.delete}`;
+  const subject = row.querySelector(".labels").textContent.replace(/\s+/g, " ").trim();
+  const text = "Its metrics disappear from the next scrape. The group returns if the job pushes again.";
+  confirmed(() => ({ action: "Delete this group", subject, text }), async () => {
+    const result = await change("DELETE", address, "deleted");
+    close(row.dataset.key);
+    return result.deleted ? ["The group was deleted.", ...undo(result)] : ["The group was already deleted."];
   });
 }
 
 function deleteAll(button) {
-  const query = button.dataset.deleteAll;
-  const match = new URLSearchParams(query).get("match");
+  const address = button.dataset.deleteAll;
   let count = Number(button.dataset.count);
-  confirmed({
-    title: `Delete ${groups(count)}?`,
-    subject: match || "All groups of this gateway",
-    text: "They are deleted in one step, and only if their number has not changed.",
-    ask: count,
-    action: "Delete them",
-    act: async () => {
-      try {
-        return `${groups(await deletion(`api/v2/groups?expected_count=${count}${query}`))} deleted.`;
-      } catch (failure) {
-        count = failure.matching ?? count;
-        throw failure;
-      }
-    },
+  const question = () => ({
+    action: `Delete ${groups(count)}`,
+    subject: searchIn(address) || "All groups of this gateway",
+    text: "All groups that match are deleted at once. If their number has changed meanwhile, nothing is deleted.",
+    count,
   });
+  confirmed(question, async () => {
+    try {
+      const result = await change("DELETE", `${address}&expected_count=${count}`, "deleted");
+      return [`${groups(result.deleted)} deleted.`, ...undo(result)];
+    } catch (failure) {
+      count = failure.matching ?? count;
+      throw failure;
+    }
+  });
+}
+
+async function restore(address) {
+  const { restored, pushed_again: newer, skipped, reason } = await change("POST", address, "restored");
+  return [
+    `${groups(restored)} restored.`,
+    newer ? ` ${groups(newer)} already had a newer push.` : "",
+    skipped ? ` ${groups(skipped)} skipped. ${reason}` : "",
+  ];
+}
+
+async function restoreOne(button) {
+  button.disabled = true;
+  tell(...(await restore(button.dataset.restore).catch((failure) => [failure.message])));
+  button.disabled = false;
+  (button.isConnected ? button : main).focus({ preventScroll: true });
+}
+
+function restoreAll(button) {
+  const address = button.dataset.restoreAll;
+  const question = {
+    action: `Restore ${groups(Number(button.dataset.count))}`,
+    subject: searchIn(address) || "All groups in the trash",
+    text: "This includes groups that jobs have deleted themselves.",
+  };
+  confirmed(() => question, () => restore(address));
 }
 
 // ---- Copying
@@ -426,6 +395,8 @@ document.addEventListener("click", (event) => {
   if (button.hasAttribute("data-open")) opened.has(row.dataset.key) ? close(row.dataset.key) : open(row.dataset.key);
   else if (button.hasAttribute("data-delete")) deleteOne(button);
   else if (button.hasAttribute("data-delete-all")) deleteAll(button);
+  else if (button.hasAttribute("data-restore")) restoreOne(button);
+  else if (button.hasAttribute("data-restore-all")) restoreAll(button);
   else if (button.hasAttribute("data-copy")) copy(button);
 });
 

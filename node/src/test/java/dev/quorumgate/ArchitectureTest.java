@@ -65,7 +65,9 @@ class ArchitectureTest {
                 // A file that can be checked and read without the database and without knowing what a record means.
                 arguments("backup", List.of("..proto.backup..", "com.google.protobuf..")),
                 // Describes nodes by the messages that they send to each other and to operators.
-                arguments("cluster", List.of("..concurrent..", "..proto.admin..", "com.google.protobuf..")),
+                arguments(
+                        "cluster", List.of("..model..", "..concurrent..", "..proto.admin..", "com.google.protobuf..")),
+                arguments("jobs", List.of("..model..", "..tree..", "..groups..", "..cluster..")),
                 arguments("concurrent", List.of("org.slf4j..")),
                 arguments("rpc", List.of("..tls..", "..concurrent..", "javax.net.ssl..", "io.grpc..", "org.slf4j..")),
                 // Runs the state machine, and knows Ratis's files, while no node does.
@@ -123,6 +125,7 @@ class ArchitectureTest {
                         "admin",
                         List.of(
                                 "..model..",
+                                "..jobs..",
                                 "..tree..",
                                 "..groups..",
                                 "..exposition..",
@@ -178,6 +181,7 @@ class ArchitectureTest {
                         "api",
                         List.of(
                                 "..model..",
+                                "..jobs..",
                                 "..tree..",
                                 "..groups..",
                                 "..cluster..",
@@ -189,6 +193,7 @@ class ArchitectureTest {
                         "ui",
                         List.of(
                                 "..model..",
+                                "..jobs..",
                                 "..groups..",
                                 "..tree..",
                                 "..exposition..",
@@ -197,6 +202,7 @@ class ArchitectureTest {
                                 "..proto.admin..",
                                 "..proto.client..",
                                 "com.google.protobuf..",
+                                "org.commonmark..",
                                 "gg.jte..")),
                 arguments("config", List.of("..cluster..", "..text..")),
                 // Looks at files again and again, and tells what it finds there. gRPC has a key manager for new
@@ -224,6 +230,7 @@ class ArchitectureTest {
                         "http",
                         List.of(
                                 "..model..",
+                                "..jobs..",
                                 "..groups..",
                                 "..exposition..",
                                 "..scrape..",

@@ -10,6 +10,7 @@ import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.Waiting;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -32,7 +33,7 @@ class BrowserTest {
         Gateway pusher = cluster.leader().gateway();
         Browser browser = Browser.open(run);
         String node = cluster.followers().get(0).gateway().url();
-        browser.go(node + "/");
+        browser.go(node + "/groups");
         browser.awaitScript();
         browser.await("#first", node + "/metrics/job/some_job");
 
@@ -110,7 +111,7 @@ class BrowserTest {
         browser.awaitScript();
 
         browser.click("tr.group:first-of-type [data-delete]");
-        browser.await("dialog .subject", "i=\"0\"");
+        browser.await("dialog .subject", "i=\"4\"");
         browser.press(Keys.ESCAPE);
         browser.awaitCount("dialog", 0);
         assertThat(browser.count(ROW)).isEqualTo(5);
@@ -128,15 +129,15 @@ class BrowserTest {
         browser.retype("dialog input", "5");
         browser.click("dialog .sure");
         browser.await("#told", "5 groups deleted.");
-        browser.await("#main", "No group matches");
+        browser.await("#main", "No groups match");
         assertThat(pusher.scrapePushed().text()).doesNotContain("job=\"etl\"").contains("job=\"report\"");
 
-        browser.go(cluster.followers().get(0).gateway().url() + "/");
+        browser.go(cluster.followers().get(0).gateway().url() + "/groups");
         browser.awaitScript();
         browser.click("[data-delete-all]");
         browser.type("dialog input", "5");
         browser.click("dialog .sure");
-        browser.await("#first", "Nothing has been pushed yet");
+        browser.await("#first", "No metrics yet");
         assertThat(pusher.scrapePushed().text()).isEmpty();
     }
 
@@ -160,7 +161,7 @@ class BrowserTest {
                     .isEqualTo(200);
         }
         Browser browser = Browser.open(run);
-        browser.go(gateway.url() + "/");
+        browser.go(gateway.url() + "/groups");
         browser.awaitScript();
 
         for (int i = 1; i <= hostile.size(); i++) {
@@ -169,7 +170,7 @@ class BrowserTest {
             browser.click("tr.group:nth-of-type(" + i + ") [data-open]");
             browser.awaitCount(".opening", 0);
         }
-        browser.retype("#q", hostile.get(1));
+        browser.retype("#q", "`" + hostile.get(1) + "`");
         browser.awaitCount(ROW, 1);
 
         assertThat(browser.text(ROW)).contains(hostile.get(1));
@@ -193,7 +194,7 @@ class BrowserTest {
         gateway.push("/job/a", "m 1\n");
         gateway.push("/job/b", "m 1\n");
         Browser browser = Browser.open(run);
-        browser.go(gateway.url() + "/");
+        browser.go(gateway.url() + "/groups");
         browser.awaitScript();
 
         browser.press("/");
@@ -225,16 +226,16 @@ class BrowserTest {
         gateway.push("/job/a", "m 1\n");
         gateway.push("/job/b", "n 1\n");
         Browser browser = Browser.open(run);
-        browser.go(gateway.url() + "/?q=a");
+        browser.go(gateway.url() + "/?q=job=a");
         browser.awaitScript();
         browser.click("[data-open]");
         browser.awaitCount(".opening details[data-key=m]", 1);
 
-        browser.go(gateway.url() + "/?q=b");
+        browser.go(gateway.url() + "/?q=job=b");
         browser.awaitScript();
         browser.click("[data-open]");
         browser.awaitCount(".opening details[data-key=n]", 1);
-        browser.retype("#q", "a");
+        browser.retype("#q", "job=a");
 
         browser.awaitCount(".opening details[data-key=m]", 1);
         browser.awaitCount(".opening", 1);
@@ -246,7 +247,7 @@ class BrowserTest {
         Gateway gateway = run.cluster().nodes(1).start().leader().gateway();
         gateway.push("/job/a", "m 1\n");
         Browser browser = Browser.open(run);
-        browser.go(gateway.url() + "/");
+        browser.go(gateway.url() + "/groups");
         browser.awaitScript();
 
         browser.run("window.fetch = async () => new Response('<h1>Bad gateway</h1>',"
@@ -260,75 +261,45 @@ class BrowserTest {
 
     @Tag("long")
     @Test
-    void controlsHaveNamesAndTextsHaveContrast(TestRun run) throws Exception {
-        Gateway gateway = run.cluster().nodes(1).start().leader().gateway();
+    void allPagesAreAccessibleAndFitAPhone(TestRun run) throws Exception {
+        Gateway gateway = SampleJobs.start(
+                        run, run.cluster().flags("--web.prometheus-url=https://prometheus.example"), 0)
+                .leader()
+                .gateway();
         SampleGroups.pushTo(gateway);
+        gateway.push("/job/" + "v".repeat(500), "m 1\n");
+        gateway.delete("/job/cleanup/instance/web-17");
         Browser browser = Browser.open(run);
-        browser.go(gateway.url() + "/");
-        String audit = """
-                const found = [];
-                for (const each of document.querySelectorAll("a, button, input, summary")) {
-                  if (!each.checkVisibility()) continue;
-                  const name = each.getAttribute("aria-label") || each.labels?.[0]?.textContent || each.textContent;
-                  if (!name.trim()) found.push("no name: " + each.outerHTML);
-                }
-                const parts = (colour) => {
-                  const context = new OffscreenCanvas(1, 1).getContext("2d", {willReadFrequently: true});
-                  context.fillStyle = colour;
-                  context.fillRect(0, 0, 1, 1);
-                  return [...context.getImageData(0, 0, 1, 1).data];
-                };
-                const light = (colour) => parts(colour).slice(0, 3).map((c) => c / 255)
-                    .map((c) => c <= 0.04045 ? c / 12.92 : ((c + 0.055) / 1.055) ** 2.4)
-                    .reduce((sum, c, i) => sum + c * [0.2126, 0.7152, 0.0722][i], 0);
-                const ground = (each) => {
-                  for (; each; each = each.parentElement) {
-                    const colour = getComputedStyle(each).backgroundColor;
-                    if (parts(colour)[3] === 255) return colour;
-                  }
-                  return "white";
-                };
-                const texts = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
-                while (texts.nextNode()) {
-                  const each = texts.currentNode.parentElement;
-                  if (!texts.currentNode.nodeValue.trim() || !each.checkVisibility() || each.disabled) continue;
-                  const [a, b] = [light(getComputedStyle(each).color), light(ground(each))].sort((x, y) => y - x);
-                  const contrast = (a + 0.05) / (b + 0.05);
-                  if (contrast < 4.5) found.push(contrast.toFixed(2) + ": " + texts.currentNode.nodeValue.trim());
-                }
-                return found;
-                """;
+        browser.go(gateway.url() + "/groups?q=etl-orders");
+        browser.click("[data-open]");
+        browser.await(".opening", "job_rows_total");
+        List<String> findings = new ArrayList<>();
 
         for (String theme : List.of("light", "dark")) {
             browser.theme(theme);
-            for (String page : List.of("/", "/?q=x%3D", "/group?job=backup-files&zone=eu", "/cluster", "/status")) {
+            for (String page : List.of(
+                    "/",
+                    "/groups",
+                    "/?q=backup",
+                    "/?q=x%3D",
+                    "/group?job=backup-files&zone=eu",
+                    "/group?job=etl-orders&instance=batch-01",
+                    "/refused",
+                    "/trash",
+                    "/cluster",
+                    "/status",
+                    "/docs")) {
                 browser.go(gateway.url() + page);
                 browser.awaitScript();
-                assertThat((List<?>) browser.run(audit)).as(theme + " " + page).isEmpty();
+                browser.violations().forEach(violation -> findings.add(theme + " " + page + " " + violation));
+                if (Boolean.TRUE.equals(browser.run("return document.documentElement.scrollWidth > innerWidth"))) {
+                    findings.add(theme + " " + page + " is too wide");
+                }
             }
-            browser.go(gateway.url() + "/group?job=etl-orders&instance=batch-01");
-            browser.awaitScript();
-            assertThat((List<?>) browser.run(audit)).as(theme + " group").isEmpty();
+            browser.asPhone(800);
         }
-    }
 
-    @Tag("long")
-    @Test
-    void fitsANarrowScreen(TestRun run) throws Exception {
-        Gateway gateway = run.cluster().nodes(1).start().leader().gateway();
-        SampleGroups.pushTo(gateway);
-        gateway.push("/job/" + "v".repeat(500), "m 1\n");
-        Browser browser = Browser.open(run);
-        browser.resize(500, 900);
-
-        for (String page : List.of("/", "/group?job=etl-orders&instance=batch-01", "/cluster", "/status")) {
-            browser.go(gateway.url() + page);
-            browser.awaitScript();
-            Waiting.until(
-                    page + " fits",
-                    () -> Boolean.TRUE.equals(browser.run(
-                            "return document.documentElement.scrollWidth <= document.documentElement.clientWidth")));
-        }
+        assertThat(findings).isEmpty();
     }
 
     private static String encoded(String text) {

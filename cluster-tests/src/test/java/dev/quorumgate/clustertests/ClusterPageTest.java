@@ -34,7 +34,8 @@ class ClusterPageTest {
         }
 
         leader.kill();
-        browser.await(member(leader), "silent");
+        browser.await(member(leader), "unreachable");
+        browser.await(member(leader), "unknown");
         browser.await(member(leader), "no answer from");
         Waiting.until(
                 "another leader is shown",
@@ -42,17 +43,29 @@ class ClusterPageTest {
         browser.await("#answering", "2 of 3");
         Waiting.until("nothing is wrong any more", () -> browser.count("#notices .notice:not([hidden])") == 0);
 
-        other.kill();
-        browser.await("#notices", "No majority.");
         browser.go(watched.gateway().url() + "/");
+        browser.await("#health", "Degraded: 2 of 3 members up, " + leader.name() + " unreachable.");
+
+        other.kill();
+        browser.await("#notices", "no quorum");
+        browser.go(watched.gateway().url() + "/groups");
         browser.await("#notices", "may be out of date");
         browser.await("#rows", "job=\"kept\"");
+
+        browser.click("[data-delete]");
+        browser.click("dialog .sure");
+        browser.await("dialog .mistake", "Not deleted: the cluster has no leader");
+        browser.click("dialog [value=no]");
 
         leader.start();
         other.start();
         Waiting.until("all is well again", () -> browser.count("#notices .notice:not([hidden])") == 0);
+        browser.await("#health", "Healthy: tolerates the loss of 1 member.");
         watched.kill();
-        browser.await("#unreachable", "No answer from this node since");
+        browser.await("#unreachable", "Connection to " + watched.name() + " lost");
+        assertThat(browser.shown("#health")).isZero();
+        browser.click("#unreachable a");
+        browser.await(".jobs", "kept");
     }
 
     private static String member(ClusterNode node) {

@@ -152,7 +152,7 @@ class MonitoringTest {
                 () -> assertThat(exposed(cluster)).containsAll(wanted));
     }
 
-    /** Certificates; an alarm of one node, which has less room than it wants; and soon a snapshot. */
+    /** Certificates; an overdue job; an alarm of one node, which has less room than it wants; and soon a snapshot. */
     private static TestCluster clusterWithAllThereCanBe(TestRun run) throws Exception {
         Certificates certificates = Certificates.make(run.folder("tls"), "n1", "n2", "n3");
         TestCluster.Builder builder = run.cluster().flags("--raft.snapshot-entries=10");
@@ -165,7 +165,7 @@ class MonitoringTest {
         }
         long free = Files.getFileStore(run.folder("tls")).getUsableSpace();
         builder.flagsOf("n3", "--storage.reserve=" + 2 * free);
-        return builder.start();
+        return SampleJobs.start(run, builder, 0);
     }
 
     private static Set<String> exposed(TestCluster cluster) throws Exception {

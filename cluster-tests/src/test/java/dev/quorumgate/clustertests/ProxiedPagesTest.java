@@ -32,7 +32,7 @@ class ProxiedPagesTest {
         StrippingProxy proxy = StrippingProxy.start(run, "/some/where", address.httpUri() + "/inside");
         Browser browser = Browser.open(run);
 
-        browser.go(proxy.url() + "/");
+        browser.go(proxy.url() + "/groups");
         browser.awaitScript();
         browser.await("#first", "curl --data-binary @- " + proxy.url() + "/metrics/job/some_job");
         String host = proxy.url().replaceFirst("http://([^/]+).*", "$1");
@@ -41,18 +41,18 @@ class ProxiedPagesTest {
         browser.await("#first", ".address(\"" + host + "/some/where\").job");
         Shell.require(List.of("curl", "-sf", "--data-binary", "m 1\n", proxy.url() + "/metrics/job/a/zone/eu"));
         browser.awaitCount("tr.group", 1);
-        browser.click("tr.group th a");
+        browser.click("a.details");
         browser.await(".family", "m");
         browser.click(".bar nav a[href=cluster]");
         browser.await(".members", "ready");
         browser.click(".bar nav a[href=status]");
         browser.await("#main", "Data folder");
-        browser.click(".brand");
+        browser.click(".bar nav a[href=groups]");
         browser.awaitScript();
         browser.click("tr.group [data-delete]");
         browser.click("dialog .sure");
 
-        browser.await("#first", "Nothing has been pushed yet");
+        browser.await("#first", "No metrics yet");
         assertThat(browser.complaints()).isEmpty();
     }
 
@@ -66,9 +66,9 @@ class ProxiedPagesTest {
         Shell.require(List.of("curl", "-sf", "--data-binary", "m 1\n", url + "/metrics/job/a"));
         Browser browser = Browser.open(run);
 
-        browser.go(open + "/");
+        browser.go(open + "/groups");
         assertThat(browser.count("tr.group")).isZero();
-        browser.go(url + "/");
+        browser.go(url + "/groups");
         browser.awaitScript();
         browser.click("[data-open]");
         browser.await(".opening", "m");
@@ -87,13 +87,13 @@ class ProxiedPagesTest {
         Shell.require(List.of("curl", "-sf", "--data-binary", "m 1\n", url + "/metrics/job/b"));
         Browser browser = Browser.withoutScript(run);
 
-        browser.go(url + "/");
+        browser.go(url + "/groups");
         assertThat(browser.count("html[data-ready]")).isZero();
         assertThat(browser.shown("[data-script]")).isZero();
         browser.type("#q", "zone=\"eu\"");
         browser.click(".search button");
         browser.awaitCount("tr.group", 1);
-        browser.click("tr.group th a");
+        browser.click("a.details");
 
         browser.await("details[data-key=m]", "1");
     }

@@ -64,7 +64,7 @@ final class SampleGroups {
         gateway.push("/job/backup-db/tier/gold/zone/eu-central", "backup_size_bytes 91824719824\n");
         gateway.push("/job/backup-db/tier/gold/zone/us-east", "backup_size_bytes 1824719824\n");
         gateway.push("/job/backup-files/zone/eu", "backup_seconds 12.5\n");
-        gateway.push("/job/backup-files/zone/eu", "# TYPE backup_size_bytes counter\nbackup_size_bytes 1\n");
+        gateway.push("/job/backup-files/zone/eu", "backup_seconds 12,5\n");
         gateway.push("/job/warehouse/instance/w1", PROTOBUF, nativeHistogram());
     }
 

@@ -99,7 +99,7 @@ class UpgradeTest {
         assertThat(node.log().lines())
                 .anySatisfy(line -> assertThat(line)
                         .contains("this node stops: cannot apply log entry ")
-                        .contains("has format 99, this node reads up to 4; upgrade it, its data is intact"));
+                        .contains("has format 99, this node reads up to 5; upgrade it, its data is intact"));
     }
 
     @Test
@@ -111,7 +111,7 @@ class UpgradeTest {
         node.start();
 
         assertRefuses(
-                node, "the store in '", "has format 99, this program reads up to 1; upgrade it, the data is intact");
+                node, "the store in '", "has format 99, this program reads up to 2; upgrade it, the data is intact");
         assertThat(node.log().lines()).last().asString().doesNotContain("damaged", "copy its newest folder");
     }
 
@@ -180,6 +180,8 @@ class UpgradeTest {
         assertThat(balancer.push("/job/two", "# TYPE stated gauge\nstated 2\n").status())
                 .isEqualTo(200);
 
+        assertThat(balancer.delete("/job/one").status()).isEqualTo(202);
+        assertThat(cluster.cli().require("group", "restore", "--all").out()).containsPattern("restored +1");
         scenario.endAndCheck();
     }
 

@@ -21,7 +21,12 @@ import dev.quorumgate.proto.admin.HealthReply;
 import dev.quorumgate.proto.admin.HealthRequest;
 import dev.quorumgate.proto.admin.ListAlarmsReply;
 import dev.quorumgate.proto.admin.ListAlarmsRequest;
+import dev.quorumgate.proto.admin.ListDeletionsReply;
 import dev.quorumgate.proto.admin.ListGroupsRequest;
+import dev.quorumgate.proto.admin.ListJobsReply;
+import dev.quorumgate.proto.admin.ListJobsRequest;
+import dev.quorumgate.proto.admin.ListRefusedPushesReply;
+import dev.quorumgate.proto.admin.ListRefusedPushesRequest;
 import dev.quorumgate.proto.admin.MemberProgress;
 import dev.quorumgate.proto.admin.MembershipReply;
 import dev.quorumgate.proto.admin.PromoteMemberRequest;
@@ -29,6 +34,8 @@ import dev.quorumgate.proto.admin.PushReply;
 import dev.quorumgate.proto.admin.PushRequest;
 import dev.quorumgate.proto.admin.RemoveMemberRequest;
 import dev.quorumgate.proto.admin.ReplaceMemberRequest;
+import dev.quorumgate.proto.admin.RestoreGroupsReply;
+import dev.quorumgate.proto.admin.RestoreGroupsRequest;
 import dev.quorumgate.proto.admin.SaveBackupRequest;
 import dev.quorumgate.proto.admin.SetDrainedReply;
 import dev.quorumgate.proto.admin.SetDrainedRequest;
@@ -38,6 +45,7 @@ import dev.quorumgate.proto.admin.TopReply;
 import dev.quorumgate.proto.admin.TopRequest;
 import dev.quorumgate.proto.admin.TransferLeadershipReply;
 import dev.quorumgate.proto.admin.TransferLeadershipRequest;
+import dev.quorumgate.proto.admin.TrashFilter;
 import dev.quorumgate.proto.admin.VerifyReply;
 import dev.quorumgate.proto.admin.VerifyRequest;
 import dev.quorumgate.proto.admin.WipeReply;
@@ -76,6 +84,8 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase i
     private final Verification verification;
     private final AlarmCalls alarms;
     private final GroupCalls groups;
+    private final TrashCalls trash;
+    private final JobCalls jobs;
     private final PushCalls pushes;
     private final TopCalls top;
     private final BackupCalls backups;
@@ -107,6 +117,8 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase i
         verification = new Verification(admin);
         alarms = new AlarmCalls(admin, forwarding, verification);
         groups = new GroupCalls(admin, access);
+        trash = new TrashCalls(access);
+        jobs = new JobCalls(admin, access.reader());
         pushes = new PushCalls(access);
         top = new TopCalls(admin, access, new RefusedJobs(admin, forwarding, refusals));
         backups = new BackupCalls(backupSource);
@@ -261,6 +273,26 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase i
     @Override
     public void deleteGroups(DeleteGroupsRequest request, StreamObserver<DeleteGroupsReply> observer) {
         budget.answer(observer, deadline -> groups.delete(request, deadline));
+    }
+
+    @Override
+    public void listDeletions(TrashFilter request, StreamObserver<ListDeletionsReply> observer) {
+        budget.answer(observer, deadline -> trash.list(request, deadline));
+    }
+
+    @Override
+    public void restoreGroups(RestoreGroupsRequest request, StreamObserver<RestoreGroupsReply> observer) {
+        budget.answer(observer, deadline -> trash.restore(request, deadline));
+    }
+
+    @Override
+    public void listJobs(ListJobsRequest request, StreamObserver<ListJobsReply> observer) {
+        budget.answer(observer, deadline -> jobs.list(request, deadline));
+    }
+
+    @Override
+    public void listRefusedPushes(ListRefusedPushesRequest request, StreamObserver<ListRefusedPushesReply> observer) {
+        budget.answer(observer, deadline -> jobs.refusedPushes(request, deadline));
     }
 
     @Override

@@ -12,6 +12,7 @@ import dev.quorumgate.groups.Command;
 import dev.quorumgate.groups.Group;
 import dev.quorumgate.groups.GroupSelector;
 import dev.quorumgate.groups.Groups;
+import dev.quorumgate.groups.Hint;
 import dev.quorumgate.groups.Outcome;
 import dev.quorumgate.groups.Selection;
 import dev.quorumgate.model.GroupingKey;
@@ -107,7 +108,9 @@ final class GroupCalls {
                 .addKeyValue("selector", selector)
                 .addKeyValue("groups", deleted)
                 .log("deleted groups");
-        return reply.setGroups(deleted).build();
+        return reply.setGroups(deleted)
+                .setNotRestorable(Hint.NotRestorable.in(outcome))
+                .build();
     }
 
     WipeReply wipe(WipeRequest request, CallDeadline deadline) throws Exception {
@@ -129,7 +132,9 @@ final class GroupCalls {
         Outcome outcome = deadline.await(groups.log().append(new Command.Wipe()));
         long deleted = outcome instanceof Outcome.Accepted accepted ? accepted.deletedGroups() : 0;
         logger.atWarn().addKeyValue("groups", deleted).log("wiped: all groups are deleted");
-        return reply.setGroups(deleted).build();
+        return reply.setGroups(deleted)
+                .setNotRestorable(Hint.NotRestorable.in(outcome))
+                .build();
     }
 
     private Groups view(CallDeadline deadline) throws Exception {

@@ -2,7 +2,6 @@ package dev.quorumgate.api;
 
 import dev.quorumgate.groups.Group;
 import dev.quorumgate.groups.Groups;
-import dev.quorumgate.groups.Selection;
 import dev.quorumgate.groups.TooMuchToMatchException;
 import dev.quorumgate.model.GroupingKey;
 import dev.quorumgate.tree.Leaf;
@@ -16,38 +15,38 @@ import java.util.PriorityQueue;
  *
  * @param groups in the requested order
  * @param total number of matching groups on all pages
- * @param failing number of these groups whose last push was refused
  * @param before number of groups on earlier pages
  * @param previousCursor cursor of the previous page, unless that is the first one, which has no cursor
  * @param nextCursor cursor of the next page
  */
 public record GroupPage(
-        List<Group> groups,
-        long total,
-        long failing,
-        long before,
-        Optional<String> previousCursor,
-        Optional<String> nextCursor) {
-    /** Looks at each group of the view once, and keeps at most two pages of them. */
+        List<Group> groups, long total, long before, Optional<String> previousCursor, Optional<String> nextCursor) {
     public static GroupPage of(Groups view, GroupQuery query) throws TooMuchToMatchException {
-        Selection selection = new Selection(query.selector(), Selection.STEPS_MAX);
+        return of(view, query.groups(view), query);
+    }
+
+    /**
+     * Returns the page that a query asks for, and sorts at most two pages of groups for that.
+     *
+     * @param matching groups of the view, in the order of their keys
+     */
+    public static GroupPage of(Groups view, List<Group> matching, GroupQuery query) {
         boolean sizeCounts = query.order().sort() == GroupOrder.Sort.SIZE;
         Comparator<GroupOrder.Place> order = query.order().comparator();
         // One more than a page in both directions shows whether another page follows.
         Nearest after = new Nearest(order, query.limit() + 1);
         Nearest before = new Nearest(order.reversed(), query.limit() + 1);
-        long total = 0;
-        long failing = 0;
+        int total = 0;
         long beforeCount = 0;
         for (Leaf<GroupingKey, Group> leaf : view.byKey()) {
             List<GroupSize> sizes = sizeCounts ? GroupSize.of(view, leaf) : List.of();
             for (int i = 0; i < leaf.size(); i++) {
-                if (!query.matches(leaf.key(i), selection)) {
+                if (total == matching.size() || !matching.get(total).key().equals(leaf.key(i))) {
                     continue;
                 }
                 Group group = leaf.value(i);
                 total++;
-                failing += group.isLastPushSuccessful() ? 0 : 1;
+
                 GroupOrder.Place place =
                         query.order().place(group, sizeCounts ? sizes.get(i).bytes() : 0);
                 boolean isAfter = query.cursor().isEmpty()
@@ -59,7 +58,6 @@ public record GroupPage(
         return new GroupPage(
                 after.groups(query.limit()),
                 total,
-                failing,
                 beforeCount,
                 // The previous page begins after the place that is one further away than the number of its groups.
                 before.at(query.limit()).map(place -> Cursors.format(place, query.order())),

@@ -1,10 +1,13 @@
 package dev.quorumgate.api;
 
+import dev.quorumgate.groups.Group;
 import dev.quorumgate.groups.GroupSelector;
+import dev.quorumgate.groups.Groups;
 import dev.quorumgate.groups.Selection;
 import dev.quorumgate.groups.TooMuchToMatchException;
 import dev.quorumgate.model.GroupingKey;
 import dev.quorumgate.model.Label;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -15,11 +18,17 @@ import java.util.Optional;
  *
  * @param selector selects by grouping labels
  * @param text text in lower case that a label value must contain; empty for any
+ * @param search must find the groups as well
  * @param limit maximum number of groups
  * @param cursor the list begins after this place
  */
 public record GroupQuery(
-        GroupSelector selector, String text, GroupOrder order, int limit, Optional<GroupOrder.Place> cursor) {
+        GroupSelector selector,
+        String text,
+        Search search,
+        GroupOrder order,
+        int limit,
+        Optional<GroupOrder.Place> cursor) {
     /** The order of a list if the request has none. */
     public static final GroupOrder USUAL_ORDER = new GroupOrder(GroupOrder.Sort.KEY, GroupOrder.Sort.KEY.usual());
 
@@ -28,7 +37,9 @@ public record GroupQuery(
     private static final int TEXT_LENGTH_MAX = 200;
 
     /** The parameters that {@link #of} reads. */
-    private static final String[] KNOWN = {SelectorParser.PARAMETER, "q", "sort", "order", "limit", "cursor"};
+    private static final String[] KNOWN = {
+        SelectorParser.PARAMETER, "q", Search.PARAMETER, "sort", "order", "limit", "cursor"
+    };
 
     public static String[] parameters() {
         return KNOWN.clone();
@@ -48,6 +59,7 @@ public record GroupQuery(
         return new GroupQuery(
                 SelectorParser.selector(parameters),
                 text.toLowerCase(Locale.ROOT),
+                Search.of(parameters),
                 order,
                 (int) parameters.number("limit", 1, LIMIT_MAX).orElse(LIMIT_DEFAULT),
                 cursor.isPresent() ? Optional.of(Cursors.parse(cursor.get(), order)) : Optional.empty());
@@ -61,12 +73,30 @@ public record GroupQuery(
     public static GroupQuery of(GroupSelector selector, String sort, int limit) throws InvalidParameterException {
         Parameters parameters = Parameters.of(sort.isEmpty() ? Map.of() : Map.of("sort", List.of(sort)), "sort");
         GroupOrder.Sort by = parameters.word("sort", GroupOrder.Sort.class).orElse(GroupOrder.Sort.KEY);
-        return new GroupQuery(selector, "", new GroupOrder(by, by.usual()), limit, Optional.empty());
+        return new GroupQuery(selector, "", Search.ALL, new GroupOrder(by, by.usual()), limit, Optional.empty());
     }
 
-    /** @param selection selection by {@link #selector} */
-    boolean matches(GroupingKey key, Selection selection) throws TooMuchToMatchException {
-        return selection.chooses(key) && (text.isEmpty() || hasText(key));
+    /** Returns the same query for another page. */
+    public GroupQuery after(Optional<String> other) throws InvalidParameterException {
+        return new GroupQuery(
+                selector,
+                text,
+                search,
+                order,
+                limit,
+                other.isPresent() ? Optional.of(Cursors.parse(other.get(), order)) : Optional.empty());
+    }
+
+    /** Returns the groups of all pages, in the order of their keys. */
+    public List<Group> groups(Groups view) throws TooMuchToMatchException {
+        Selection selection = new Selection(selector, Selection.STEPS_MAX);
+        List<Group> matching = new ArrayList<>();
+        for (Group group : search.groups(view)) {
+            if (selection.chooses(group.key()) && (text.isEmpty() || hasText(group.key()))) {
+                matching.add(group);
+            }
+        }
+        return matching;
     }
 
     private boolean hasText(GroupingKey key) {

@@ -99,10 +99,13 @@ public final class GroupsV2 {
     }
 
     /** Returns the result of a deletion. */
-    public static JsonDocument deleted(long groups) {
+    public static JsonDocument deleted(long groups, int notRestorable) {
         return JsonDocument.of(json -> {
             json.writeStartObject();
             json.writeNumberProperty("deleted", groups);
+            if (notRestorable > 0) {
+                json.writeNumberProperty("not_restorable", notRestorable);
+            }
             json.writeEndObject();
         });
     }
@@ -112,6 +115,18 @@ public final class GroupsV2 {
         MetricJson.writeLabels(json, key.labels());
         json.writeName("path");
         GroupPath.of(key, names).ifPresentOrElse(json::writeString, json::writeNull);
+    }
+
+    static void writeFailure(JsonGenerator json, Group.Failure failure, Timestamps timestamps) {
+        if (failure.timeNanos() == 0) {
+            json.writeNull();
+            return;
+        }
+        json.writeStartObject();
+        json.writeStringProperty("time", timestamps.format(failure.timeNanos()));
+        json.writeStringProperty("reason", failure.reason());
+        json.writeStringProperty("source", failure.source());
+        json.writeEndObject();
     }
 
     private void writeSummary(Group group) {
@@ -124,16 +139,7 @@ public final class GroupsV2 {
         }
         json.writeBooleanProperty("last_push_successful", group.isLastPushSuccessful());
         json.writeName("last_failure");
-        Group.Failure failure = group.failure();
-        if (failure.timeNanos() == 0) {
-            json.writeNull();
-        } else {
-            json.writeStartObject();
-            json.writeStringProperty("time", timestamps.format(failure.timeNanos()));
-            json.writeStringProperty("reason", failure.reason());
-            json.writeStringProperty("source", failure.source());
-            json.writeEndObject();
-        }
+        writeFailure(json, group.failure(), timestamps);
         GroupSize size = GroupSize.of(view, group);
         json.writeNumberProperty("family_count", group.familyNames().size());
         json.writeNumberProperty("series_count", size.series());

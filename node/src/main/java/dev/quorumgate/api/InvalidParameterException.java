@@ -12,7 +12,7 @@ public final class InvalidParameterException extends Exception {
      * @param parameter name of the parameter, or place in the body, such as {@code pushes[2].labels}
      * @param message the mistake, and the expected form
      */
-    InvalidParameterException(String parameter, String message) {
+    public InvalidParameterException(String parameter, String message) {
         super(message, null, false, false);
         this.parameter = parameter;
     }

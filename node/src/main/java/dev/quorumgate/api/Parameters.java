@@ -39,7 +39,8 @@ public final class Parameters {
         return values.getOrDefault(name, List.of());
     }
 
-    Optional<String> one(String name) throws InvalidParameterException {
+    /** Returns the value of a parameter that may occur once. */
+    public Optional<String> one(String name) throws InvalidParameterException {
         List<String> given = all(name);
         if (given.size() > 1) {
             throw new InvalidParameterException(name, name + " occurs " + given.size() + " times; use it once");

@@ -5,6 +5,8 @@ import dev.quorumgate.groups.InvalidSelectorException;
 import dev.quorumgate.groups.LabelMatcher;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
 
 /**
  * Parses label matchers in the syntax of PromQL: <code>job="x"</code>, <code>zone!~"eu-.*"</code>, separated by commas, with or
@@ -16,11 +18,22 @@ public final class SelectorParser {
 
     private static final int LENGTH_MAX = 10_000;
 
+    private static final Pattern MATCHER_START = Pattern.compile("([A-Za-z_]\\w*+|\"[^\"]*+\")\\s*+(=|!=|!~)");
+
     private final String text;
+
+    /** Whether values need no quotes. */
+    private final boolean isSearch;
+
     private int position;
 
-    private SelectorParser(String text) {
+    private SelectorParser(String text, boolean isSearch) throws InvalidParameterException {
+        if (text.length() > LENGTH_MAX) {
+            throw new InvalidParameterException(
+                    PARAMETER, text.length() + " characters of matchers; at most " + LENGTH_MAX + " are possible");
+        }
         this.text = text;
+        this.isSearch = isSearch;
     }
 
     /**
@@ -36,8 +49,52 @@ public final class SelectorParser {
     public static GroupSelector selector(List<String> texts) throws InvalidParameterException {
         List<LabelMatcher> matchers = new ArrayList<>();
         for (String text : texts) {
-            matchers.addAll(new SelectorParser(text).matchers());
+            matchers.addAll(new SelectorParser(text, false).matchers());
         }
+        return selectorOf(matchers);
+    }
+
+    /** Parses the text of a search: matchers and words, separated by blanks or commas. */
+    static Search search(String text) throws InvalidParameterException {
+        SelectorParser parser = new SelectorParser(text, true);
+        List<LabelMatcher> matchers = new ArrayList<>();
+        List<String> words = new ArrayList<>();
+        while (parser.skipSeparators()) {
+            if (MATCHER_START
+                    .matcher(text)
+                    .region(parser.position, text.length())
+                    .lookingAt()) {
+                matchers.add(parser.matcher());
+            } else {
+                words.add((parser.isQuote() ? parser.string() : parser.bare()).toLowerCase(Locale.ROOT));
+            }
+        }
+        words.removeIf(String::isEmpty);
+        return new Search(selectorOf(matchers), words);
+    }
+
+    /** Returns whether more text follows. */
+    private boolean skipSeparators() {
+        while (position < text.length() && isSeparator(text.charAt(position))) {
+            position++;
+        }
+        return position < text.length();
+    }
+
+    /** Reads a word or a value without quotes. */
+    private String bare() {
+        int start = position;
+        while (position < text.length() && !isSeparator(text.charAt(position))) {
+            position++;
+        }
+        return text.substring(start, position);
+    }
+
+    private static boolean isSeparator(char c) {
+        return Character.isWhitespace(c) || Character.isSpaceChar(c) || ",{}".indexOf(c) >= 0;
+    }
+
+    private static GroupSelector selectorOf(List<LabelMatcher> matchers) throws InvalidParameterException {
         try {
             return GroupSelector.of(matchers);
         } catch (InvalidSelectorException e) {
@@ -46,10 +103,6 @@ public final class SelectorParser {
     }
 
     private List<LabelMatcher> matchers() throws InvalidParameterException {
-        if (text.length() > LENGTH_MAX) {
-            throw new InvalidParameterException(
-                    PARAMETER, text.length() + " characters of matchers; at most " + LENGTH_MAX + " are possible");
-        }
         List<LabelMatcher> matchers = new ArrayList<>();
         boolean braces = takes("{");
         while (!(braces && takes("}"))) {
@@ -74,11 +127,13 @@ public final class SelectorParser {
         String name = isQuote() ? string() : identifier();
         LabelMatcher.Operator operator = operator();
         skipBlanks();
-        if (!isQuote()) {
+        String bare = isSearch && !isQuote() ? bare() : "";
+        // A brace after a bare value belongs to a pattern, which must not be cut in two.
+        if (bare.isEmpty() ? !isQuote() : text.startsWith("{", position)) {
             throw expected("a value in quotes, as in " + name + operator.symbol() + "\"value\"");
         }
         try {
-            return LabelMatcher.of(name, operator, string());
+            return LabelMatcher.of(name, operator, bare.isEmpty() ? string() : bare);
         } catch (InvalidSelectorException e) {
             throw new InvalidParameterException(PARAMETER, String.valueOf(e.getMessage()));
         }

@@ -2,9 +2,11 @@ package dev.quorumgate.app;
 
 import dev.quorumgate.cluster.Alarm;
 import dev.quorumgate.cluster.ClusterAdmin;
+import dev.quorumgate.cluster.ClusterView;
 import dev.quorumgate.cluster.Configuration;
 import dev.quorumgate.cluster.GroupDigest;
 import dev.quorumgate.cluster.Member;
+import dev.quorumgate.cluster.MemberSurvey;
 import dev.quorumgate.cluster.NoQuorumException;
 import dev.quorumgate.cluster.NodeException;
 import dev.quorumgate.cluster.NodeId;
@@ -46,6 +48,7 @@ final class NodeAdmin implements ClusterAdmin, Closeable {
     private final PeerClient peers;
     private final UnaryOperator<Boolean> drain;
     private final NodeAlarms alarms;
+    private final MemberSurvey survey = new MemberSurvey(this::reportWithRefusedPushes);
 
     /** Creates reports. Futures complete on threads of the network or on the thread that applies log entries, which must not wait. */
     private final OwnerThread thread = new OwnerThread("node-admin");
@@ -98,10 +101,11 @@ final class NodeAdmin implements ClusterAdmin, Closeable {
     }
 
     /** The report of this node, when it has applied a log index or the time is up. */
-    CompletableFuture<NodeReport> reportAt(long appliedIndex, Duration patience) {
+    CompletableFuture<NodeReport> reportAt(long appliedIndex, boolean withRefusedPushes, Duration patience) {
         CompletableFuture<Boolean> reached =
                 appliedIndex <= 0 ? CompletableFuture.completedFuture(true) : node.reached(appliedIndex, patience);
-        return reached.thenApplyAsync(any -> reporter.report(), thread::run)
+        return reached.thenApplyAsync(
+                        any -> withRefusedPushes ? reporter.reportWithRefusedPushes() : reporter.report(), thread::run)
                 .orTimeout(patience.plus(GRACE).toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         new NodeException("it hangs while it creates its report; check its disk")));
@@ -110,10 +114,22 @@ final class NodeAdmin implements ClusterAdmin, Closeable {
     @Override
     public CompletableFuture<NodeReport> reportOf(Member member, long appliedIndex, Duration patience) {
         if (isSelf(member)) {
-            return reportAt(appliedIndex, patience);
+            return reportAt(appliedIndex, false, patience);
         }
         return peers.report(member, appliedIndex, patience)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(silent(member, failure)));
+    }
+
+    @Override
+    public CompletableFuture<ClusterView> survey() {
+        return survey.of(configuration());
+    }
+
+    private CompletableFuture<NodeReport> reportWithRefusedPushes(Member member, Duration patience) {
+        return isSelf(member)
+                ? reportAt(0, true, patience)
+                : peers.reportWithRefusedPushes(member, patience)
+                        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(silent(member, failure)));
     }
 
     @Override

@@ -34,6 +34,8 @@ import org.slf4j.LoggerFactory;
 
 /** Creates the alarms of this node and the watches for their causes. */
 final class NodeAlarms implements PeerNotifications, Closeable {
+    private static final int TRASH_PART_OF_HEAP = 16;
+
     private static final Logger logger = LoggerFactory.getLogger(NodeAlarms.class);
 
     private static final long FILES_MILLIS = 1000;
@@ -72,6 +74,7 @@ final class NodeAlarms implements PeerNotifications, Closeable {
 
     /** The checks that the leader makes before it appends an entry to the log. */
     WriteAdmission space() {
+        long trashBytes = Math.min(config.trashBytes(), Runtime.getRuntime().maxMemory() / TRASH_PART_OF_HEAP);
         return new WriteAdmission() {
             @Override
             public Optional<String> refusesPushesBecause() {
@@ -86,6 +89,12 @@ final class NodeAlarms implements PeerNotifications, Closeable {
             @Override
             public int commonFormat() {
                 return admission.commonFormat();
+            }
+
+            /** People delete groups to make room, so the trash is given up when pushes need it. */
+            @Override
+            public long trashBytesMax() {
+                return refusesPushesBecause().isPresent() ? 0 : trashBytes;
             }
 
             @Override

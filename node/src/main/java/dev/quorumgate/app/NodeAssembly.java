@@ -3,7 +3,6 @@ package dev.quorumgate.app;
 import dev.quorumgate.admin.AdminEndpoint;
 import dev.quorumgate.admin.GroupAccess;
 import dev.quorumgate.alarms.DiskWatch;
-import dev.quorumgate.cluster.ClusterView;
 import dev.quorumgate.cluster.Configuration;
 import dev.quorumgate.cluster.DataFolder;
 import dev.quorumgate.cluster.Member;
@@ -17,6 +16,7 @@ import dev.quorumgate.groups.Groups;
 import dev.quorumgate.http.ClusterInfo;
 import dev.quorumgate.http.NodeApi;
 import dev.quorumgate.http.server.HttpServer;
+import dev.quorumgate.jobs.Schedules;
 import dev.quorumgate.peer.BootstrapHandshake;
 import dev.quorumgate.peer.JoinLoop;
 import dev.quorumgate.peer.PeerClient;
@@ -29,7 +29,7 @@ import dev.quorumgate.rpc.RpcTls;
 import dev.quorumgate.telemetry.BuildInfo;
 import dev.quorumgate.telemetry.NodeInfo;
 import dev.quorumgate.telemetry.NodeMetrics;
-import dev.quorumgate.telemetry.RefusalTally;
+import dev.quorumgate.telemetry.RefusalLog;
 import dev.quorumgate.tls.MutualTls;
 import dev.quorumgate.webconfig.WebConfigFile;
 import io.grpc.ServerServiceDefinition;
@@ -69,7 +69,9 @@ final class NodeAssembly implements Closeable {
     private final Instant startedAt = Instant.now();
     private final Closer parts = new Closer();
 
+    private final RefusalLog refusals = new RefusalLog();
     private volatile @Nullable DataFolder data;
+    private volatile String webUrl = "";
 
     /** Called before anything is closed; does nothing until the node is ready for the first time. */
     private volatile Runnable drain = () -> {};
@@ -142,6 +144,7 @@ final class NodeAssembly implements Closeable {
                         List.of(peers.bindService(), operators.definition())));
         parts.opened("health over gRPC", reportHealth(rpc));
         HttpServer http = parts.opened("HTTP", api.serve(config.web(), webConfig));
+        webUrl = webUrl(http, bootstrap.self());
         parts.opened("leadership", node::transferLeadershipAtStop);
 
         if (commands.mayBeClaimed(config, identity)) {
@@ -232,7 +235,15 @@ final class NodeAssembly implements Closeable {
 
     private NodeAdmin nodeAdmin(NodeIdentity own, ClusterBootstrap bootstrap, RaftNode node, PeerClient client) {
         NodeReporter reporter = new NodeReporter(
-                bootstrap::self, build.version(), node, supervisor.readiness(), alarms, Clock.systemUTC(), startedAt);
+                bootstrap::self,
+                build.version(),
+                node,
+                supervisor.readiness(),
+                alarms,
+                refusals,
+                () -> webUrl,
+                Clock.systemUTC(),
+                startedAt);
         return new NodeAdmin(own::clusterId, reporter, node, client, this::setDrained, alarms);
     }
 
@@ -256,7 +267,7 @@ final class NodeAssembly implements Closeable {
                         api.names(),
                         api.pushRules(),
                         config.push().bodyBytesMax()),
-                api.refusals(),
+                refusals.tally(),
                 backups,
                 surroundings,
                 NodeTls.flagsOfNewNodes(config.cluster()));
@@ -279,6 +290,8 @@ final class NodeAssembly implements Closeable {
         metrics.showReplication(node::status, node::figures);
         metrics.showAlarms(alarms.board()::all, alarms::disk);
         metrics.showStore(() -> figures(node.latest()));
+        metrics.showOverdueJobs(() -> Schedules.overdue(node.latest(), Instant.now()));
+        metrics.showTrash(() -> node.latest().history().trash().bytes());
         return metrics;
     }
 
@@ -302,7 +315,7 @@ final class NodeAssembly implements Closeable {
                 node::confirmsLeadership,
                 supervisor.readiness(),
                 metrics,
-                new RefusalTally(),
+                refusals,
                 new NodeInfo(
                         build, config.shownFlags().all(), config.shownFlags().ofTheOriginal(), startedAt),
                 sight(node, admin),
@@ -323,7 +336,17 @@ final class NodeAssembly implements Closeable {
                 node::figures,
                 admin::report,
                 alarms.admission()::refusesPushes,
-                patience -> ClusterView.gather(admin, 0, patience));
+                admin::survey);
+    }
+
+    /** The address for links from the pages of other members, without the password that an external URL may have. */
+    private String webUrl(HttpServer http, Member self) {
+        ListenAddress bound = http.addresses().get(0);
+        ListenAddress address = bound.isAnywhere() ? new ListenAddress(self.host(), bound.port()) : bound;
+        return config.web()
+                .externalUrl()
+                .map(url -> url.replaceFirst("//[^/]*@", "//"))
+                .orElse(http.scheme() + "://" + address + config.web().routePrefix());
     }
 
     /** Keeps leadership and requests away from this node, or ends that. Returns the previous state. */

@@ -13,6 +13,7 @@ import dev.quorumgate.proto.admin.MemberAddress;
 import dev.quorumgate.proto.admin.Role;
 import dev.quorumgate.raft.RaftNode;
 import dev.quorumgate.telemetry.Readiness;
+import dev.quorumgate.telemetry.RefusalLog;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,6 +31,8 @@ final class NodeReporter {
     private final RaftNode node;
     private final Readiness readiness;
     private final NodeAlarms alarms;
+    private final RefusalLog refusals;
+    private final Supplier<String> webUrl;
     private final Clock clock;
     private final Instant startedAt;
 
@@ -39,6 +42,8 @@ final class NodeReporter {
             RaftNode node,
             Readiness readiness,
             NodeAlarms alarms,
+            RefusalLog refusals,
+            Supplier<String> webUrl,
             Clock clock,
             Instant startedAt) {
         this.self = self;
@@ -46,12 +51,18 @@ final class NodeReporter {
         this.node = node;
         this.readiness = readiness;
         this.alarms = alarms;
+        this.refusals = refusals;
+        this.webUrl = webUrl;
         this.clock = clock;
         this.startedAt = startedAt;
     }
 
     Member self() {
         return self.get();
+    }
+
+    NodeReport reportWithRefusedPushes() {
+        return report().withRefusedPushes(refusals.entries());
     }
 
     NodeReport report() {
@@ -63,6 +74,7 @@ final class NodeReporter {
         Configuration configuration = node.configuration();
         dev.quorumgate.proto.admin.NodeReport.Builder report = dev.quorumgate.proto.admin.NodeReport.newBuilder()
                 .setMember(self.get().toMessage())
+                .setWebUrl(webUrl.get())
                 .setVersion(version)
                 .setRole(status.map(known -> role(known.role())).orElse(Role.SILENT))
                 .setLeader(node.leader().map(leader -> leader.id().toString()).orElse(""))

@@ -12,8 +12,11 @@ import dev.quorumgate.cli.verb.DrainVerb;
 import dev.quorumgate.cli.verb.GroupDeleteVerb;
 import dev.quorumgate.cli.verb.GroupGetVerb;
 import dev.quorumgate.cli.verb.GroupListVerb;
+import dev.quorumgate.cli.verb.GroupRestoreVerb;
 import dev.quorumgate.cli.verb.HealthVerb;
 import dev.quorumgate.cli.verb.ImportVerb;
+import dev.quorumgate.cli.verb.JobListVerb;
+import dev.quorumgate.cli.verb.JobRefusedVerb;
 import dev.quorumgate.cli.verb.LeaderShowVerb;
 import dev.quorumgate.cli.verb.LeaderStepDownVerb;
 import dev.quorumgate.cli.verb.LeaderTransferVerb;
@@ -57,6 +60,7 @@ public final class Cli {
             "snapshot",
             "verify",
             "alarm",
+            "job",
             "group",
             "push",
             "import",
@@ -134,11 +138,20 @@ public final class Cli {
             case "verify" -> new CommandLine(new VerifyVerb());
             case "alarm" ->
                 VerbGroup.of(name, "List and clear alarms.", List.of(new AlarmListVerb(), new AlarmClearVerb()));
+            case "job" ->
+                VerbGroup.of(
+                        name,
+                        "Show which jobs are overdue or failing, and why.",
+                        List.of(new JobListVerb(), new JobRefusedVerb()));
             case "group" ->
                 VerbGroup.of(
                         name,
-                        "List, show and delete groups.",
-                        List.of(new GroupListVerb(), new GroupGetVerb(), new GroupDeleteVerb()));
+                        "List, show, delete and restore groups.",
+                        List.of(
+                                new GroupListVerb(),
+                                new GroupGetVerb(),
+                                new GroupDeleteVerb(),
+                                new GroupRestoreVerb()));
             case "push" -> new CommandLine(new PushVerb());
             case "wipe" -> new CommandLine(new WipeVerb());
             case "top" -> new CommandLine(new TopVerb());

@@ -33,6 +33,9 @@ public interface ClusterAdmin {
      */
     CompletableFuture<NodeReport> reportOf(Member member, long appliedIndex, Duration patience);
 
+    /** The reports of all members with their refused pushes, within a second. Does not fail. */
+    CompletableFuture<ClusterView> survey();
+
     /** The leader, after a majority has confirmed it. Fails with {@link NoQuorumException}. */
     CompletableFuture<Member> confirmedLeader(Duration patience);
 

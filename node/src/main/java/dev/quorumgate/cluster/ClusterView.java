@@ -24,6 +24,11 @@ public record ClusterView(Configuration configuration, Map<NodeId, NodeReport> r
 
     private static final long UNKNOWN = -1;
 
+    /** Asks a member for its report. */
+    public interface Asking {
+        CompletableFuture<NodeReport> ask(Member member, Duration patience);
+    }
+
     /** A report, or the reason why there is none. */
     private record Answer(NodeId id, Optional<NodeReport> report, String silentBecause) {}
 
@@ -33,23 +38,26 @@ public record ClusterView(Configuration configuration, Map<NodeId, NodeReport> r
      * @return does not fail; any thread may complete it
      */
     public static CompletableFuture<ClusterView> gather(ClusterAdmin admin, long appliedIndex, Duration time) {
+        return gather(admin.configuration(), (member, left) -> admin.reportOf(member, appliedIndex, left), time);
+    }
+
+    /** Like {@link #gather(ClusterAdmin, long, Duration)}, with another way to ask a member. */
+    static CompletableFuture<ClusterView> gather(Configuration known, Asking asking, Duration time) {
         long begun = System.nanoTime();
-        Configuration known = admin.configuration();
-        return ask(admin, known.all(), appliedIndex, time).thenCompose(first -> {
+        return ask(asking, known.all(), time).thenCompose(first -> {
             Configuration newest = newest(known, first);
             List<Member> unasked = newest.all().stream()
                     .filter(member -> first.stream().noneMatch(answer -> answer.id.equals(member.id())))
                     .toList();
             Duration left = time.minusNanos(System.nanoTime() - begun);
-            return ask(admin, unasked, appliedIndex, left.isNegative() ? Duration.ZERO : left)
+            return ask(asking, unasked, left.isNegative() ? Duration.ZERO : left)
                     .thenApply(second -> of(newest, first, second));
         });
     }
 
-    private static CompletableFuture<List<Answer>> ask(
-            ClusterAdmin admin, List<Member> members, long appliedIndex, Duration time) {
+    private static CompletableFuture<List<Answer>> ask(Asking asking, List<Member> members, Duration time) {
         List<CompletableFuture<Answer>> answers = members.stream()
-                .map(member -> admin.reportOf(member, appliedIndex, time)
+                .map(member -> asking.ask(member, time)
                         .handle((report, failure) -> new Answer(
                                 member.id(),
                                 Optional.ofNullable(report),
@@ -104,6 +112,26 @@ public record ClusterView(Configuration configuration, Map<NodeId, NodeReport> r
                 .sorted(Comparator.comparingLong(NodeReport::appliedIndex).reversed())
                 .map(report -> report.self().id())
                 .toList();
+    }
+
+    /** The refused pushes in all reports, the latest first. */
+    public List<RefusedPush> refusedPushes() {
+        return reports.values().stream()
+                .flatMap(report -> report.refusedPushes().stream())
+                .sorted(Comparator.comparing(RefusedPush::time).reversed())
+                .toList();
+    }
+
+    /** The refused pushes of a job; all of them for an empty name. */
+    public List<RefusedPush> refusedPushes(String job) {
+        return refusedPushes().stream()
+                .filter(push -> job.isEmpty() || push.job().equals(job))
+                .toList();
+    }
+
+    /** The names of the members that did not answer. */
+    public List<String> silentNames() {
+        return silent.keySet().stream().map(NodeId::name).sorted().toList();
     }
 
     public QuorumSafety safety() {

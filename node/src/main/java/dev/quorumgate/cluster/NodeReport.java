@@ -127,6 +127,22 @@ public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
         return text(message.getPushesRefusedBecause());
     }
 
+    /** Where browsers reach the node; empty if it does not say. */
+    public Optional<String> webUrl() {
+        return Optional.of(message.getWebUrl()).filter(url -> url.matches("https?://.+"));
+    }
+
+    /** The pushes that the node has refused recently, if it was asked for them. */
+    public List<RefusedPush> refusedPushes() {
+        return message.getRefusedPushesList().stream().map(RefusedPush::of).toList();
+    }
+
+    public NodeReport withRefusedPushes(List<RefusedPush> pushes) {
+        return new NodeReport(message.toBuilder()
+                .addAllRefusedPushes(pushes.stream().map(RefusedPush::toMessage).toList())
+                .build());
+    }
+
     private static Optional<String> text(String text) {
         return Optional.of(text).filter(each -> !each.isEmpty());
     }

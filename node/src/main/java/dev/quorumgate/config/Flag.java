@@ -29,6 +29,9 @@ enum Flag {
             "--web.external-url=",
             "URL under which clients reach this node, if it is behind a proxy. Its path is the default of"
                     + " --web.route-prefix."),
+    WEB_PROMETHEUS_URL(
+            "--web.prometheus-url=",
+            "URL under which browsers reach Prometheus. The web pages then link each metric to its graph."),
     WEB_ROUTE_PREFIX("--web.route-prefix=", "Prefix of all paths. Default: the path of --web.external-url."),
     WEB_ENABLE_LIFECYCLE("--web.enable-lifecycle=false", "Allow PUT and POST /-/quit, which stop this node."),
     WEB_ENABLE_ADMIN_API(
@@ -47,6 +50,10 @@ enum Flag {
             "--storage.reserve=256MiB",
             "Disk space to keep free. With less, the node raises the alarm NOSPACE. Pushes are refused when"
                     + " too few members have enough space."),
+    STORAGE_TRASH_SIZE(
+            "--storage.trash-size=256MiB",
+            "Room for deleted groups, which can be restored for a day. They also stay in memory, and get at most a"
+                    + " sixteenth of the heap. 0 deletes at once. The value of the leader applies."),
     CLUSTER_NODE_ID("--cluster.node-id=n1", "Name of this node in the cluster."),
     CLUSTER_INITIAL_MEMBERS(
             "--cluster.initial-members=",

@@ -12,6 +12,7 @@ import java.util.Optional;
  *
  * @param storage the data folder
  * @param storageReserveBytes space to keep free on its disk
+ * @param trashBytes room for deleted groups
  * @param shutdownDelay how long a stopping node keeps serving
  * @param shownFlags the flags for pages and responses
  * @param warnings about these settings, a sentence each
@@ -20,6 +21,7 @@ public record NodeConfig(
         Web web,
         Path storage,
         long storageReserveBytes,
+        long trashBytes,
         Duration shutdownDelay,
         Cluster cluster,
         Push push,
@@ -37,6 +39,7 @@ public record NodeConfig(
      * @param configFile TLS, passwords and so on, in the format of the Prometheus exporters
      * @param publicHealth whether health checks need no password
      * @param externalUrl URL of this node for users, without a slash at the end; empty for the address that it listens on
+     * @param prometheusUrl for links to graphs, without a slash at the end
      * @param telemetryPath of the scrape, without the prefix
      * @param routePrefix empty, or with a leading and without a trailing slash
      * @param lifecycle whether HTTP requests may stop the node
@@ -48,6 +51,7 @@ public record NodeConfig(
             Optional<Path> configFile,
             boolean publicHealth,
             Optional<String> externalUrl,
+            Optional<String> prometheusUrl,
             String telemetryPath,
             String routePrefix,
             boolean lifecycle,
@@ -55,7 +59,16 @@ public record NodeConfig(
         /** A configuration with these addresses, and defaults for everything else, except that health checks need a password. */
         public static Web on(List<ListenAddress> listenAddresses) {
             return new Web(
-                    listenAddresses, false, Optional.empty(), false, Optional.empty(), "/metrics", "", false, false);
+                    listenAddresses,
+                    false,
+                    Optional.empty(),
+                    false,
+                    Optional.empty(),
+                    Optional.empty(),
+                    "/metrics",
+                    "",
+                    false,
+                    false);
         }
     }
 

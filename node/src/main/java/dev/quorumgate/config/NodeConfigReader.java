@@ -61,6 +61,7 @@ public final class NodeConfigReader {
                 web,
                 storage(),
                 bytes(Flag.STORAGE_RESERVE, 16 << 20, 1L << 50),
+                bytes(Flag.STORAGE_TRASH_SIZE, 0, 1L << 40),
                 duration(Flag.SHUTDOWN_DELAY, Duration.ZERO, Duration.ofMinutes(1)),
                 cluster(),
                 new NodeConfig.Push(
@@ -133,6 +134,7 @@ public final class NodeConfigReader {
                         .filter(path -> !path.toString().isEmpty()),
                 bool(Flag.WEB_PUBLIC_HEALTH),
                 Optional.of(externalUrl.toString().replaceFirst("/$", "")).filter(url -> !url.isEmpty()),
+                prometheusUrl(),
                 telemetryPath,
                 routePrefix(externalUrl),
                 bool(Flag.WEB_ENABLE_LIFECYCLE),
@@ -166,6 +168,16 @@ public final class NodeConfigReader {
             problems.add(Flag.WEB_EXTERNAL_URL, "not a URL: '" + text + "': " + e.getReason());
         }
         return URI.create("");
+    }
+
+    private Optional<String> prometheusUrl() {
+        String text = values.get(Flag.WEB_PROMETHEUS_URL);
+        if (!text.isEmpty() && !text.matches("https?://[^/@?#\\s]+(/[^?#\\s]*)?")) {
+            problems.add(
+                    Flag.WEB_PROMETHEUS_URL,
+                    "expected a URL such as 'https://prometheus.example.org', without a password or a query");
+        }
+        return Optional.of(text.replaceFirst("/$", "")).filter(url -> !url.isEmpty());
     }
 
     private Path storage() {

@@ -1,6 +1,7 @@
 package dev.quorumgate.groups;
 
 import java.util.List;
+import java.util.OptionalLong;
 
 /**
  * One log entry as the state machine sees it.
@@ -8,16 +9,27 @@ import java.util.List;
  * @param index index of the entry in the log
  * @param proposedAtNanos when the leader appended the entry, in Unix nanoseconds by the leader's clock
  * @param commands applied in this order, as a whole
- * @param untypedFits whether untyped families fit counters and gauges of the same name; false in entries that older versions must
- *     read
+ * @param format of the entry, which selects the rules; older versions must get the same results from the formats that they read
+ * @param trashBytesMax room for deleted groups; empty for as much as they take now
  */
-public record Batch(long index, long proposedAtNanos, List<Command> commands, boolean untypedFits) {
+public record Batch(long index, long proposedAtNanos, List<Command> commands, int format, OptionalLong trashBytesMax) {
+    /** The first format in which untyped families fit counters and gauges of the same name. */
+    public static final int UNTYPED_FITS_FORMAT = 4;
+
+    /** The first format that keeps a {@link History}. */
+    public static final int HISTORY_FORMAT = 5;
+
     public Batch {
         commands = List.copyOf(commands);
     }
 
-    /** Creates a batch that the current rules apply to. */
+    /** Creates a batch that the current rules apply to, without a limit on the trash. */
     public Batch(long index, long proposedAtNanos, List<Command> commands) {
-        this(index, proposedAtNanos, commands, true);
+        this(index, proposedAtNanos, commands, HISTORY_FORMAT, OptionalLong.of(Long.MAX_VALUE));
+    }
+
+    /** See {@link #UNTYPED_FITS_FORMAT}. */
+    public boolean untypedFits() {
+        return format >= UNTYPED_FITS_FORMAT;
     }
 }

@@ -27,7 +27,11 @@ public sealed interface Command {
 
         R deleteMatching(DeleteMatching delete);
 
+        R deleteGroups(DeleteGroups delete);
+
         R wipe(Wipe wipe);
+
+        R restore(Restore restore);
     }
 
     /**
@@ -138,11 +142,35 @@ public sealed interface Command {
         }
     }
 
+    /** Deletes those of these groups that exist. For choices that no selector expresses. */
+    record DeleteGroups(List<GroupingKey> keys) implements Command {
+        public DeleteGroups {
+            keys = List.copyOf(keys);
+        }
+
+        @Override
+        public <R> R match(Cases<R> cases) {
+            return cases.deleteGroups(this);
+        }
+    }
+
     /** Deletes all groups. */
     record Wipe() implements Command {
         @Override
         public <R> R match(Cases<R> cases) {
             return cases.wipe(this);
+        }
+    }
+
+    /** Brings groups back from the {@link Trash}. It skips those that were pushed again, and those that would be refused as a {@link Push}. */
+    record Restore(List<GroupingKey> keys, boolean checked, StoreLimits limits) implements Command {
+        public Restore {
+            keys = List.copyOf(keys);
+        }
+
+        @Override
+        public <R> R match(Cases<R> cases) {
+            return cases.restore(this);
         }
     }
 }

@@ -1,9 +1,11 @@
 package dev.quorumgate.groups;
 
 import dev.quorumgate.model.GroupingKey;
-import dev.quorumgate.model.Label;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies commands to a {@link GroupsDelta}, one by one. They have the effects that {@code docs/pushgateway.md}, "Pushes and deletions",
@@ -11,6 +13,7 @@ import java.util.Optional;
  */
 final class CommandExecutor implements Command.Cases<Outcome> {
     private final GroupsDelta delta;
+    private final HistoryDelta history;
     private final long timeNanos;
     private long sequence;
 
@@ -18,8 +21,9 @@ final class CommandExecutor implements Command.Cases<Outcome> {
      * @param sequence number of commands that were applied before
      * @param timeNanos time of all following commands, in Unix nanoseconds
      */
-    CommandExecutor(GroupsDelta delta, long sequence, long timeNanos) {
+    CommandExecutor(GroupsDelta delta, HistoryDelta history, long sequence, long timeNanos) {
         this.delta = delta;
+        this.history = history;
         this.sequence = sequence;
         this.timeNanos = timeNanos;
     }
@@ -45,6 +49,7 @@ final class CommandExecutor implements Command.Cases<Outcome> {
         if (refusal != null) {
             return refuse(push, refusal, 0);
         }
+        history.pushed(push);
         Group group = delta.group(push.key());
         Optional<String> rival = group == null || push.scope() != Command.Scope.GROUP
                 ? Optional.empty()
@@ -65,6 +70,7 @@ final class CommandExecutor implements Command.Cases<Outcome> {
                 return refuse(push, refusal, i);
             }
         }
+        command.pushes().forEach(history::pushed);
         return Outcome.ACCEPTED;
     }
 
@@ -80,8 +86,7 @@ final class CommandExecutor implements Command.Cases<Outcome> {
         if (group == null) {
             return new Outcome.Accepted(0, Optional.of(new Hint.NoSuchGroup(groupsOfJobOf(delete.key()))));
         }
-        delta.removeWithFamilies(group);
-        return deleted(1);
+        return remove(List.of(group));
     }
 
     @Override
@@ -96,34 +101,76 @@ final class CommandExecutor implements Command.Cases<Outcome> {
         if (matching.size() != expected) {
             return new Outcome.UnexpectedCount(matching.size());
         }
-        if (matching.size() == delta.byKey().size()) {
-            return wipe(new Command.Wipe());
-        }
-        matching.forEach(delta::removeWithFamilies);
-        return deleted(matching.size());
+        return remove(matching);
+    }
+
+    @Override
+    public Outcome deleteGroups(Command.DeleteGroups delete) {
+        return remove(delete.keys().stream()
+                .distinct()
+                .flatMap(key -> Stream.ofNullable(delta.group(key)))
+                .toList());
     }
 
     @Override
     public Outcome wipe(Command.Wipe wipe) {
-        int count = delta.byKey().size();
-        delta.clear();
-        return deleted(count);
+        List<Group> all = new ArrayList<>(delta.byKey().size());
+        delta.byKey().forEachEntry((key, group) -> all.add(group));
+        return remove(all);
+    }
+
+    private Outcome remove(List<Group> groups) {
+        int lost = history.deleting(groups, sequence);
+        if (groups.size() == delta.byKey().size()) {
+            delta.clear();
+        } else {
+            groups.forEach(delta::removeWithFamilies);
+        }
+        return new Outcome.Accepted(
+                groups.size(), lost == 0 ? Optional.empty() : Optional.of(new Hint.NotRestorable(lost)));
+    }
+
+    @Override
+    public Outcome restore(Command.Restore restore) {
+        Outcome.Restored total = Outcome.Restored.NOTHING;
+        for (GroupingKey key : restore.keys()) {
+            sequence++;
+            String obstacle = restore(key, restore);
+            total = total.plus(
+                    obstacle == null
+                            ? new Outcome.Restored(1, 0, "")
+                            : new Outcome.Restored(0, 1, key + ": " + obstacle));
+        }
+        return total;
+    }
+
+    /** Returns why the group was not restored; null if it was. */
+    private @Nullable String restore(GroupingKey key, Command.Restore command) {
+        DeletedGroup deleted = history.deleted(key);
+        if (deleted == null) {
+            return "it is not in the trash";
+        }
+        Group present = delta.group(key);
+        if (present != null && present.wasPushed()) {
+            return "it was pushed again after its deletion";
+        }
+        delta.limitComparisons(true);
+        PushTransaction.Refusal refusal = PushTransaction.restore(delta, deleted, command, sequence);
+        if (refusal != null) {
+            return refusal.reason();
+        }
+        history.removeFromTrash(key);
+        return null;
     }
 
     private int groupsOfJobOf(GroupingKey key) {
-        // Keys are sorted by job first, and the key without further labels is the first one of its job.
-        GroupingKey first = GroupingKey.of(List.of(new Label(GroupingKey.JOB, key.job())));
         int[] count = {0};
-        delta.byKey().visitFrom(first, (each, group) -> {
+        delta.byKey().visitFrom(GroupingKey.ofJob(key.job()), (each, group) -> {
             boolean counts = each.job().equals(key.job()) && count[0] < Hint.NoSuchGroup.GROUPS_OF_JOB_MAX;
             count[0] += counts ? 1 : 0;
             return counts;
         });
         return count[0];
-    }
-
-    private static Outcome deleted(long groups) {
-        return groups == 0 ? Outcome.ACCEPTED : new Outcome.Accepted(groups, Optional.empty());
     }
 
     private Outcome refuse(Command.Push push, PushTransaction.Refusal refusal, int position) {

@@ -41,6 +41,11 @@ public record Group(
         familyNames = List.copyOf(familyNames);
     }
 
+    /** Returns whether any push has succeeded. Otherwise the group only records a failure. */
+    public boolean wasPushed() {
+        return pushTimeNanos != 0 || !familyNames.isEmpty();
+    }
+
     /** Returns whether the last push succeeded; also true if there was no push. */
     public boolean isLastPushSuccessful() {
         return failure.timeNanos <= pushTimeNanos;

@@ -23,7 +23,8 @@ public final class Groups {
             0,
             SortedTree.empty(Comparator.naturalOrder()),
             SortedTree.empty(CodePointOrder.INSTANCE),
-            LabelNameSets.EMPTY);
+            LabelNameSets.EMPTY,
+            History.EMPTY);
 
     /**
      * The place of a view in the history.
@@ -48,18 +49,21 @@ public final class Groups {
     private final SortedTree<GroupingKey, Group> byKey;
     private final SortedTree<String, SharedFamily> byName;
     private final LabelNameSets labelNameSets;
+    private final History history;
 
     Groups(
             Position position,
             long seriesCount,
             SortedTree<GroupingKey, Group> byKey,
             SortedTree<String, SharedFamily> byName,
-            LabelNameSets labelNameSets) {
+            LabelNameSets labelNameSets,
+            History history) {
         this.position = position;
         this.seriesCount = seriesCount;
         this.byKey = byKey;
         this.byName = byName;
         this.labelNameSets = labelNameSets;
+        this.history = history;
     }
 
     public Position position() {
@@ -105,8 +109,29 @@ public final class Groups {
         return withheld;
     }
 
+    public History history() {
+        return history;
+    }
+
+    /** Returns whether the job has a group. */
+    public boolean hasJob(String job) {
+        return hasJob(byKey, job);
+    }
+
+    static boolean hasJob(SortedTree<GroupingKey, ?> groups, String job) {
+        GroupingKey first = groups.ceilingKey(GroupingKey.ofJob(job));
+        return first != null && first.job().equals(job);
+    }
+
     LabelNameSets labelNameSets() {
         return labelNameSets;
+    }
+
+    /** Returns the pushed families of a group, sorted by name. */
+    public List<GroupFamily> families(Group group) {
+        return group.familyNames().stream()
+                .flatMap(name -> family(group.key(), name).stream())
+                .toList();
     }
 
     /** Returns the family of a group with this name. */
@@ -145,12 +170,13 @@ public final class Groups {
         }
         long timeNanos = Math.max(position.timeNanos, batch.proposedAtNanos());
         GroupsDelta delta = new GroupsDelta(this, batch.untypedFits());
-        CommandExecutor executor = new CommandExecutor(delta, position.sequence, timeNanos);
+        HistoryDelta past = new HistoryDelta(history, delta, batch, timeNanos);
+        CommandExecutor executor = new CommandExecutor(delta, past, position.sequence, timeNanos);
         List<Outcome> outcomes = new ArrayList<>(batch.commands().size());
         for (Command command : batch.commands()) {
             outcomes.add(executor.apply(command));
         }
-        Groups next = delta.view(batch.index(), executor.sequence(), timeNanos);
+        Groups next = delta.view(batch.index(), executor.sequence(), timeNanos, past.finish());
         return new Transition(next, outcomes);
     }
 
@@ -166,6 +192,7 @@ public final class Groups {
                 seriesCount,
                 byKey,
                 byName,
-                labelNameSets);
+                labelNameSets,
+                history);
     }
 }

@@ -7,6 +7,7 @@ import dev.quorumgate.tree.SortedTree;
 import dev.quorumgate.tree.TreePath;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,7 +56,7 @@ final class GroupsDelta {
         this.byKey = base.byKey();
         this.byName = base.byName();
         this.labelNameSets = base.labelNameSets();
-        this.stateHash = base.position().stateHash();
+        this.stateHash = base.position().stateHash() - base.history().hash();
         this.seriesCount = base.seriesCount();
     }
 
@@ -100,17 +101,25 @@ final class GroupsDelta {
         return found;
     }
 
-    long stateHash() {
-        return stateHash;
+    /** Returns the families of a group, without what was derived from other groups. */
+    List<GroupFamily> familiesOf(Group group) {
+        List<GroupFamily> families = new ArrayList<>(group.familyNames().size());
+        for (String name : group.familyNames()) {
+            GroupFamily held =
+                    Objects.requireNonNull(find(named(name), group.key())).held();
+            families.add(held.withRivals(-held.earlierRivals()));
+        }
+        return families;
     }
 
-    Groups view(long appliedIndex, long sequence, long timeNanos) {
+    Groups view(long appliedIndex, long sequence, long timeNanos, History history) {
         return new Groups(
-                new Groups.Position(appliedIndex, sequence, timeNanos, stateHash),
+                new Groups.Position(appliedIndex, sequence, timeNanos, stateHash + history.hash()),
                 seriesCount,
                 byKey,
                 byName,
-                labelNameSets);
+                labelNameSets,
+                history);
     }
 
     /**

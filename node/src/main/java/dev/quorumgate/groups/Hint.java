@@ -17,6 +17,17 @@ public sealed interface Hint {
         public static final int GROUPS_OF_JOB_MAX = 1000;
     }
 
+    /** The trash had no room for this number of the deleted groups. */
+    record NotRestorable(int groups) implements Hint {
+        /** Returns the number in an outcome; 0 without this hint. */
+        public static int in(Outcome outcome) {
+            return outcome instanceof Outcome.Accepted accepted
+                            && accepted.hint().orElse(null) instanceof NotRestorable lost
+                    ? lost.groups
+                    : 0;
+        }
+    }
+
     /** An import did not change a group, because the group was pushed here later. */
     record PushedSince() implements Hint {}
 

@@ -39,4 +39,17 @@ public sealed interface Outcome {
      * @param matching number of groups that match
      */
     record UnexpectedCount(long matching) implements Outcome {}
+
+    /**
+     * The result of a {@link Command.Restore}.
+     *
+     * @param reason why the first of the skipped groups was skipped; empty if there is none
+     */
+    record Restored(long groups, long skipped, String reason) implements Outcome {
+        public static final Restored NOTHING = new Restored(0, 0, "");
+
+        public Restored plus(Restored later) {
+            return new Restored(groups + later.groups, skipped + later.skipped, skipped > 0 ? reason : later.reason);
+        }
+    }
 }

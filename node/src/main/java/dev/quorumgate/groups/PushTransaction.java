@@ -38,12 +38,27 @@ final class PushTransaction {
     @Nullable
     Refusal apply() {
         GroupsDelta.Savepoint before = delta.savepoint();
-        GroupingKey key = replaceGroup();
-        Refusal refusal = refusal(before, key);
-        if (refusal != null) {
-            delta.restore(before);
+        return check(delta, before, replaceGroup(), push.checked(), push.limits());
+    }
+
+    /** Stores a deleted group with its old times, and checks it like a push. Only the record of a failure may exist under its key. */
+    static @Nullable Refusal restore(GroupsDelta delta, DeletedGroup deleted, Command.Restore command, long sequence) {
+        GroupsDelta.Savepoint before = delta.savepoint();
+        Group old = deleted.group();
+        Group failed = delta.group(old.key());
+        delta.putGroup(new Group(
+                old.key(),
+                failed == null ? sequence : failed.since(),
+                old.pushTimeNanos(),
+                failed == null ? old.failure() : failed.failure(),
+                old.sources(),
+                old.familyNames()));
+        for (GroupFamily held : deleted.families()) {
+            if (!delta.isTooMuchToCompare()) {
+                delta.place(old.key(), held.family(), sequence, held.pushedAtNanos());
+            }
         }
-        return refusal;
+        return check(delta, before, old.key(), command.checked(), command.limits());
     }
 
     /** Returns the key as the instance that the view already has, so that equal keys are stored once. */
@@ -109,19 +124,30 @@ final class PushTransaction {
         }
     }
 
-    private @Nullable Refusal refusal(GroupsDelta.Savepoint before, GroupingKey key) {
+    /** Checks the changes since the savepoint, and takes them back if they are refused. */
+    private static @Nullable Refusal check(
+            GroupsDelta delta, GroupsDelta.Savepoint before, GroupingKey key, boolean checked, StoreLimits limits) {
+        Refusal refusal = refusal(delta, before, key, checked, limits);
+        if (refusal != null) {
+            delta.restore(before);
+        }
+        return refusal;
+    }
+
+    private static @Nullable Refusal refusal(
+            GroupsDelta delta, GroupsDelta.Savepoint before, GroupingKey key, boolean checked, StoreLimits limits) {
         if (delta.isTooMuchToCompare()) {
             return new Refusal(Outcome.Cause.INCONSISTENT, DuplicateSeries.TOO_MUCH);
         }
-        String excess = delta.excess(before, push.limits());
+        String excess = delta.excess(before, limits);
         if (excess != null) {
             return new Refusal(Outcome.Cause.LIMIT, excess);
         }
-        Reasons conflicts = push.checked() ? conflicts(before, key) : new Reasons();
+        Reasons conflicts = checked ? conflicts(delta, before, key) : new Reasons();
         return conflicts.isEmpty() ? null : new Refusal(Outcome.Cause.INCONSISTENT, conflicts.text());
     }
 
-    private Reasons conflicts(GroupsDelta.Savepoint before, GroupingKey key) {
+    private static Reasons conflicts(GroupsDelta delta, GroupsDelta.Savepoint before, GroupingKey key) {
         Reasons conflicts = new Reasons();
         ConflictMessages rules = new ConflictMessages(delta.byName(), delta.labelNameSets(), delta.untypedFits());
         for (MetricFamily family : delta.unexposed()) {

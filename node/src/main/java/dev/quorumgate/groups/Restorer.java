@@ -14,6 +14,7 @@ import java.util.Optional;
  */
 public final class Restorer {
     private final GroupsDelta delta = new GroupsDelta(Groups.EMPTY, true);
+    private History history = History.EMPTY;
     private long latestSequence;
     private long latestNanos;
 
@@ -34,6 +35,14 @@ public final class Restorer {
         latestNanos = Math.max(
                 latestNanos, Math.max(group.pushTimeNanos(), group.failure().timeNanos()));
         delta.putGroup(group);
+    }
+
+    public void job(String job, PushHistory pushes) {
+        history = history.withJob(job, pushes);
+    }
+
+    public void deleted(DeletedGroup group) {
+        history = history.with(history.trash().with(group));
     }
 
     public void family(GroupingKey key, MetricFamily family, long heldSince, long pushedAtNanos) {
@@ -58,14 +67,16 @@ public final class Restorer {
                 }
             }
         }
-        if (delta.stateHash() != stored.stateHash()) {
-            throw new IllegalStateException("the records have the hash " + Long.toHexString(delta.stateHash())
-                    + ", written was " + Long.toHexString(stored.stateHash()));
+        Groups view = delta.view(stored.appliedIndex(), stored.sequence(), stored.timeNanos(), history);
+        if (view.position().stateHash() != stored.stateHash()) {
+            throw new IllegalStateException("the records have the hash "
+                    + Long.toHexString(view.position().stateHash()) + ", written was "
+                    + Long.toHexString(stored.stateHash()));
         }
         if (latestSequence > stored.sequence() || latestNanos > stored.timeNanos()) {
             throw new IllegalStateException("there are records of command " + latestSequence + " and of the time "
                     + latestNanos + ", later than the last one: " + stored.sequence() + ", " + stored.timeNanos());
         }
-        return delta.view(stored.appliedIndex(), stored.sequence(), stored.timeNanos());
+        return view;
     }
 }

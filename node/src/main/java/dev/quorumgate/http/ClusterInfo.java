@@ -5,11 +5,9 @@ import dev.quorumgate.cluster.Configuration;
 import dev.quorumgate.cluster.NodeReport;
 import dev.quorumgate.cluster.RaftStatus;
 import dev.quorumgate.cluster.ReplicationFigures;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -21,7 +19,7 @@ import java.util.function.Supplier;
  * @param figures of replication; empty while it starts
  * @param report the report of this node about itself
  * @param pushesRefused whether pushes are refused because a disk is full, as far as the node knows
- * @param survey asks all members, within a time limit; does not fail
+ * @param survey asks all members for their reports and refused pushes, within a second; does not fail
  */
 public record ClusterInfo(
         Supplier<String> id,
@@ -30,4 +28,4 @@ public record ClusterInfo(
         Supplier<Optional<ReplicationFigures>> figures,
         Supplier<NodeReport> report,
         BooleanSupplier pushesRefused,
-        Function<Duration, CompletableFuture<ClusterView>> survey) {}
+        Supplier<CompletableFuture<ClusterView>> survey) {}

@@ -22,9 +22,11 @@ import dev.quorumgate.http.push.PushReader;
 import dev.quorumgate.http.query.ApiV1Routes;
 import dev.quorumgate.http.query.ApiV2Routes;
 import dev.quorumgate.http.query.GroupRoutesV2;
+import dev.quorumgate.http.query.JobRoutesV2;
 import dev.quorumgate.http.query.LinearizableReads;
 import dev.quorumgate.http.query.MultiPushHandler;
 import dev.quorumgate.http.query.NodeRoutesV2;
+import dev.quorumgate.http.query.TrashRoutesV2;
 import dev.quorumgate.http.query.WipeHandler;
 import dev.quorumgate.http.scrape.ScrapeHandler;
 import dev.quorumgate.http.server.HttpServer;
@@ -37,7 +39,7 @@ import dev.quorumgate.http.server.Turns;
 import dev.quorumgate.telemetry.NodeInfo;
 import dev.quorumgate.telemetry.NodeMetrics;
 import dev.quorumgate.telemetry.Readiness;
-import dev.quorumgate.telemetry.RefusalTally;
+import dev.quorumgate.telemetry.RefusalLog;
 import dev.quorumgate.webconfig.WebConfigFile;
 import java.io.IOException;
 import java.util.HashMap;
@@ -51,7 +53,7 @@ import java.util.function.Supplier;
  *
  * @param nodeName of this node, for responses
  * @param confirmsLeadership asks a majority whether this node leads
- * @param refusals counts refused pushes by job
+ * @param refusals records refused pushes
  * @param quit stops the node soon; may be called again
  */
 public record NodeApi(
@@ -61,7 +63,7 @@ public record NodeApi(
         Supplier<CompletableFuture<Boolean>> confirmsLeadership,
         Readiness readiness,
         NodeMetrics metrics,
-        RefusalTally refusals,
+        RefusalLog refusals,
         NodeInfo info,
         ClusterInfo cluster,
         NodeConfig.Push push,
@@ -103,7 +105,7 @@ public record NodeApi(
             CommandAppender appender) {
         CsrfCheck csrf = new CsrfCheck(web);
         PushReader pushes = new PushReader(bodies, memory, push.bodyBytesMax(), names(), pushRules());
-        PushMonitor monitor = new PushMonitor(metrics, refusals);
+        PushMonitor monitor = new PushMonitor(metrics, refusals, nodeName);
         LinearizableReads reads = new LinearizableReads(
                 reader,
                 new SendingSlots(HttpServer.API_READS_MAX, SendingSlots.SLOW_AFTER, "answers of the query API"));
@@ -124,6 +126,8 @@ public record NodeApi(
         fixed.putAll(new ApiV1Routes(reads, info).resources());
         ApiV2Routes v2 = new ApiV2Routes(
                 new GroupRoutesV2(reads, appender, names(), web.adminApi()),
+                new JobRoutesV2(reads, cluster.survey()),
+                new TrashRoutesV2(reads, appender, pushRules()),
                 new NodeRoutesV2(nodeName, info, cluster.initial(), cluster.status(), readiness, reader),
                 new MultiPushHandler(pushes, reads, appender, monitor),
                 csrf,

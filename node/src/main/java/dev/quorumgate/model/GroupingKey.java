@@ -71,6 +71,11 @@ public final class GroupingKey implements Comparable<GroupingKey> {
         return of(pairs);
     }
 
+    /** Returns the key without further labels, which is the lowest one of its job. */
+    public static GroupingKey ofJob(String job) {
+        return of(List.of(new Label(JOB, job)));
+    }
+
     /** Reads the result of {@link #encoded}. */
     public static GroupingKey decode(byte[] encoded) {
         List<String> parts = new ArrayList<>();

@@ -176,6 +176,15 @@ public final class PeerClient implements PeerLink {
     public CompletableFuture<NodeReport> sendComparison(Member node, boolean isSame, long index, Duration timeout) {
         ReportRequest.Builder request =
                 ReportRequest.newBuilder().setHoldsTheSame(isSame).setComparedIndex(index);
+        return reportDetached(node, request, timeout);
+    }
+
+    /** Asks a node for its report with the pushes that it has refused. This call outlives its caller, too. */
+    public CompletableFuture<NodeReport> reportWithRefusedPushes(Member node, Duration timeout) {
+        return reportDetached(node, ReportRequest.newBuilder().setWithRefusedPushes(true), timeout);
+    }
+
+    private CompletableFuture<NodeReport> reportDetached(Member node, ReportRequest.Builder request, Duration timeout) {
         Context ofTheCall = Context.ROOT.attach();
         try {
             return report(node, request, timeout);

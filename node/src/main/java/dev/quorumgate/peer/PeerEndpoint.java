@@ -185,7 +185,7 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase impl
                 notifications.compared(request.getHoldsTheSame(), request.getComparedIndex());
             }
             Futures.whenDone(
-                    reports.at(request.getAppliedIndex(), patience()),
+                    reports.at(request.getAppliedIndex(), request.getWithRefusedPushes(), patience()),
                     (report, failure) -> answer(observer, report == null ? null : report.message(), failure));
         }
     }

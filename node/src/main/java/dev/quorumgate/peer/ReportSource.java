@@ -8,5 +8,5 @@ import java.util.concurrent.CompletableFuture;
 @FunctionalInterface
 public interface ReportSource {
     /** The report, when a log index is applied or the time is up. Completes on any thread. */
-    CompletableFuture<NodeReport> at(long appliedIndex, Duration patience);
+    CompletableFuture<NodeReport> at(long appliedIndex, boolean withRefusedPushes, Duration patience);
 }

@@ -14,16 +14,18 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 
 /** Encodes and decodes log entries. The meaning of an entry never changes; see {@code log_entry.proto}. */
 final class CommandCodec {
     /** The highest format of the entries that this version writes. An entry with a higher format stops this node. */
-    static final int FORMAT_VERSION = 4;
+    static final int FORMAT_VERSION = 5;
 
     /** The highest format that the oldest compatible version reads. */
     static final int FIRST_PROMISED_FORMAT = 3;
 
-    private static final int UNTYPED_FITS_FORMAT = 4;
+    /** The first format in which an entry can have the batches of several nodes. */
+    static final int SHARED_ENTRY_FORMAT = 4;
 
     private CommandCodec() {}
 
@@ -98,8 +100,8 @@ final class CommandCodec {
 
     private static boolean stores(dev.quorumgate.proto.log.Command command) {
         return switch (command.getKindCase()) {
-            case PUSH, PUSH_GROUPS, RECORD_FAILURE -> true;
-            case DELETE, DELETE_MATCHING, WIPE, KIND_NOT_SET -> false;
+            case PUSH, PUSH_GROUPS, RECORD_FAILURE, RESTORE -> true;
+            case DELETE, DELETE_MATCHING, DELETE_GROUPS, WIPE, KIND_NOT_SET -> false;
         };
     }
 
@@ -115,6 +117,7 @@ final class CommandCodec {
                         .reduce(2, Math::max);
             case WIPE -> 2;
             case DELETE_MATCHING -> command.getDeleteMatching().hasStepsMax() ? 3 : 2;
+            case DELETE_GROUPS, RESTORE -> 5;
             case KIND_NOT_SET -> FORMAT_VERSION;
         };
     }
@@ -124,23 +127,18 @@ final class CommandCodec {
     }
 
     /**
-     * The bytes that the leader appends to an entry: its time and, if all members read it, the current format, whose rules
-     * then apply to the entry. If a protobuf field occurs twice, the last one counts.
+     * The bytes that the leader appends to an entry: its time, the highest format that all members read, whose rules then apply to the entry, and the
+     * size of the trash. If a protobuf field occurs twice, the last one counts.
      */
-    static byte[] encodeStamp(long proposedAtNanos, int formatForAll) {
-        boolean isRaised = formatForAll > FIRST_PROMISED_FORMAT;
-        return WireBytes.of(
-                CodedOutputStream.computeFixed64Size(LogEntry.PROPOSED_AT_NANOS_FIELD_NUMBER, proposedAtNanos)
-                        + (isRaised
-                                ? CodedOutputStream.computeUInt32Size(
-                                        LogEntry.FORMAT_VERSION_FIELD_NUMBER, formatForAll)
-                                : 0),
-                out -> {
-                    out.writeFixed64(LogEntry.PROPOSED_AT_NANOS_FIELD_NUMBER, proposedAtNanos);
-                    if (isRaised) {
-                        out.writeUInt32(LogEntry.FORMAT_VERSION_FIELD_NUMBER, formatForAll);
-                    }
-                });
+    static byte[] encodeStamp(long proposedAtNanos, int formatForAll, long trashBytesMax) {
+        LogEntry.Builder stamp = LogEntry.newBuilder().setProposedAtNanos(proposedAtNanos);
+        if (formatForAll > FIRST_PROMISED_FORMAT) {
+            stamp.setFormatVersion(formatForAll);
+        }
+        if (formatForAll >= Batch.HISTORY_FORMAT) {
+            stamp.setTrashBytesMax(trashBytesMax);
+        }
+        return stamp.build().toByteArray();
     }
 
     /**
@@ -152,7 +150,12 @@ final class CommandCodec {
         LogEntry entry = parse("log entry " + index, bytes);
         List<Command> commands = commands("log entry " + index, entry);
         return new Decoded(
-                new Batch(index, entry.getProposedAtNanos(), commands, entry.getFormatVersion() >= UNTYPED_FITS_FORMAT),
+                new Batch(
+                        index,
+                        entry.getProposedAtNanos(),
+                        commands,
+                        entry.getFormatVersion(),
+                        entry.hasTrashBytesMax() ? OptionalLong.of(entry.getTrashBytesMax()) : OptionalLong.empty()),
                 entry.getOriginsList());
     }
 

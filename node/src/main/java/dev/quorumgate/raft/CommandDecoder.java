@@ -53,6 +53,13 @@ final class CommandDecoder {
             }
             case DELETE -> new Command.Delete(decode(command.getDelete().getKey()));
             case DELETE_MATCHING -> decode(command.getDeleteMatching());
+            case DELETE_GROUPS ->
+                new Command.DeleteGroups(keys(command.getDeleteGroups().getKeysList()));
+            case RESTORE ->
+                new Command.Restore(
+                        keys(command.getRestore().getKeysList()),
+                        command.getRestore().getChecked(),
+                        decode(command.getRestore().getLimits()));
             case WIPE -> new Command.Wipe();
             case KIND_NOT_SET -> throw unknown("a command");
         };
@@ -120,6 +127,10 @@ final class CommandDecoder {
             labels.add(new Label(label.getName(), label.getValue()));
         }
         return GroupingKey.of(labels);
+    }
+
+    private static List<GroupingKey> keys(List<dev.quorumgate.proto.log.GroupingKey> keys) {
+        return keys.stream().map(key -> decode(key)).toList();
     }
 
     private IOException unknown(String what) {

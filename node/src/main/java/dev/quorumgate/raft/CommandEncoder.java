@@ -7,10 +7,12 @@ import dev.quorumgate.model.GroupingKey;
 import dev.quorumgate.model.Label;
 import dev.quorumgate.model.MetricFamily;
 import dev.quorumgate.proto.log.Delete;
+import dev.quorumgate.proto.log.DeleteGroups;
 import dev.quorumgate.proto.log.DeleteMatching;
 import dev.quorumgate.proto.log.Push;
 import dev.quorumgate.proto.log.PushGroups;
 import dev.quorumgate.proto.log.RecordFailure;
+import dev.quorumgate.proto.log.Restore;
 import dev.quorumgate.proto.log.Wipe;
 
 /** Converts commands to messages of the log. */
@@ -75,6 +77,21 @@ final class CommandEncoder implements Command.Cases<dev.quorumgate.proto.log.Com
     @Override
     public dev.quorumgate.proto.log.Command wipe(Command.Wipe wipe) {
         return command().setWipe(Wipe.getDefaultInstance()).build();
+    }
+
+    @Override
+    public dev.quorumgate.proto.log.Command deleteGroups(Command.DeleteGroups delete) {
+        DeleteGroups.Builder encoded = DeleteGroups.newBuilder();
+        delete.keys().forEach(key -> encoded.addKeys(encode(key)));
+        return command().setDeleteGroups(encoded).build();
+    }
+
+    @Override
+    public dev.quorumgate.proto.log.Command restore(Command.Restore restore) {
+        Restore.Builder encoded =
+                Restore.newBuilder().setChecked(restore.checked()).setLimits(encode(restore.limits()));
+        restore.keys().forEach(key -> encoded.addKeys(encode(key)));
+        return command().setRestore(encoded).build();
     }
 
     private static dev.quorumgate.proto.log.Command.Builder command() {

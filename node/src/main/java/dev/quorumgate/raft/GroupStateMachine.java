@@ -1,6 +1,7 @@
 package dev.quorumgate.raft;
 
 import dev.quorumgate.cluster.ByteCount;
+import dev.quorumgate.groups.Batch;
 import dev.quorumgate.groups.Groups;
 import dev.quorumgate.groups.Transition;
 import dev.quorumgate.store.CorruptStoreException;
@@ -16,6 +17,7 @@ import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
@@ -70,8 +72,8 @@ final class GroupStateMachine extends BaseStateMachine {
     private final AtomicLong logBytesSinceSnapshot = new AtomicLong();
     private volatile boolean closing;
 
-    /** Whether an entry was applied that older versions cannot read. Then no voter has such a version. */
-    private volatile boolean hasNewEntries;
+    /** The highest format of the entries that were applied. No voter has a version that cannot read it. */
+    private final AtomicInteger appliedFormat = new AtomicInteger(CommandCodec.FIRST_PROMISED_FORMAT);
 
     private final AtomicLong elections = new AtomicLong();
 
@@ -152,6 +154,9 @@ final class GroupStateMachine extends BaseStateMachine {
         checkpoints.loaded(Checkpoints.Size.of(content.groups()));
         logBytesSinceSnapshot.set(0);
         view = content.groups();
+        if (!view.history().isEmpty()) {
+            appliedFormat.accumulateAndGet(Batch.HISTORY_FORMAT, Math::max);
+        }
         setLastAppliedTermIndex(expected);
         applied.advance(index);
         logger.atInfo()
@@ -173,13 +178,12 @@ final class GroupStateMachine extends BaseStateMachine {
 
     /** The highest format of entries that all members read. The leader makes its rules apply to new entries. */
     int formatForAll() {
-        boolean areNew = hasNewEntries || others.commonFormat() >= CommandCodec.FORMAT_VERSION;
-        return areNew ? CommandCodec.FORMAT_VERSION : CommandCodec.FIRST_PROMISED_FORMAT;
+        return Math.max(appliedFormat.get(), Math.min(others.commonFormat(), CommandCodec.FORMAT_VERSION));
     }
 
     /** Whether all members can read entries with the batches of several nodes. */
     boolean areSharedEntriesRead() {
-        return hasNewEntries;
+        return appliedFormat.get() >= CommandCodec.SHARED_ENTRY_FORMAT;
     }
 
     /** The results of the batches that this node has applied. */
@@ -200,8 +204,8 @@ final class GroupStateMachine extends BaseStateMachine {
         }
         Instant now = clock.instant();
         long nanos = TimeUnit.SECONDS.toNanos(now.getEpochSecond()) + now.getNano();
-        return context.setLogData(
-                        entry.concat(UnsafeByteOperations.unsafeWrap(CommandCodec.encodeStamp(nanos, formatForAll()))))
+        byte[] stamp = CommandCodec.encodeStamp(nanos, formatForAll(), others.trashBytesMax());
+        return context.setLogData(entry.concat(UnsafeByteOperations.unsafeWrap(stamp)))
                 .build();
     }
 
@@ -212,7 +216,7 @@ final class GroupStateMachine extends BaseStateMachine {
         try {
             ByteString data = entry.getStateMachineLogEntry().getLogData();
             CommandCodec.Decoded decoded = CommandCodec.decode(index, data.asReadOnlyByteBuffer());
-            hasNewEntries |= decoded.batch().untypedFits();
+            appliedFormat.accumulateAndGet(decoded.batch().format(), Math::max);
             Transition step = view.apply(decoded.batch());
             view = step.next(); // first, so that requests that wait for the index find it
             if (decoded.batch().commands().isEmpty()) {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.quorumgate.groups.Hint;
 import dev.quorumgate.groups.Outcome;
 import dev.quorumgate.proto.log.Outcomes;
+import dev.quorumgate.proto.log.Restored;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,6 +49,11 @@ final class OutcomeCodec {
                     .setRejectedPosition(rejected.position());
         } else if (outcome instanceof Outcome.UnexpectedCount unexpected) {
             encoded.setUnexpectedCount(unexpected.matching());
+        } else if (outcome instanceof Outcome.Restored restored) {
+            encoded.getRestoredBuilder()
+                    .setGroups(restored.groups())
+                    .setSkipped(restored.skipped())
+                    .setReason(restored.reason());
         } else if (outcome instanceof Outcome.Accepted accepted) {
             encoded.setDeletedGroups(accepted.deletedGroups());
             accepted.hint().ifPresent(hint -> encode(hint, encoded));
@@ -60,6 +66,8 @@ final class OutcomeCodec {
             encoded.setGroupsOfJob(noSuchGroup.groupsOfJob());
         } else if (hint instanceof Hint.AlternatingSources alternating) {
             encoded.setAlternatingHost(alternating.otherHost());
+        } else if (hint instanceof Hint.NotRestorable lost) {
+            encoded.setNotRestorable(lost.groups());
         } else if (hint instanceof Hint.PushedSince) {
             encoded.setPushedSince(true);
         }
@@ -72,6 +80,10 @@ final class OutcomeCodec {
                     : Outcome.Cause.INCONSISTENT;
             return new Outcome.Rejected(cause, one.getRejectedBecause(), one.getRejectedPosition());
         }
+        if (one.hasRestored()) {
+            Restored restored = one.getRestored();
+            return new Outcome.Restored(restored.getGroups(), restored.getSkipped(), restored.getReason());
+        }
         if (one.hasUnexpectedCount()) {
             return new Outcome.UnexpectedCount(one.getUnexpectedCount());
         }
@@ -81,6 +93,7 @@ final class OutcomeCodec {
                     case GROUPS_OF_JOB -> Optional.of(new Hint.NoSuchGroup(one.getGroupsOfJob()));
                     case ALTERNATING_HOST -> Optional.of(new Hint.AlternatingSources(one.getAlternatingHost()));
                     case PUSHED_SINCE -> Optional.of(new Hint.PushedSince());
+                    case NOT_RESTORABLE -> Optional.of(new Hint.NotRestorable(one.getNotRestorable()));
                     case HINT_NOT_SET -> Optional.empty();
                 });
     }

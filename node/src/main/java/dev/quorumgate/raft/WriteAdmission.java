@@ -17,6 +17,11 @@ public interface WriteAdmission {
         return Integer.MAX_VALUE;
     }
 
+    /** The room for deleted groups. */
+    default long trashBytesMax() {
+        return 0;
+    }
+
     /** Makes a new leader ask the others immediately. */
     default void askOthers() {}
 

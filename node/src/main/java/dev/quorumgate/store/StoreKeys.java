@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Keys of the records. The first byte is the kind, in the order in which a start needs them: meta, names, groups. The families of
+ * Keys of the records. The first byte is the kind, in the order in which a start needs them: meta, names, groups, deleted groups, jobs. The families of
  * a group follow its record: {@code 03 <grouping key> 00 00} and {@code 03 <grouping key> 00 00 <name>}. {@code 00 00} sorts
  * before anything that can follow in a longer grouping key.
  */
@@ -13,6 +13,8 @@ final class StoreKeys {
     static final byte META = 1;
     static final byte NAME = 2;
     static final byte GROUP = 3;
+    static final byte DELETED = 4;
+    static final byte JOB = 5;
 
     private StoreKeys() {}
 
@@ -24,34 +26,54 @@ final class StoreKeys {
         return key.length == 1 && key[0] == META;
     }
 
-    /** Returns the lowest key of all records except the meta record. */
+    /** Returns the lowest key of names and groups. */
     static byte[] recordsStart() {
         return new byte[] {NAME};
     }
 
-    /** Returns a key above those of all records. */
+    /** Returns a key above those of names and groups. */
     static byte[] recordsEnd() {
         return new byte[] {GROUP + 1};
     }
 
     static byte[] name(String name) {
+        return named(NAME, name);
+    }
+
+    static byte[] job(String job) {
+        return named(JOB, job);
+    }
+
+    private static byte[] named(byte kind, String name) {
         byte[] text = name.getBytes(StandardCharsets.UTF_8);
         byte[] key = new byte[1 + text.length];
-        key[0] = NAME;
+        key[0] = kind;
         System.arraycopy(text, 0, key, 1, text.length);
         return key;
     }
 
     static byte[] group(GroupingKey group) {
+        return keyed(GROUP, group);
+    }
+
+    static byte[] deleted(GroupingKey group) {
+        return keyed(DELETED, group);
+    }
+
+    private static byte[] keyed(byte kind, GroupingKey group) {
         byte[] encoded = group.encoded();
         byte[] key = new byte[1 + encoded.length + 2];
-        key[0] = GROUP;
+        key[0] = kind;
         System.arraycopy(encoded, 0, key, 1, encoded.length);
         return key;
     }
 
     static byte[] family(GroupingKey group, String name) {
-        byte[] prefix = group(group);
+        return family(group(group), name);
+    }
+
+    /** @param prefix key of a group or of a deleted group */
+    static byte[] family(byte[] prefix, String name) {
         byte[] text = name.getBytes(StandardCharsets.UTF_8);
         byte[] key = Arrays.copyOf(prefix, prefix.length + text.length);
         System.arraycopy(text, 0, key, prefix.length, text.length);

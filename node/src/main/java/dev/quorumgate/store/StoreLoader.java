@@ -1,9 +1,11 @@
 package dev.quorumgate.store;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.quorumgate.groups.DeletedGroup;
+import dev.quorumgate.groups.Group;
+import dev.quorumgate.groups.GroupFamily;
 import dev.quorumgate.groups.Groups;
 import dev.quorumgate.groups.Restorer;
-import dev.quorumgate.model.GroupingKey;
 import dev.quorumgate.proto.store.FamilyRecord;
 import dev.quorumgate.proto.store.GroupRecord;
 import dev.quorumgate.proto.store.MetaRecord;
@@ -53,6 +55,7 @@ public final class StoreLoader {
         Restorer restorer = new Restorer();
         restoreNames(restorer);
         restoreGroups(restorer);
+        restoreJobs(restorer);
         return new GroupStore.Content(restorer.finish(StoreRecords.position(meta)), meta.getAppliedTerm());
     }
 
@@ -83,25 +86,30 @@ public final class StoreLoader {
     }
 
     private void restoreGroups(Restorer restorer) throws IOException {
-        while (atRecord) {
+        while (atRecord && records.key()[0] != StoreKeys.JOB) {
             byte[] groupKey = records.key();
-            GroupingKey key = StoreKeys.groupOf(groupKey);
-            GroupRecord group = GroupRecord.parseFrom(records.value());
-            List<String> names = new ArrayList<>();
-            List<FamilyRecord> families = new ArrayList<>();
+            GroupRecord record = GroupRecord.parseFrom(records.value());
+            List<GroupFamily> families = new ArrayList<>();
             for (advance(); atRecord && StoreKeys.isFamilyOf(groupKey, records.key()); advance()) {
-                names.add(StoreKeys.familyNameOf(groupKey, records.key()));
-                families.add(FamilyRecord.parseFrom(records.value()));
+                families.add(StoreRecords.familyOf(
+                        StoreKeys.familyNameOf(groupKey, records.key()), FamilyRecord.parseFrom(records.value())));
             }
-            restorer.group(StoreRecords.groupOf(key, group, names));
-            for (int i = 0; i < names.size(); i++) {
-                FamilyRecord family = families.get(i);
-                restorer.family(
-                        key,
-                        StoreRecords.familyOf(names.get(i), family),
-                        family.getHeldSince(),
-                        family.getPushedAtNanos());
+            List<String> names =
+                    families.stream().map(held -> held.family().name()).toList();
+            Group group = StoreRecords.groupOf(StoreKeys.groupOf(groupKey), record, names);
+            if (groupKey[0] == StoreKeys.DELETED) {
+                restorer.deleted(new DeletedGroup(group, families, record.getDeletion(), record.getDeletedAtNanos()));
+            } else {
+                restorer.group(group);
+                families.forEach(
+                        held -> restorer.family(group.key(), held.family(), held.heldSince(), held.pushedAtNanos()));
             }
+        }
+    }
+
+    private void restoreJobs(Restorer restorer) throws IOException {
+        for (; atRecord; advance()) {
+            restorer.job(StoreKeys.nameOf(records.key()), StoreRecords.jobOf(records.value()));
         }
     }
 }

@@ -2,9 +2,11 @@ package dev.quorumgate.store;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
+import dev.quorumgate.groups.DeletedGroup;
 import dev.quorumgate.groups.Group;
 import dev.quorumgate.groups.GroupFamily;
 import dev.quorumgate.groups.Groups;
+import dev.quorumgate.groups.PushHistory;
 import dev.quorumgate.groups.RecentPushers;
 import dev.quorumgate.groups.Restorer;
 import dev.quorumgate.groups.SharedFamily;
@@ -16,6 +18,7 @@ import dev.quorumgate.model.MetricType;
 import dev.quorumgate.proto.store.FamilyRecord;
 import dev.quorumgate.proto.store.GroupRecord;
 import dev.quorumgate.proto.store.HeldType;
+import dev.quorumgate.proto.store.JobRecord;
 import dev.quorumgate.proto.store.MetaRecord;
 import dev.quorumgate.proto.store.NameRecord;
 import java.util.ArrayList;
@@ -30,9 +33,9 @@ final class StoreRecords {
 
     private StoreRecords() {}
 
-    static byte[] meta(String clusterId, long term, Groups.Position position) {
+    static byte[] meta(int format, String clusterId, long term, Groups.Position position) {
         byte[] record = MetaRecord.newBuilder()
-                .setFormatVersion(GroupStore.FORMAT_VERSION)
+                .setFormatVersion(format)
                 .setClusterId(clusterId)
                 .setAppliedTerm(term)
                 .setAppliedIndex(position.appliedIndex())
@@ -98,7 +101,38 @@ final class StoreRecords {
                 types);
     }
 
+    static byte[] job(PushHistory pushes) {
+        JobRecord.Builder record =
+                JobRecord.newBuilder().setFirstPush(pushes.first()).setLastPush(pushes.last());
+        pushes.pauses()
+                .forEach(pause ->
+                        record.addPausesBuilder().setStart(pause.start()).setEnd(pause.end()));
+        return record.build().toByteArray();
+    }
+
+    static PushHistory jobOf(byte[] value) throws InvalidProtocolBufferException {
+        JobRecord record = JobRecord.parseFrom(value);
+        return new PushHistory(
+                record.getFirstPush(),
+                record.getLastPush(),
+                record.getPausesList().stream()
+                        .map(pause -> new PushHistory.Pause(pause.getStart(), pause.getEnd()))
+                        .toList());
+    }
+
+    static byte[] deleted(DeletedGroup deleted) {
+        return groupRecord(deleted.group())
+                .setDeletion(deleted.deletion())
+                .setDeletedAtNanos(deleted.deletedAtNanos())
+                .build()
+                .toByteArray();
+    }
+
     static byte[] group(Group group) {
+        return groupRecord(group).build().toByteArray();
+    }
+
+    private static GroupRecord.Builder groupRecord(Group group) {
         return GroupRecord.newBuilder()
                 .setSince(group.since())
                 .setPushTimeNanos(group.pushTimeNanos())
@@ -107,9 +141,7 @@ final class StoreRecords {
                 .setFailureSource(group.failure().source())
                 .setLastHost(group.sources().last())
                 .setHostBefore(group.sources().before())
-                .setHostReturns(group.sources().returns())
-                .build()
-                .toByteArray();
+                .setHostReturns(group.sources().returns());
     }
 
     static Group groupOf(GroupingKey key, GroupRecord record, List<String> familyNames) {
@@ -134,13 +166,17 @@ final class StoreRecords {
         return record.build().toByteArray();
     }
 
-    static MetricFamily familyOf(String name, FamilyRecord record) {
+    static GroupFamily familyOf(String name, FamilyRecord record) {
         FamilyMetadata metadata = new FamilyMetadata(
                 name,
                 type(record.getType(), name),
                 record.hasHelp() ? Optional.of(record.getHelp()) : Optional.empty(),
                 record.hasUnit() ? Optional.of(record.getUnit()) : Optional.empty());
-        return MetricFamily.ofCanonical(metadata, record.getMetrics().toByteArray());
+        return new GroupFamily(
+                MetricFamily.ofCanonical(metadata, record.getMetrics().toByteArray()),
+                record.getHeldSince(),
+                record.getPushedAtNanos(),
+                0);
     }
 
     private static MetricType type(int number, String name) {

@@ -2,6 +2,7 @@ package dev.quorumgate.store;
 
 import dev.quorumgate.groups.GroupFamily;
 import dev.quorumgate.groups.Groups;
+import dev.quorumgate.groups.History;
 import dev.quorumgate.groups.SharedFamily;
 import dev.quorumgate.groups.TimeFamilies;
 import dev.quorumgate.model.GroupingKey;
@@ -47,6 +48,7 @@ final class ViewWriter {
                 base = Groups.EMPTY;
             }
             writeChanges(base, after);
+            writeHistory(before.history(), after.history());
             database.write(options, batch);
         } catch (UncheckedIOException e) {
             throw e.getCause();
@@ -66,6 +68,24 @@ final class ViewWriter {
             }
             if (!TimeFamilies.reserves(name)) {
                 writeFamilies(name, old, now);
+            }
+        });
+    }
+
+    private void writeHistory(History before, History after) {
+        after.jobs()
+                .visitDifferences(
+                        before.jobs(),
+                        (job, old, now) -> put(StoreKeys.job(job), now == null ? null : StoreRecords.job(now)));
+        after.trash().byKey().visitDifferences(before.trash().byKey(), (group, old, now) -> {
+            byte[] key = StoreKeys.deleted(group);
+            if (old != null) {
+                old.group().familyNames().forEach(name -> put(StoreKeys.family(key, name), null));
+            }
+            put(key, now == null ? null : StoreRecords.deleted(now));
+            if (now != null) {
+                now.families()
+                        .forEach(held -> put(StoreKeys.family(key, held.family().name()), StoreRecords.family(held)));
             }
         });
     }

@@ -12,11 +12,14 @@ import io.prometheus.metrics.core.metrics.Info;
 import io.prometheus.metrics.core.metrics.Summary;
 import io.prometheus.metrics.instrumentation.jvm.JvmMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
@@ -27,6 +30,8 @@ import java.util.function.ToDoubleFunction;
 public final class NodeMetrics {
     private static final List<String> REFUSALS =
             List.of("malformed", "inconsistent", "limit", "timeout", "unavailable", "abandoned", "unknown", "no_space");
+
+    private static final int OVERDUE_JOBS_MAX = 1000;
 
     private final PrometheusRegistry registry = new PrometheusRegistry();
     private final OwnFamilies families;
@@ -177,6 +182,29 @@ public final class NodeMetrics {
                         + " without the consistency check.",
                 present,
                 StoreFigures::withheldFamilies);
+    }
+
+    /** Adds the size of the deleted groups. */
+    public void showTrash(LongSupplier bytes) {
+        GaugeWithCallback.builder()
+                .name("quorumgate_store_trash_bytes")
+                .help("Estimated size of the deleted groups that are kept to be restored.")
+                .callback(callback -> callback.call((double) bytes.getAsLong()))
+                .register(registry);
+    }
+
+    /** Adds the overdue jobs. Their label is not {@code job}, so that queries for the metrics of a job find nothing new. */
+    public void showOverdueJobs(Supplier<SortedMap<String, Duration>> overdue) {
+        GaugeWithCallback.builder()
+                .name("quorumgate_job_overdue_seconds")
+                .help("Time since a job should have pushed, by its usual interval. Only for overdue jobs: at most "
+                        + OVERDUE_JOBS_MAX + ", those that became overdue last.")
+                .labelNames("pushed_job")
+                .callback(callback -> overdue.get().entrySet().stream()
+                        .sorted(Map.Entry.comparingByValue())
+                        .limit(OVERDUE_JOBS_MAX)
+                        .forEach(job -> callback.call(job.getValue().toMillis() / 1e3, job.getKey())))
+                .register(registry);
     }
 
     /** Counts an answered request. {@code handler} is a name of the Pushgateway, {@code method} may be in any case. */

@@ -45,10 +45,4 @@ public record ClusterPage(
     public String appliedIndex() {
         return node.appliedIndex() < 0 ? "–" : Format.count(node.appliedIndex());
     }
-
-    /** How safe the majority is, as a CSS class. */
-    public String quorumMood() {
-        int tolerance = view.safety().tolerance();
-        return tolerance < 0 ? "error" : view.safety().sound() < view.safety().voters() ? "warning" : "fine";
-    }
 }

@@ -98,6 +98,11 @@ public record FamilyView(
         return BarChart.percent(one.number(), most);
     }
 
+    /** The address of the graph of this metric for a group. */
+    public String graph(String prometheus, GroupRow group) {
+        return Links.graph(prometheus, name, type.equals("summary") || type.endsWith("histogram"), group.labels());
+    }
+
     public boolean hasBars() {
         return series.size() > 1;
     }

@@ -11,6 +11,8 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** Writes numbers and times for people. */
 public final class Format {
@@ -18,6 +20,9 @@ public final class Format {
     private static final char CONTROL_PICTURES = '\u2400';
     private static final double PLAIN_MIN = 1e-6;
     private static final double PLAIN_MAX = 1e15;
+
+    private static final Pattern TYPE_CONFLICT = Pattern.compile(
+            "collected metric \"([^\"]++)\" \\{[^}]*+} is not an? \\w+: it is pushed as ([\\w ]+), and group (\\{[^}]*+}) holds it as ");
 
     private Format() {}
 
@@ -76,6 +81,11 @@ public final class Format {
         return Instant.ofEpochSecond(Math.floorDiv(nanos, NANOS_PER_SECOND), Math.floorMod(nanos, NANOS_PER_SECOND));
     }
 
+    /** A time in Unix nanoseconds, where 0 means never. */
+    static Optional<Instant> instantOrNever(long nanos) {
+        return nanos == 0 ? Optional.empty() : Optional.of(instant(nanos));
+    }
+
     /** The age of a time, {@code 3 min ago}. The script on the page updates it in the same words. */
     public static String ago(Instant time, Instant now) {
         long seconds = Math.max(0, Duration.between(time, now).toSeconds());
@@ -113,6 +123,11 @@ public final class Format {
             }
         }
         return shown.toString();
+    }
+
+    /** The reason for a refusal. Clients get the most common one in the words of the Pushgateway, which are hard to read. */
+    public static String reason(String reason) {
+        return TYPE_CONFLICT.matcher(reason).replaceAll("$1 was sent as $2, but $3 already exposes it as ");
     }
 
     /** The text, truncated to a number of characters. */

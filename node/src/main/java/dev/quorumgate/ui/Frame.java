@@ -2,6 +2,7 @@ package dev.quorumgate.ui;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The frame that all pages share.
@@ -11,7 +12,7 @@ import java.util.List;
  * @param role of this node
  * @param theme {@code light} or {@code dark} if the user has chosen one; {@code auto} for the preference of the browser
  * @param base address of this node for users, without a slash at the end
- * @param appliedIndex of the data shown; -1 for none
+ * @param prometheus address of Prometheus, if it is configured
  * @param now time at which the page is rendered
  */
 public record Frame(
@@ -20,14 +21,19 @@ public record Frame(
         String role,
         String theme,
         String base,
-        long appliedIndex,
+        Optional<String> prometheus,
+        Health health,
         Instant now,
         List<Notice> notices) {
     /** The pages. */
     public enum Tab {
-        GROUPS("./", "Groups"),
+        JOBS("./", "Jobs"),
+        GROUPS("groups", "Groups"),
+        REFUSED("refused", "Refused pushes"),
+        TRASH("trash", "Trash"),
         CLUSTER("cluster", "Cluster"),
-        STATUS("status", "Status");
+        STATUS("status", "Status"),
+        DOCS("docs", "Docs");
 
         private final String href;
         private final String title;

@@ -4,6 +4,8 @@ import dev.quorumgate.api.GroupSize;
 import dev.quorumgate.exposition.NameRules;
 import dev.quorumgate.groups.Group;
 import dev.quorumgate.groups.Groups;
+import dev.quorumgate.jobs.FailingGroups;
+import dev.quorumgate.model.GroupingKey;
 import dev.quorumgate.model.Label;
 import java.time.Instant;
 import java.util.List;
@@ -16,6 +18,7 @@ import java.util.Optional;
  * @param labels with the job first
  * @param pushed time of the last successful push; empty for never
  * @param failure why the latest push was refused; empty if it succeeded
+ * @param preview the first families, with one series each
  */
 public record GroupRow(
         String id,
@@ -24,11 +27,12 @@ public record GroupRow(
         Optional<Instant> pushed,
         Optional<Failure> failure,
         int families,
-        GroupSize size) {
+        GroupSize size,
+        List<FamilyView> preview) {
     /** A refused push: its time, reason and source. */
     public record Failure(Instant time, String reason, String source) {
         static Failure of(Group.Failure failure) {
-            return new Failure(Format.instant(failure.timeNanos()), failure.reason(), failure.source());
+            return new Failure(Format.instant(failure.timeNanos()), Format.reason(failure.reason()), failure.source());
         }
     }
 
@@ -41,6 +45,10 @@ public record GroupRow(
     /** The labels that the list shows. */
     public List<Label> firstLabels() {
         return labels.subList(0, Math.min(LABELS_MAX, labels.size()));
+    }
+
+    static List<Label> firstLabels(GroupingKey key) {
+        return GroupAddress.jobFirst(key).stream().limit(LABELS_MAX).toList();
     }
 
     public int furtherLabels() {
@@ -57,14 +65,19 @@ public record GroupRow(
         return address.path().filter(path -> path.length() <= PATH_LENGTH_MAX);
     }
 
-    static GroupRow of(Groups view, Group group, NameRules names) {
+    static GroupRow of(Groups view, Group group, FailingGroups failing, int previewed, NameRules names) {
         return new GroupRow(
                 Long.toHexString(group.key().hash64()),
                 GroupAddress.of(group.key(), names),
                 GroupAddress.jobFirst(group.key()),
-                group.pushTimeNanos() == 0 ? Optional.empty() : Optional.of(Format.instant(group.pushTimeNanos())),
-                group.isLastPushSuccessful() ? Optional.empty() : Optional.of(Failure.of(group.failure())),
+                Format.instantOrNever(group.pushTimeNanos()),
+                failing.of(group).map(Failure::of),
                 group.familyNames().size(),
-                GroupSize.of(view, group));
+                GroupSize.of(view, group),
+                group.familyNames().stream()
+                        .limit(previewed)
+                        .flatMap(name -> view.family(group.key(), name).stream())
+                        .map(held -> FamilyView.of(held, group.key(), 1))
+                        .toList());
     }
 }

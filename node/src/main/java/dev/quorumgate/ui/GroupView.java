@@ -7,17 +7,21 @@ import dev.quorumgate.exposition.write.TextEncoder;
 import dev.quorumgate.groups.Group;
 import dev.quorumgate.groups.GroupFamily;
 import dev.quorumgate.groups.Groups;
+import dev.quorumgate.groups.TimeFamilies;
+import dev.quorumgate.jobs.FailingGroups;
 import dev.quorumgate.model.FamilyMetadata;
 import dev.quorumgate.model.MetricFamily;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The details of a group.
  *
  * @param lastFailure the last refused push, even if a later one succeeded
+ * @param times the two metrics that the gateway adds
  * @param lastSource host that replaced the group last; empty if unknown
  * @param rival another host that keeps replacing the group
  * @param families the families shown
@@ -27,6 +31,7 @@ import java.util.Optional;
 public record GroupView(
         GroupRow row,
         Optional<GroupRow.Failure> lastFailure,
+        List<FamilyView> times,
         String lastSource,
         Optional<String> rival,
         List<FamilyView> families,
@@ -42,10 +47,10 @@ public record GroupView(
     private static final int SMALL_SERIES = 20;
     private static final int TEXT_BYTES_MAX = 16 << 10;
 
-    static GroupView of(Groups view, Group group, NameRules names) {
+    static GroupView of(Groups view, Group group, FailingGroups failing, NameRules names) {
         List<FamilyView> families = new ArrayList<>();
         int room = LINES_MAX;
-        List<GroupFamily> held = held(view, group);
+        List<GroupFamily> held = view.families(group);
         for (GroupFamily each : held.subList(0, Math.min(held.size(), FAMILIES_MAX))) {
             FamilyView family = FamilyView.of(each, group.key(), Math.min(room, LINES_PER_FAMILY_MAX));
             room -= family.lines();
@@ -54,8 +59,14 @@ public record GroupView(
         ByteBuilder text = new ByteBuilder(TEXT_BYTES_MAX);
         boolean whole = appendText(text, held, TEXT_BYTES_MAX);
         return new GroupView(
-                GroupRow.of(view, group, names),
-                group.failure().timeNanos() == 0 ? Optional.empty() : Optional.of(GroupRow.Failure.of(group.failure())),
+                GroupRow.of(view, group, failing, 0, names),
+                failing.of(group)
+                        .or(() -> Optional.of(group.failure()).filter(earlier -> earlier.timeNanos() != 0))
+                        .map(GroupRow.Failure::of),
+                Stream.of(TimeFamilies.PUSH_TIME, TimeFamilies.FAILURE_TIME)
+                        .flatMap(time -> view.family(group.key(), time.name()).stream())
+                        .map(time -> FamilyView.of(time, group.key(), 1))
+                        .toList(),
                 group.sources().last(),
                 group.sources().rival(),
                 families,
@@ -66,14 +77,8 @@ public record GroupView(
     /** All of a group in the text format. */
     public static byte[] text(Groups view, Group group) {
         ByteBuilder text = new ByteBuilder(4096);
-        appendText(text, held(view, group), Integer.MAX_VALUE);
+        appendText(text, view.families(group), Integer.MAX_VALUE);
         return text.toByteArray();
-    }
-
-    private static List<GroupFamily> held(Groups view, Group group) {
-        return group.familyNames().stream()
-                .flatMap(name -> view.family(group.key(), name).stream())
-                .toList();
     }
 
     /** Appends whole families while they fit into the given number of bytes. Returns false if some are missing. */

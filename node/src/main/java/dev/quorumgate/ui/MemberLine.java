@@ -47,7 +47,7 @@ public final class MemberLine {
         if (isWaiting()) {
             return "waiting";
         }
-        return hasAnswered() ? Format.role(report.role()) : "silent";
+        return hasAnswered() ? Format.role(report.role()) : "unreachable";
     }
 
     public boolean isLeader() {
@@ -79,7 +79,7 @@ public final class MemberLine {
     private Optional<String> problem() {
         boolean isLeaderless =
                 report.role() != RaftStatus.Role.NONE && report.leader().isEmpty();
-        return report.unreadyBecause().or(() -> isLeaderless ? Optional.of("knows no leader") : Optional.empty());
+        return report.unreadyBecause().or(() -> isLeaderless ? Optional.of("no leader") : Optional.empty());
     }
 
     public List<Alarm> alarms() {
@@ -99,7 +99,7 @@ public final class MemberLine {
     }
 
     public String lag() {
-        return count(row.getLagEntries());
+        return hasAnswered() || isWaiting() ? count(row.getLagEntries()) : "unknown";
     }
 
     /** The time since the leader last heard from the member. */

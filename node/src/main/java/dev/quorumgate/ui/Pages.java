@@ -2,12 +2,16 @@ package dev.quorumgate.ui;
 
 import dev.quorumgate.exposition.NameRules;
 import dev.quorumgate.groups.Group;
-import dev.quorumgate.groups.Groups;
 import dev.quorumgate.ui.templates.JteclusterGenerated;
 import dev.quorumgate.ui.templates.JtefailureGenerated;
 import dev.quorumgate.ui.templates.JtegroupGenerated;
 import dev.quorumgate.ui.templates.JtegroupsGenerated;
+import dev.quorumgate.ui.templates.JteinvalidGenerated;
+import dev.quorumgate.ui.templates.JtejobsGenerated;
+import dev.quorumgate.ui.templates.JtemanualGenerated;
+import dev.quorumgate.ui.templates.JterefusedGenerated;
 import dev.quorumgate.ui.templates.JtestatusGenerated;
+import dev.quorumgate.ui.templates.JtetrashGenerated;
 import gg.jte.html.HtmlTemplateOutput;
 import gg.jte.html.OwaspHtmlTemplateOutput;
 import gg.jte.output.StringOutput;
@@ -22,18 +26,40 @@ public final class Pages {
     private Pages() {}
 
     /**
-     * The list of groups. An empty store shows example commands.
+     * The list of jobs. An empty one shows example commands.
      *
      * @param telemetryPath of the scrape, with its leading slash
      */
+    public static byte[] jobs(Frame frame, JobsPage page, String telemetryPath) {
+        return rendered(out -> JtejobsGenerated.render(out, null, frame, page, telemetryPath));
+    }
+
+    /** Like {@link #jobs}, for groups. */
     public static byte[] groups(Frame frame, GroupsPage page, String telemetryPath) {
         return rendered(out -> JtegroupsGenerated.render(out, null, frame, page, telemetryPath));
     }
 
     /** The details of one group. */
-    public static byte[] group(Frame frame, Groups view, Group group, NameRules names) {
-        GroupView opened = GroupView.of(view, group, names);
+    public static byte[] group(Frame frame, PageData data, Group group, NameRules names) {
+        GroupView opened = GroupView.of(data.groups(), group, data.failing(), names);
         return rendered(out -> JtegroupGenerated.render(out, null, frame, opened));
+    }
+
+    public static byte[] refused(Frame frame, RefusedPage page) {
+        return rendered(out -> JterefusedGenerated.render(out, null, frame, page));
+    }
+
+    public static byte[] trash(Frame frame, TrashPage page) {
+        return rendered(out -> JtetrashGenerated.render(out, null, frame, page));
+    }
+
+    /** Takes the place of any list whose search or parameters are invalid. */
+    public static byte[] invalid(Frame frame, String search, String mistake) {
+        return rendered(out -> JteinvalidGenerated.render(out, null, frame, search, mistake));
+    }
+
+    public static byte[] manual(Frame frame, ManualPage page) {
+        return rendered(out -> JtemanualGenerated.render(out, null, frame, page));
     }
 
     public static byte[] cluster(Frame frame, ClusterPage page) {

@@ -37,8 +37,8 @@ public record SeriesView(
     }
 
     private static SeriesView distributed(List<Label> labels, Distribution distribution) {
-        String value = distribution.count() + " observed"
-                + (distribution.mean().isEmpty() ? "" : ", " + distribution.mean() + " on average");
+        String value = distribution.count() + " observations"
+                + (distribution.mean().isEmpty() ? "" : ", mean " + distribution.mean());
         return new SeriesView(labels, Double.NaN, value, "", Optional.of(distribution));
     }
 

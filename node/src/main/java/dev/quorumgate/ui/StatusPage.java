@@ -44,19 +44,20 @@ public record StatusPage(
         return new StatusPage(
                 build.entrySet().stream()
                         .filter(entry -> !entry.getValue().isEmpty())
-                        .map(entry -> new Fact(words(entry.getKey()), entry.getValue()))
+                        .map(entry ->
+                                new Fact(words(entry.getKey()), entry.getValue().replaceFirst("^java(?=\\d)", "")))
                         .toList(),
                 startedAt,
                 storage(latest, flags, node),
                 raft(clusterId, node, figures),
                 flags,
                 List.of(
-                        new Link(telemetryPath.substring(1), telemetryPath, "what Prometheus scrapes"),
-                        new Link("api/v2/openapi.json", "/api/v2/openapi.json", "description of the query API"),
-                        new Link("api/v2/status", "/api/v2/status", "this page as JSON"),
-                        new Link("api/v2/cluster", "/api/v2/cluster", "the cluster page as JSON"),
-                        new Link("-/ready", "/-/ready", "whether load balancers should use this node"),
-                        new Link("static/README.md", "Documentation", "the README of this version")));
+                        new Link(telemetryPath.substring(1), telemetryPath, "Metrics endpoint"),
+                        new Link("api/v2/openapi.json", "/api/v2/openapi.json", "OpenAPI description"),
+                        new Link("api/v2/status", "/api/v2/status", "Status as JSON"),
+                        new Link("api/v2/cluster", "/api/v2/cluster", "Cluster as JSON"),
+                        new Link("-/ready", "/-/ready", "Readiness check"),
+                        new Link("api/v2/jobs", "/api/v2/jobs", "Jobs as JSON")));
     }
 
     private static List<Fact> storage(Groups latest, SortedMap<String, String> flags, NodeReport node) {
@@ -64,17 +65,17 @@ public record StatusPage(
         facts.add(new Fact("Groups", Format.count(latest.byKey().size())));
         facts.add(new Fact("Series", Format.count(latest.pushedSeriesCount())));
         facts.add(new Fact("Metric names", Format.count(latest.byName().size())));
-        facts.add(new Fact("Withheld from scrapes", Format.count(latest.withheldCount(), "family")));
-        facts.add(new Fact(
-                "Store, in memory and on disk", Format.bytes(node.message().getStoreBytes())));
+        facts.add(new Fact("Conflicting metrics not exposed", Format.count(latest.withheldCount())));
+        facts.add(new Fact("Data size", Format.bytes(node.message().getStoreBytes())));
         facts.add(new Fact(
                 "Log since the newest snapshot", Format.bytes(node.message().getLogBytes())));
+        facts.add(new Fact("Trash size", Format.bytes(latest.history().trash().bytes())));
         NodeReport.Disk disk = node.disk();
         if (disk.freeBytes() >= 0) {
             facts.add(new Fact(
                     "Disk free",
                     Format.bytes(disk.freeBytes()) + " of " + Format.bytes(disk.totalBytes())
-                            + "; pushes are refused below " + Format.bytes(disk.reserveBytes())));
+                            + " (pushes are refused below " + Format.bytes(disk.reserveBytes()) + ")"));
         }
         String folder = flags.get("storage.path");
         if (folder != null) {
@@ -96,13 +97,13 @@ public record StatusPage(
         facts.add(new Fact("Leader", node.leader().map(NodeId::name).orElse("none known")));
         facts.add(new Fact(
                 "Members",
-                Format.count(node.message().getVotersCount(), "voter") + ", "
-                        + Format.count(node.message().getNonVotersCount(), "non-voter")));
+                Format.count(node.message().getVotersCount(), "voting member") + ", "
+                        + node.message().getNonVotersCount() + " non-voting"));
         facts.add(new Fact("Term", Format.count(node.term())));
         facts.add(new Fact("Commit index", index(node.commitIndex())));
         facts.add(new Fact("Applied index", index(node.appliedIndex())));
         facts.add(new Fact("Snapshot index", index(node.message().getSnapshotIndex())));
-        facts.add(new Fact("Cluster id", clusterId.isEmpty() ? "not told yet" : clusterId));
+        facts.add(new Fact("Cluster id", clusterId.isEmpty() ? "unknown" : clusterId));
         facts.add(new Fact("Peer id", node.self().id().toString()));
         figures.ifPresent(it -> {
             facts.add(new Fact("Elections seen since the start", Format.count(it.elections())));
@@ -131,7 +132,7 @@ public record StatusPage(
     /** Turns {@code buildDate} into {@code build date}. The keys are those of the Pushgateway. */
     private static String words(String key) {
         return key.equals("goVersion")
-                ? "runs on"
+                ? "Java"
                 : key.replaceAll("([A-Z])", " $1").toLowerCase(Locale.ROOT);
     }
 }

@@ -2,6 +2,7 @@ package dev.quorumgate.admin;
 
 import dev.quorumgate.cluster.Alarm;
 import dev.quorumgate.cluster.ClusterAdmin;
+import dev.quorumgate.cluster.ClusterView;
 import dev.quorumgate.cluster.Configuration;
 import dev.quorumgate.cluster.GroupDigest;
 import dev.quorumgate.cluster.Member;
@@ -172,5 +173,10 @@ final class FakeCluster implements ClusterAdmin {
     @Override
     public CompletableFuture<Long> snapshot(Duration patience) {
         throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletableFuture<ClusterView> survey() {
+        return ClusterView.gather(this, 0, Duration.ofSeconds(1));
     }
 }

@@ -64,6 +64,8 @@ class NodeConfigReaderTest {
                 "--web.listen-address=:80",
                 "--web.listen-address",
                 "[::1]:81",
+                "--web.prometheus-url=http://prometheus:9090/",
+                "--storage.trash-size=0",
                 "--web.telemetry-path=/m",
                 "--web.route-prefix=pg/",
                 "--web.external-url=https://example.org/x/",
@@ -105,11 +107,13 @@ class NodeConfigReaderTest {
                         Optional.of(Path.of("web.yml")),
                         true,
                         Optional.of("https://example.org/x"),
+                        Optional.of("http://prometheus:9090"),
                         "/m",
                         "/pg",
                         true,
                         true));
         assertThat(config.limits()).isEqualTo(new NodeConfig.Limits(1, 2, 3, 4, 5, 6));
+        assertThat(config.trashBytes()).isZero();
         assertThat(config.storage()).isEqualTo(Path.of("/var/lib/q"));
         assertThat(config.cluster().self()).isEqualTo(new Member("n7", "q7.example", 2, 3));
         assertThat(config.cluster().listenAddress()).isEqualTo(new ListenAddress("10.0.0.7", 1));

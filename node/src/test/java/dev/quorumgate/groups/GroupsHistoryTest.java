@@ -50,7 +50,8 @@ class GroupsHistoryTest {
     void exposesConsistentMetricsWithTheCheckOff(long seed) {
         Groups groups = Groups.EMPTY;
 
-        for (Batch batch : new RandomLog(seed, 50).batches(BATCHES)) {
+        RandomLog random = new RandomLog(seed, 50);
+        for (Batch batch : seed % 3 == 0 ? random.batchesWithHistory(BATCHES) : random.batches(BATCHES)) {
             groups = groups.apply(batch).next();
 
             List<String> series = Views.exposedSeries(groups);
@@ -63,7 +64,8 @@ class GroupsHistoryTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void givesEqualViewsWhereverAReplicaRestarts(long seed) {
-        List<Batch> log = new RandomLog(seed, 30).batches(BATCHES);
+        RandomLog random = new RandomLog(seed, 30);
+        List<Batch> log = seed % 3 == 0 ? random.batchesWithHistory(BATCHES) : random.batches(BATCHES);
         int stop = new Random(seed).nextInt(log.size());
         Groups straight = Groups.EMPTY;
         Groups restarted = Groups.EMPTY;
@@ -98,6 +100,8 @@ class GroupsHistoryTest {
                 restorer.family(key, held.family(), held.heldSince(), held.pushedAtNanos());
             }
         });
+        view.history().jobs().forEachEntry(restorer::job);
+        view.history().trash().byKey().forEachEntry((key, group) -> restorer.deleted(group));
         return restorer.finish(view.position());
     }
 

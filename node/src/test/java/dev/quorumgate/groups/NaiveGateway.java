@@ -242,4 +242,14 @@ final class NaiveGateway implements Command.Cases<String> {
         groups.forEach((key, group) -> copy.put(key, group.copy()));
         return copy;
     }
+
+    @Override
+    public String deleteGroups(Command.DeleteGroups command) {
+        throw new UnsupportedOperationException("TrashTest checks this command");
+    }
+
+    @Override
+    public String restore(Command.Restore command) {
+        throw new UnsupportedOperationException("TrashTest checks this command");
+    }
 }

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Seeded logs over few names and few labels, so that pushes meet each other in every way. */
@@ -45,7 +46,26 @@ public final class RandomLog {
             for (int j = 1 + random.nextInt(3); j > 0; j--) {
                 commands.add(command());
             }
-            batches.add(new Batch(index, time, commands, untypedFits));
+            batches.add(new Batch(
+                    index, time, commands, untypedFits ? Batch.UNTYPED_FITS_FORMAT : 3, OptionalLong.empty()));
+        }
+        return batches;
+    }
+
+    /** The same in the current format: with restores, a small trash, and seconds to days between the entries. */
+    public List<Batch> batchesWithHistory(int count) {
+        List<Batch> batches = new ArrayList<>();
+        long time = 0;
+        for (Batch batch : batches(count)) {
+            time += TimeUnit.SECONDS.toNanos(1L << random.nextInt(17));
+            List<Command> commands = new ArrayList<>(batch.commands());
+            List<GroupingKey> keys = Stream.generate(this::key).limit(6).toList();
+            commands.add(
+                    random.nextInt(3) == 0
+                            ? new Command.DeleteGroups(keys)
+                            : new Command.Restore(keys, random.nextInt(100) >= uncheckedPercent, limits()));
+            batches.add(new Batch(
+                    batch.index(), time, commands, Batch.HISTORY_FORMAT, OptionalLong.of(random.nextInt(40_000))));
         }
         return batches;
     }

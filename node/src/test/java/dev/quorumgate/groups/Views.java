@@ -28,6 +28,8 @@ public final class Views {
                                 + Arrays.toString(held.family().metrics())));
             }
         });
+        groups.history().jobs().forEachEntry((job, pushes) -> lines.add("job " + job + " " + pushes));
+        groups.history().trash().byKey().forEachEntry((key, group) -> lines.add(group + " " + group.bytes()));
         return lines;
     }
 

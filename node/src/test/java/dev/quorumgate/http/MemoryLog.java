@@ -10,6 +10,8 @@ import dev.quorumgate.groups.Outcome;
 import dev.quorumgate.groups.Transition;
 import dev.quorumgate.model.GroupingKey;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * Takes the place of replication, in memory and under the control of a test. Commands and reads are answered immediately,
@@ -27,8 +30,6 @@ final class MemoryLog implements CommandLog, GroupsReader, AutoCloseable {
 
     /** The time of the first command, Unix seconds. */
     static final long FIRST_SECONDS = 1_700_000_000;
-
-    private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
     private final ExecutorService thread = Executors.newSingleThreadExecutor(task -> new Thread(task, THREAD));
 
@@ -41,6 +42,12 @@ final class MemoryLog implements CommandLog, GroupsReader, AutoCloseable {
     private Optional<RuntimeException> appendFailure = Optional.empty();
     private Optional<RuntimeException> readFailure = Optional.empty();
     private boolean confirmed;
+    private Optional<Supplier<Instant>> clock = Optional.empty();
+
+    /** Takes the times of further commands from a clock. */
+    synchronized void useClock(Supplier<Instant> other) {
+        clock = Optional.of(other);
+    }
 
     /** Forgets everything, also what a test has told it to do. */
     synchronized void clear() {
@@ -53,6 +60,7 @@ final class MemoryLog implements CommandLog, GroupsReader, AutoCloseable {
         appendFailure = Optional.empty();
         readFailure = Optional.empty();
         confirmed = false;
+        clock = Optional.empty();
     }
 
     /** Answers nothing from now on, neither commands nor reads. */
@@ -173,8 +181,9 @@ final class MemoryLog implements CommandLog, GroupsReader, AutoCloseable {
                 return;
             }
             long index = groups.position().appliedIndex() + 1;
-            long seconds = FIRST_SECONDS + index;
-            Transition step = groups.apply(new Batch(index, seconds * NANOS_PER_SECOND, List.of(command)));
+            Instant time = clock.map(Supplier::get).orElse(Instant.ofEpochSecond(FIRST_SECONDS + index));
+            Transition step =
+                    groups.apply(new Batch(index, ChronoUnit.NANOS.between(Instant.EPOCH, time), List.of(command)));
             groups = step.next();
             applied = step.outcomes().get(0);
         }

@@ -23,9 +23,11 @@ import dev.quorumgate.http.push.PushMonitor;
 import dev.quorumgate.http.push.PushReader;
 import dev.quorumgate.http.query.ApiV2Routes;
 import dev.quorumgate.http.query.GroupRoutesV2;
+import dev.quorumgate.http.query.JobRoutesV2;
 import dev.quorumgate.http.query.LinearizableReads;
 import dev.quorumgate.http.query.MultiPushHandler;
 import dev.quorumgate.http.query.NodeRoutesV2;
+import dev.quorumgate.http.query.TrashRoutesV2;
 import dev.quorumgate.http.server.MemoryBudget;
 import dev.quorumgate.http.server.RequestBodies;
 import dev.quorumgate.http.server.SendingSlots;
@@ -45,6 +47,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -88,6 +91,8 @@ class OpenApiTest extends SharedServer {
         askAboutGroups();
         askForDeletions();
         askForPushes();
+        askAboutJobs();
+        askAboutTheTrash();
         askTheNode();
 
         assertThat(asked).isEqualTo(promised());
@@ -200,6 +205,43 @@ class OpenApiTest extends SharedServer {
         asked.add("post /push 408");
     }
 
+    private void askAboutJobs() throws IOException {
+        server.log.clear();
+        for (int run = 0; run < 5; run++) {
+            server.put("/metrics/job/often", "m 1\n");
+        }
+        server.live();
+        server.put("/metrics/job/broken", "m x\n");
+        ask("GET", "/jobs", "", "", 200);
+        ask("GET", "/jobs", "?job=often&state=overdue&offset=0&limit=1", "", 200);
+        ask("GET", "/jobs", "?state=late", "", 400);
+        ask("GET", "/refused-pushes", "?job=broken", "", 200);
+        ask("GET", "/refused-pushes", "?unknown=1", "", 400);
+        server.log.failReads(new ReadUnavailableException("n2 does not answer"));
+        ask("GET", "/jobs", "", "", 503);
+        ask("GET", "/trash", "", "", 503);
+        server.log.healReads();
+    }
+
+    private void askAboutTheTrash() throws IOException {
+        ask("GET", "/groups", "?search=often", "", 200);
+        ask("DELETE", "/groups", "?search=often&expected_count=1", "", 200);
+        String query = "?search=often&max_age_seconds=600&deletion="
+                + ask("GET", "/trash", "", "", 200).at("/deletions/0/id");
+        ask("GET", "/trash", query, "", 200);
+        ask("GET", "/trash", "?deletion=last", "", 400);
+        ask("POST", "/trash/restore", "", "", 400);
+        ask("POST", "/trash/restore", query + "&all=true", "", 200);
+        check("POST", "/trash/restore", server.post(BASE + "/trash/restore?all=true", "", "Origin: http://evil"), 403);
+        server.delete("/metrics/job/often");
+        Map<Integer, RuntimeException> failures = new TreeMap<>(appendFailures());
+        failures.put(507, new StoreFullException("the disk of n1 is nearly full"));
+        for (Map.Entry<Integer, RuntimeException> failure : failures.entrySet()) {
+            server.log.failAppends(failure.getValue());
+            ask("POST", "/trash/restore", "?all=true", "", failure.getKey());
+        }
+    }
+
     private void askTheNode() throws IOException {
         for (String path : List.of("/cluster", "/status", "/openapi.json")) {
             ask("GET", path, "", "", 200);
@@ -216,6 +258,8 @@ class OpenApiTest extends SharedServer {
         CommandAppender log = new CommandAppender(server.log, PauseWatch.ofThisProcess(), CommandAppender.HELD);
         return new ApiV2Routes(
                 new GroupRoutesV2(reads, log, NameRules.LEGACY, false),
+                new JobRoutesV2(reads, CompletableFuture::new),
+                new TrashRoutesV2(reads, log, PushRules.CHECKED),
                 new NodeRoutesV2("n1", info, TestServer.MEMBERS, () -> server.status, server.readiness, server.log),
                 new MultiPushHandler(
                         new PushReader(
@@ -226,7 +270,7 @@ class OpenApiTest extends SharedServer {
                                 PushRules.CHECKED),
                         reads,
                         log,
-                        new PushMonitor(server.metrics, server.refusals)),
+                        new PushMonitor(server.metrics, server.refusals, TestServer.NODE)),
                 new CsrfCheck(NodeConfig.Web.on(List.of())),
                 "");
     }

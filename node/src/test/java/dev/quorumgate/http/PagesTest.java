@@ -2,6 +2,7 @@ package dev.quorumgate.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.api.Search;
 import dev.quorumgate.cluster.Alarm;
 import dev.quorumgate.cluster.ClusterView;
 import dev.quorumgate.cluster.NodeReport;
@@ -13,10 +14,10 @@ import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -50,10 +51,15 @@ class PagesTest extends SharedServer {
     void listsGroupsWithTheirLabelsAndSizes() throws IOException {
         server.put("/metrics/job/etl-a/zone/eu", "m{x=\"1\"} 1\nm{x=\"2\"} 2\nn 3\n");
 
-        String page = server.get("/").text();
+        String page = server.get("/groups").text();
 
         assertThat(page)
-                .contains("href=\"group?job=etl-a&amp;zone=eu\"", ">1 group</strong>", "<td class=\"n\">3</td>");
+                .contains(
+                        "href=\"group?job=etl-a&amp;zone=eu\"",
+                        ">1 group</strong>",
+                        "<td class=\"n wide\">3</td>",
+                        "<li>n <b>3</b>",
+                        "<li>m (2 series)");
     }
 
     @Test
@@ -61,11 +67,12 @@ class PagesTest extends SharedServer {
         server.put("/metrics/job/a", "# TYPE m gauge\nm 1\n");
         server.put("/metrics/job/b", "# TYPE m counter\nm 1\n");
 
-        String page = server.get("/").text();
+        String page = server.get("/groups").text();
 
         assertThat(page)
-                .contains("Last push failed", "127.0.0.1:", "1 failing")
-                .containsPattern("class=\"failure\"[^§]*is pushed as counter");
+                .contains("Push refused", "127.0.0.1:", "1 failing")
+                .containsPattern(
+                        "class=\"failure\"[^§]*m was sent as counter, but .job=\"a\". already exposes it as gauge");
     }
 
     @ParameterizedTest(name = "{0}")
@@ -91,11 +98,11 @@ class PagesTest extends SharedServer {
 
     @Test
     void showsWhereAMatcherIsInvalidAndKeepsTheInput() throws IOException {
-        Reply reply = server.get("/?q=" + encoded("job=etl"));
+        Reply reply = server.get("/?q=" + encoded("job="));
 
         assertThat(reply.status()).isEqualTo(400);
         assertThat(reply.text())
-                .contains("value=\"job=etl\"", "aria-invalid=\"true\"", "at character 5: expected a value in quotes");
+                .contains("value=\"job=\"", "aria-invalid=\"true\"", "at character 5: expected a value in quotes");
     }
 
     @Test
@@ -104,7 +111,7 @@ class PagesTest extends SharedServer {
             server.put("/metrics/job/j" + (1000 + i), "m 1\n");
         }
 
-        String second = follow(server.get("/").text(), "next");
+        String second = follow(server.get("/?sort=key").text(), "next");
         String third = follow(second, "next");
 
         assertThat(second)
@@ -122,25 +129,23 @@ class PagesTest extends SharedServer {
         server.put("/metrics/job/a", "m 1\n");
         server.put("/metrics/job/b", "m 1\n");
 
-        String newest = server.get("/?sort=age&order=asc").text();
+        String newest = server.get("/groups").text();
 
-        assertThat(newest).contains("aria-sort=\"descending\"><a href=\"./?sort=age&amp;order=desc\"");
+        assertThat(newest).contains("aria-sort=\"descending\"><a href=\"groups?sort=age&amp;order=desc\"");
         assertThat(newest.indexOf("group?job=b")).isLessThan(newest.indexOf("group?job=a"));
     }
 
     @Test
-    void offersToDeleteByMatchersAndSuggestsMatchers() throws IOException {
+    void offersToDeleteWhatASearchFinds() throws IOException {
         server.put("/metrics/job/etl-a/zone/etl", "m 1\n");
 
-        assertThat(server.get("/?q=" + encoded("job=~\"etl.*\"")).text())
-                .contains("data-delete-all=\"&amp;match=job%3D%7E%22etl.*%22\" data-count=\"1\"");
         assertThat(server.get("/?q=etl").text())
-                .doesNotContain("data-delete-all")
-                .contains(">job=~\"(?i).*etl.*\"</a>", ">zone=~\"(?i).*etl.*\"</a>");
+                .contains(
+                        "data-delete-all=\"api/v2/groups?search=etl&amp;all=true\" data-count=\"1\">Delete this group…");
         assertThat(server.get("/?q=" + encoded("job!=\"\"")).text())
                 .doesNotContain("data-delete-all")
                 .contains("--web.enable-admin-api");
-        assertThat(server.get("/").text()).doesNotContain("data-delete-all");
+        assertThat(server.get("/groups").text()).doesNotContain("data-delete-all");
     }
 
     @Test
@@ -148,7 +153,8 @@ class PagesTest extends SharedServer {
         try (TestServer admin = TestServer.with().adminApi().start()) {
             admin.put("/metrics/job/a", "m 1\n");
 
-            assertThat(admin.get("/").text()).contains("data-delete-all=\"&amp;all=true\" data-count=\"1\"");
+            assertThat(admin.get("/groups").text())
+                    .contains("data-delete-all=\"api/v2/groups?all=true\" data-count=\"1\"");
         }
     }
 
@@ -167,11 +173,11 @@ class PagesTest extends SharedServer {
                 "/metrics/job/a/x@base64/" + value,
                 "# HELP m " + hostile + "\nm{l=\"" + hostile.replace("\"", "\\\"") + "\"} 1\n");
 
-        String list = server.get("/").text();
+        String list = server.get("/groups").text();
         String query =
                 list.replaceFirst("(?s).*href=\"(group\\?[^\"]*)\".*", "$1").replace("&amp;", "&");
         String group = server.get("/" + query).text();
-        String searched = server.get("/?q=" + encoded(hostile)).text();
+        String searched = server.get("/?q=" + encoded(Search.quoted(hostile))).text();
 
         for (String page : List.of(list, group, searched)) {
             assertThat(page)
@@ -181,7 +187,7 @@ class PagesTest extends SharedServer {
         }
         assertThat(unescaped(group)).contains("<p class=\"help\">" + hostile + "</p>");
         assertThat(unescaped(searched.replaceFirst("(?s).* type=\"search\" value=\"([^\"]*)\".*", "$1")))
-                .isEqualTo(hostile);
+                .isEqualTo(Search.quoted(hostile));
     }
 
     private static String unescaped(String html) {
@@ -194,14 +200,13 @@ class PagesTest extends SharedServer {
 
     @ParameterizedTest
     @ValueSource(strings = {"M\u00fcnchen", "a.b*c", "x\\Ey\\", "q\"{}", "\uD83D\uDE80"})
-    void offersMatchersThatFindTheTextThatWasFound(String text) throws IOException {
+    void aLabelLinksToItsGroups(String text) throws IOException {
         String value = Base64.getUrlEncoder().encodeToString(("at " + text + "!").getBytes(StandardCharsets.UTF_8));
         server.put("/metrics/job/a/x@base64/" + value, "m 1\n");
         server.put("/metrics/job/b", "m 1\n");
 
-        String found =
-                server.get("/?q=" + encoded(text.toUpperCase(Locale.ROOT))).text();
-        String offered = found.replaceFirst("(?s).*<a class=\"mono\" href=\"\\./([^\"]*)\".*", "$1");
+        String offered =
+                server.get("/groups").text().replaceFirst("(?s).*<a class=\"label\" href=\"([^\"]*)\".*", "$1");
 
         assertThat(server.get("/" + unescaped(offered)).text())
                 .contains("<strong id=\"total\">1</strong> of 2 groups match", "data-count=\"1\"");
@@ -212,14 +217,14 @@ class PagesTest extends SharedServer {
         for (int i = 0; i < 101; i++) {
             server.put("/metrics/job/j" + (1000 + i), "m 1\n");
         }
-        String third = link(follow(server.get("/").text(), "next"), "next");
+        String third = link(follow(server.get("/?sort=key").text(), "next"), "next");
         assertThat(server.get(third).text()).contains("101–101 of 101", "job=j1100\"");
 
         server.delete("/metrics/job/j1100");
 
         assertThat(server.get(third).text())
                 .contains("51–100 of 100", "job=j1099\"", "rel=\"prev\"")
-                .doesNotContain("No group matches");
+                .doesNotContain("No groups match");
     }
 
     @Test
@@ -270,10 +275,11 @@ class PagesTest extends SharedServer {
             server.put(group, "# TYPE m%d counter\nm%d 1\n".formatted(1 - i % 2, 1 - i % 2));
         }
 
-        Reply reply = server.get("/");
+        Reply reply = server.get("/groups");
 
         assertThat(reply.text()).contains("1–50 of 60");
         assertThat(reply.body().length).isLessThan(300_000);
+        assertThat(server.get("/groups?q=j" + ",".repeat(5000)).body().length).isLessThan(300_000);
     }
 
     @Test
@@ -378,9 +384,9 @@ class PagesTest extends SharedServer {
         for (String target : List.of("/", "/group?job=a", "/cluster", "/status")) {
             Reply reply = server.get(target);
             assertThat(reply.status()).as(target).isEqualTo(200);
-            assertThat(reply.text()).contains("<strong>No majority.</strong> N2, n3 do not answer.");
+            assertThat(reply.text()).contains("<strong>The cluster has no quorum.</strong> N2, n3 do not answer.");
         }
-        assertThat(server.get("/").text()).contains("group?job=a");
+        assertThat(server.get("/groups").text()).contains("group?job=a");
     }
 
     @Test
@@ -390,7 +396,7 @@ class PagesTest extends SharedServer {
 
         String page = server.get("/cluster").text();
 
-        assertThat(page).contains("This node knows no leader", "none confirmed by a majority");
+        assertThat(page).contains("This node has no leader", ">No leader<");
         assertThat(server.log.heldCount()).isZero();
     }
 
@@ -418,12 +424,12 @@ class PagesTest extends SharedServer {
                 .contains(
                         "<dd id=\"leader\"><span class=\"mono\">n2</span>",
                         "<dd id=\"answering\">3 of 4</dd>",
-                        "3 voters, 2 healthy: the next failure stops the cluster.",
+                        "Degraded: 2 of 3 members up, n3 unreachable. If another one fails, pushes stop.",
                         "quorumgate member add n5=n5.host:9191:9192",
                         "Cluster id <code>c-1</code>");
         assertThat(row(page, "n1"))
                 .contains("this node", ">follower<", "ready", ">40<", ">5 GiB<", ">0.1.0<", ">5 min<");
-        assertThat(row(page, "n3")).contains(">silent<", "no answer from n3", ">1,234<", ">4 s<");
+        assertThat(row(page, "n3")).contains(">unreachable<", "no answer from n3", ">unknown<", ">4 s<");
         assertThat(row(page, "n4")).contains(">non-voter<", ">drained<", "an operator has drained this node");
     }
 
@@ -432,8 +438,7 @@ class PagesTest extends SharedServer {
         answers(SampleReport.of("n1"));
         server.log.failReads(new ReadUnavailableException("n2, n3 do not answer"));
 
-        assertThat(server.get("/cluster").text())
-                .contains("none confirmed by a majority", "3 voters, 1 healthy: no majority, nothing can be stored.");
+        assertThat(server.get("/cluster").text()).contains(">No leader<", "No leader: 1 of 3 members up");
     }
 
     @Test
@@ -473,10 +478,12 @@ class PagesTest extends SharedServer {
         try {
             assertThat(server.get("/").text())
                     .contains("Not ready.", "quorumgate undrain. This page is current.", "follower, drained")
-                    .doesNotContain("No majority");
+                    .doesNotContain("no quorum");
             server.log.failReads(new ReadUnavailableException("n2, n3 do not answer"));
             assertThat(server.get("/").text())
-                    .contains("quorumgate undrain. This page may be out of date.", "<strong>No majority.</strong>");
+                    .contains(
+                            "quorumgate undrain. This page may be out of date.",
+                            "<strong>The cluster has no quorum.</strong>");
         } finally {
             server.readiness.setDrained(false);
         }
@@ -485,7 +492,11 @@ class PagesTest extends SharedServer {
     @Test
     void showsTheNodesContentAndState() throws IOException {
         assertThat(server.get("/status").text())
-                .contains("3 voters, 1 non-voter", "5 GiB of 20 GiB; pushes are refused below 1 GiB", "c-1", "n2");
+                .contains(
+                        "3 voting members, 1 non-voting",
+                        "5 GiB of 20 GiB (pushes are refused below 1 GiB)",
+                        "c-1",
+                        "n2");
     }
 
     /** These members, and no other ones. */
@@ -504,7 +515,7 @@ class PagesTest extends SharedServer {
 
     @Test
     void allowsTheBrowserOnlyTheNodesOwnFiles() throws IOException {
-        Reply reply = server.get("/");
+        Reply reply = server.get("/groups");
 
         assertThat(reply.header("Content-Security-Policy"))
                 .startsWith("default-src 'none'; script-src 'self'; style-src 'self';")
@@ -516,7 +527,7 @@ class PagesTest extends SharedServer {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"/", "/cluster", "/status", "/group?job=a"})
+    @ValueSource(strings = {"/", "/groups", "/refused", "/trash", "/docs", "/cluster", "/status", "/group?job=a"})
     void hasRelativeLinksAlone(String target) throws IOException {
         try (TestServer prefixed = TestServer.with().routePrefix("/pg").start()) {
             prefixed.put("/pg/metrics/job/a", "m 1\n");
@@ -546,12 +557,31 @@ class PagesTest extends SharedServer {
     void isCompressedOnRequest() throws IOException {
         server.put("/metrics/job/a", "m 1\n");
 
-        Reply reply = server.get("/", "Accept-Encoding: gzip, deflate, br");
+        Reply reply = server.get("/groups", "Accept-Encoding: gzip, deflate, br");
 
         assertThat(reply.header("Content-Encoding")).isEqualTo("gzip");
         String page = new String(
                 new GZIPInputStream(new ByteArrayInputStream(reply.body())).readAllBytes(), StandardCharsets.UTF_8);
         assertThat(page).contains("group?job=a", "</html>");
+    }
+
+    @Test
+    void rendersAllDocumentationThatItLinksTo() throws IOException {
+        List<String> pages = new ArrayList<>(List.of("docs"));
+        for (int i = 0; i < pages.size(); i++) {
+            Reply reply = server.get("/" + pages.get(i));
+            assertThat(reply.status()).as(pages.get(i)).isEqualTo(200);
+            assertThat(reply.text()).contains("<h1 id=").doesNotContain("| --- |", "<img");
+            Pattern.compile("href=\"(docs\\?[^\"#]*)")
+                    .matcher(reply.text())
+                    .results()
+                    .map(link -> link.group(1))
+                    .filter(link -> !pages.contains(link))
+                    .forEach(pages::add);
+        }
+
+        assertThat(pages).contains("docs?page=docs/jobs.md", "docs?page=docker/runbooks/QuorumgateJobOverdue.md");
+        assertThat(server.get("/docs?page=../openapi.json").status()).isEqualTo(404);
     }
 
     @Test
@@ -584,7 +614,7 @@ class PagesTest extends SharedServer {
     }
 
     private static String link(String page, String relation) {
-        return "/" + unescaped(page.replaceFirst("(?s).*rel=\"" + relation + "\" href=\"\\./([^\"]*)\".*", "$1"));
+        return "/" + unescaped(page.replaceFirst("(?s).*rel=\"" + relation + "\" href=\"([^\"]*)\".*", "$1"));
     }
 
     private static String encoded(String text) {

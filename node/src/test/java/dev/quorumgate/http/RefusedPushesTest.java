@@ -111,7 +111,7 @@ class RefusedPushesTest {
         push(way, "etl", "m 1 1\n");
         push(way, "other", "x\n");
 
-        assertThat(server.refusals.top(10))
+        assertThat(server.refusals.tally().top(10))
                 .extracting(RefusalTally.Entry::job, RefusalTally.Entry::refused)
                 .containsExactly(tuple("etl", 3L), tuple("other", 1L));
     }
@@ -121,7 +121,7 @@ class RefusedPushesTest {
         assertThat(server.put("/metrics/job/large", "#" + "x".repeat(9 << 20)).status())
                 .isEqualTo(413);
 
-        assertThat(server.refusals.top(10))
+        assertThat(server.refusals.tally().top(10))
                 .extracting(RefusalTally.Entry::job, RefusalTally.Entry::refused)
                 .containsExactly(tuple("large", 1L));
     }

@@ -3,6 +3,7 @@ package dev.quorumgate.http;
 import dev.quorumgate.cluster.ClusterView;
 import dev.quorumgate.cluster.Configuration;
 import dev.quorumgate.cluster.Member;
+import dev.quorumgate.cluster.NodeId;
 import dev.quorumgate.cluster.NodeReport;
 import dev.quorumgate.cluster.RaftStatus;
 import dev.quorumgate.cluster.SampleReport;
@@ -20,7 +21,7 @@ import dev.quorumgate.telemetry.BuildInfo;
 import dev.quorumgate.telemetry.NodeInfo;
 import dev.quorumgate.telemetry.NodeMetrics;
 import dev.quorumgate.telemetry.Readiness;
-import dev.quorumgate.telemetry.RefusalTally;
+import dev.quorumgate.telemetry.RefusalLog;
 import dev.quorumgate.webconfig.WebConfigFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -76,7 +77,7 @@ final class TestServer implements AutoCloseable {
 
     final NodeMetrics metrics;
 
-    final RefusalTally refusals = new RefusalTally();
+    final RefusalLog refusals = new RefusalLog();
 
     final MemoryBudget memory;
 
@@ -102,7 +103,7 @@ final class TestServer implements AutoCloseable {
                         Optional::empty,
                         () -> report,
                         () -> pushesRefused,
-                        patience -> CompletableFuture.completedFuture(view)),
+                        () -> CompletableFuture.completedFuture(survey())),
                 new NodeConfig.Push(setup.checked, setup.utf8Names, BODY_BYTES_MAX, Duration.ofSeconds(15)),
                 setup.limits,
                 new NodeConfig.Scrape(Duration.ofSeconds(5), setup.maxStaleness),
@@ -118,6 +119,7 @@ final class TestServer implements AutoCloseable {
                 Optional.empty(),
                 setup.publicHealth,
                 Optional.of(setup.externalUrl).filter(url -> !url.isEmpty()),
+                Optional.empty(),
                 setup.telemetryPath,
                 setup.routePrefix,
                 setup.lifecycle,
@@ -129,6 +131,20 @@ final class TestServer implements AutoCloseable {
                 webConfig,
                 setup.idleTimeout,
                 setup.restingMax);
+    }
+
+    /** Adds the refused pushes to the report of this node, if {@link #view} has one. */
+    private ClusterView survey() {
+        Map<NodeId, NodeReport> reports = new TreeMap<>(view.reports());
+        reports.computeIfPresent(report.self().id(), (id, own) -> own.withRefusedPushes(refusals.entries()));
+        return new ClusterView(view.configuration(), reports, view.silent());
+    }
+
+    /** Uses the real time for pushes, and lets this node answer surveys, as jobs and the trash need it. */
+    TestServer live() {
+        log.useClock(Instant::now);
+        view = new ClusterView(SampleReport.MEMBERS, Map.of(report.self().id(), report), Map.of());
+        return this;
     }
 
     static HttpServer serve(

@@ -81,7 +81,8 @@ class FirstStartTest {
                     identity::clusterId,
                     handshake,
                     new NotTakingPart(),
-                    (index, patience) -> CompletableFuture.failedFuture(new IOException("not asked here")),
+                    (index, withRefusedPushes, patience) ->
+                            CompletableFuture.failedFuture(new IOException("not asked here")),
                     new PeerNotifications() {
                         @Override
                         public void pushesRefused(boolean refused, long term) {}

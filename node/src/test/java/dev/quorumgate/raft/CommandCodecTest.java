@@ -42,13 +42,14 @@ class CommandCodecTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void readsItsEntriesWithTheLeadersTime(int seed) throws IOException {
-        for (Batch batch : new RandomLog(seed, 30).batches(20)) {
+        for (Batch batch : new RandomLog(seed, 30).batchesWithHistory(20)) {
             ByteArrayOutputStream entry = new ByteArrayOutputStream();
             entry.write(CommandCodec.encode(
                     batch.commands().stream().map(CommandCodec::encode).toList()));
             entry.write(CommandCodec.encodeStamp(
                     batch.proposedAtNanos(),
-                    batch.untypedFits() ? CommandCodec.FORMAT_VERSION : CommandCodec.FIRST_PROMISED_FORMAT));
+                    batch.format(),
+                    batch.trashBytesMax().orElse(0)));
 
             assertThat(CommandCodec.decode(batch.index(), ByteBuffer.wrap(entry.toByteArray()))
                             .batch())
@@ -137,7 +138,7 @@ class CommandCodecTest {
 
     @Test
     void detectsEntriesThatNoNodeCanApply() {
-        byte[] newer = LogEntry.newBuilder().setFormatVersion(5).build().toByteArray();
+        byte[] newer = LogEntry.newBuilder().setFormatVersion(6).build().toByteArray();
         byte[] damaged = LogEntry.newBuilder()
                 .setFormatVersion(1)
                 .addCommands(Command.newBuilder()
@@ -153,17 +154,17 @@ class CommandCodecTest {
                 .build()
                 .toByteArray();
 
-        assertThatThrownBy(() -> CommandCodec.check(newer)).hasMessageContaining("has format 5");
+        assertThatThrownBy(() -> CommandCodec.check(newer)).hasMessageContaining("has format 6");
         assertThatThrownBy(() -> CommandCodec.check(new byte[] {1, 2, 3})).isInstanceOf(IOException.class);
         assertThatThrownBy(() -> CommandCodec.check(damaged)).hasMessageContaining("a metric of -1 bytes");
     }
 
     @Test
     void refusesEntriesOfANewerFormat() {
-        byte[] entry = LogEntry.newBuilder().setFormatVersion(5).build().toByteArray();
+        byte[] entry = LogEntry.newBuilder().setFormatVersion(6).build().toByteArray();
 
         assertThatThrownBy(() -> CommandCodec.decode(4711, ByteBuffer.wrap(entry)))
-                .hasMessage("log entry 4711 has format 5, this node reads up to 4; upgrade it, its data is intact");
+                .hasMessage("log entry 4711 has format 6, this node reads up to 5; upgrade it, its data is intact");
     }
 
     @Test

@@ -53,7 +53,20 @@ final class FormatsHistory {
         history.add(new Command.Wipe());
         history.firstFormat();
         history.secondFormat();
+        history.fifthFormat();
         return history.batches;
+    }
+
+    private void fifthFormat() {
+        Batch last = batches.get(batches.size() - 1);
+        for (Batch each : new RandomLog(13, 20).batchesWithHistory(120)) {
+            batches.add(new Batch(
+                    last.index() + each.index(),
+                    last.proposedAtNanos() + each.proposedAtNanos(),
+                    each.commands(),
+                    each.format(),
+                    each.trashBytesMax()));
+        }
     }
 
     private void firstFormat() throws Exception {

@@ -126,7 +126,7 @@ class PreviousFormatsTest {
 
         assertThat(formats).containsExactly(1, 2, 3);
         assertThat(kinds)
-                .containsExactlyInAnyOrderElementsOf(EnumSet.complementOf(EnumSet.of(Command.KindCase.KIND_NOT_SET)));
+                .containsExactlyInAnyOrderElementsOf(EnumSet.range(Command.KindCase.PUSH, Command.KindCase.WIPE));
     }
 
     private static List<Batch> batches(Path version) throws IOException {

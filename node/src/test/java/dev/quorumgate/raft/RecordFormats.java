@@ -35,8 +35,10 @@ class RecordFormats {
             for (Batch batch : FormatsHistory.batches()) {
                 ByteString commands = ByteString.copyFrom(CommandCodec.encode(
                         batch.commands().stream().map(CommandCodec::encode).toList()));
-                ByteString time = ByteString.copyFrom(
-                        CommandCodec.encodeStamp(batch.proposedAtNanos(), CommandCodec.FORMAT_VERSION));
+                ByteString time = ByteString.copyFrom(CommandCodec.encodeStamp(
+                        batch.proposedAtNanos(),
+                        batch.format(),
+                        batch.trashBytesMax().orElse(0)));
                 LogEntry.parseFrom(commands.concat(time)).writeDelimitedTo(entries);
                 Transition step = groups.apply(batch);
                 groups = step.next();

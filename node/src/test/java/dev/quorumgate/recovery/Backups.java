@@ -33,7 +33,7 @@ final class Backups {
     }
 
     static List<Batch> log(int seed) {
-        return new RandomLog(seed, 20).batches(80);
+        return new RandomLog(seed, 20).batchesWithHistory(80);
     }
 
     /** Writes a backup of that into {@code file}. */

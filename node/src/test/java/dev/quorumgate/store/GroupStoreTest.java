@@ -53,7 +53,7 @@ class GroupStoreTest {
     @MethodSource("seeds")
     void loadsTheViewOfACheckpoint(int seed) throws IOException {
         Random random = new Random(seed);
-        List<Batch> log = new RandomLog(seed, 30).batches(80);
+        List<Batch> log = new RandomLog(seed, 30).batchesWithHistory(80);
         Groups atCheckpoint = Groups.EMPTY;
         try (GroupStore store = GroupStore.open(folder.resolve("live"), CLUSTER)) {
             Groups groups = store.load().groups();
@@ -76,6 +76,23 @@ class GroupStoreTest {
             assertThat(content.appliedTerm()).isEqualTo(7);
             assertThat(Views.dump(content.groups())).isEqualTo(Views.dump(atCheckpoint));
         }
+    }
+
+    /** During an upgrade, a member of an earlier version may get such a snapshot. */
+    @Test
+    void aStoreWithoutAHistoryKeepsTheFirstFormat() throws Exception {
+        fill(folder.resolve("live"), new RandomLog(1, 0).batches(20), folder.resolve("checkpoint"));
+
+        assertThat(MetaRecord.parseFrom(meta(Optional.empty())).getFormatVersion())
+                .isEqualTo(1);
+    }
+
+    @Test
+    void aStoreWithAHistoryHasTheSecondFormat() throws Exception {
+        fill(folder.resolve("live"), new RandomLog(1, 0).batchesWithHistory(20), folder.resolve("checkpoint"));
+
+        assertThat(MetaRecord.parseFrom(meta(Optional.empty())).getFormatVersion())
+                .isEqualTo(2);
     }
 
     @Test
@@ -162,7 +179,7 @@ class GroupStoreTest {
             assertThatThrownBy(store::load)
                     .isInstanceOf(NewerFormatException.class)
                     .hasMessage("the store in '" + folder.resolve("checkpoint")
-                            + "' has format 99, this program reads up to 1; upgrade it, the data is intact");
+                            + "' has format 99, this program reads up to 2; upgrade it, the data is intact");
         }
     }
 

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Dimension;
@@ -20,6 +21,7 @@ import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
+import org.openqa.selenium.interactions.Actions;
 
 /** A real Chromium without a window. Ends with the test. Elements are named by CSS selectors; a page may change at any time. */
 public final class Browser {
@@ -73,8 +75,34 @@ public final class Browser {
         driver.get(url);
     }
 
-    public void resize(int width, int height) {
+    private void resize(int width, int height) {
         driver.manage().window().setSize(new Dimension(width, height));
+    }
+
+    /** Shows pages as a phone does, which is narrower than any window. */
+    public void asPhone(int height) {
+        driver.executeCdpCommand(
+                "Emulation.setDeviceMetricsOverride",
+                Map.of("width", 375, "height", height, "deviceScaleFactor", 1, "mobile", false));
+    }
+
+    public void asDesktop(int height) {
+        driver.executeCdpCommand("Emulation.clearDeviceMetricsOverride", Map.of());
+        resize(1280, height);
+    }
+
+    /** Moves the mouse over an element. */
+    public void point(String selector) {
+        new Actions(driver)
+                .moveToElement(driver.findElement(By.cssSelector(selector)))
+                .perform();
+    }
+
+    /** What axe finds against the rules of accessibility in this page. */
+    public List<?> violations() throws IOException, InterruptedException {
+        run(Files.readString(ClientTools.library("axe").resolve("axe.min.js")));
+        return (List<?>) Objects.requireNonNull(run(
+                "return axe.run().then(result => result.violations.map(each => each.id + ': ' + each.nodes[0].html))"));
     }
 
     public String address() {

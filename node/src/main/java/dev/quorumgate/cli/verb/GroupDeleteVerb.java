@@ -8,7 +8,7 @@ import dev.quorumgate.cli.output.Cell;
 import dev.quorumgate.cli.output.Report;
 import dev.quorumgate.proto.admin.DeleteGroupsReply;
 import dev.quorumgate.proto.admin.DeleteGroupsRequest;
-import java.util.OptionalLong;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -32,7 +32,7 @@ public final class GroupDeleteVerb extends OnlineVerb {
     private boolean isDryRun;
 
     @Option(names = "--expect", paramLabel = "N", description = "Delete the groups only if exactly N match.")
-    private OptionalLong expected = OptionalLong.empty();
+    private Optional<Long> expected = Optional.empty();
 
     @Option(names = "--yes", description = "Delete the groups, however many match.")
     private boolean isSure;
@@ -67,6 +67,7 @@ public final class GroupDeleteVerb extends OnlineVerb {
     private ExitCode deleted(Endpoints endpoints, DeleteGroupsRequest.Builder request) {
         DeleteGroupsReply reply = endpoints.stub().deleteGroups(request.build());
         show(new Report().fact("deleted", Cell.of(reply.getGroups())));
+        Texts.notRestorable(reply.getNotRestorable()).ifPresent(this::say);
         if (reply.getGroups() == 0) {
             throw new CliException(ExitCode.NOT_FOUND, "no group matches " + selector);
         }

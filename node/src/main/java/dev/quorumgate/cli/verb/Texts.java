@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -66,5 +67,12 @@ final class Texts {
 
     static String joined(String separator, String... parts) {
         return Stream.of(parts).filter(part -> !part.isEmpty()).collect(Collectors.joining(separator));
+    }
+
+    static Optional<String> notRestorable(long groups) {
+        return groups == 0
+                ? Optional.empty()
+                : Optional.of(
+                        groups + " of the deleted groups cannot be restored, because the trash has no room for them");
     }
 }

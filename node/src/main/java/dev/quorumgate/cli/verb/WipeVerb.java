@@ -31,6 +31,7 @@ public final class WipeVerb extends OnlineVerb {
                 .fact("dry_run", Cell.of(isDryRun, isDryRun ? "yes" : "no"))
                 .fact("groups", Cell.of(reply.getGroups()))
                 .fact("series", Cell.of(reply.getSeries())));
+        Texts.notRestorable(reply.getNotRestorable()).ifPresent(this::say);
         return ExitCode.DONE;
     }
 }

@@ -7,9 +7,11 @@ import dev.quorumgate.http.server.Exchange;
 import dev.quorumgate.model.Hash64;
 import dev.quorumgate.scrape.Compression;
 import dev.quorumgate.ui.Frame;
+import dev.quorumgate.ui.PageData;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.zip.GZIPOutputStream;
 
@@ -64,12 +66,17 @@ final class PageAnswer {
     /**
      * Answers with 304 if the client has this page already. The tag is a hash of what the page is made from. The script asks every few
      * seconds, and updates relative times by itself.
+     *
+     * @param timed the parts of the page that change with time alone
      */
-    static boolean isKnown(Exchange exchange, Frame frame, Groups view) {
+    static boolean isKnown(Exchange exchange, Frame frame, PageData data, List<?> timed) {
+        Groups view = data.groups();
         long state =
                 Hash64.mix(view.position().comparableHash(), view.position().appliedIndex());
-        long around =
-                Hash64.mix(frame.notices().toString().hashCode(), frame.role().hashCode());
+        long around = Hash64.mix(
+                Hash64.of(List.of(frame.notices(), frame.health(), data.refused(), timed)
+                        .toString()),
+                frame.role().hashCode());
         around = Hash64.mix(
                 around, String.valueOf(exchange.request().getQueryString()).hashCode());
         around = Hash64.mix(

@@ -18,10 +18,18 @@ import java.util.concurrent.CompletableFuture;
 /** A file that pages need. Browsers revalidate it each time, because nodes of two versions may be behind one address. */
 final class PageAsset implements Route {
     private static final Map<String, String> TYPES = Map.of(
-            "page.css", "text/css; charset=utf-8",
-            "page.js", "text/javascript; charset=utf-8",
-            "icon.svg", "image/svg+xml",
-            "README.md", Answer.PLAIN_TEXT);
+            "page.css",
+            "text/css; charset=utf-8",
+            "page.js",
+            "text/javascript; charset=utf-8",
+            "morph.js",
+            "text/javascript; charset=utf-8",
+            "dialog.js",
+            "text/javascript; charset=utf-8",
+            "icon.svg",
+            "image/svg+xml",
+            "README.md",
+            Answer.PLAIN_TEXT);
 
     private final byte[] content;
     private final String type;

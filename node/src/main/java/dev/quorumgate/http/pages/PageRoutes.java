@@ -1,25 +1,21 @@
 package dev.quorumgate.http.pages;
 
-import dev.quorumgate.api.GroupPage;
-import dev.quorumgate.api.GroupQuery;
 import dev.quorumgate.api.GroupsV2;
-import dev.quorumgate.api.InvalidParameterException;
-import dev.quorumgate.api.Parameters;
 import dev.quorumgate.cluster.Alarm;
 import dev.quorumgate.cluster.ClusterView;
 import dev.quorumgate.cluster.NodeReport;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.exposition.NameRules;
 import dev.quorumgate.groups.Group;
-import dev.quorumgate.groups.TooMuchToMatchException;
 import dev.quorumgate.http.ClusterInfo;
 import dev.quorumgate.http.query.LinearizableReads;
 import dev.quorumgate.http.server.Answer;
 import dev.quorumgate.http.server.Exchange;
-import dev.quorumgate.http.server.Query;
+import dev.quorumgate.http.server.QueryParameters;
 import dev.quorumgate.http.server.RequestException;
 import dev.quorumgate.http.server.RequestPath;
 import dev.quorumgate.http.server.Resource;
+import dev.quorumgate.http.server.Route;
 import dev.quorumgate.http.server.Turns;
 import dev.quorumgate.model.GroupingKey;
 import dev.quorumgate.model.Label;
@@ -27,9 +23,8 @@ import dev.quorumgate.telemetry.NodeInfo;
 import dev.quorumgate.ui.ClusterPage;
 import dev.quorumgate.ui.Frame;
 import dev.quorumgate.ui.GroupView;
-import dev.quorumgate.ui.GroupsPage;
+import dev.quorumgate.ui.ManualPage;
 import dev.quorumgate.ui.Pages;
-import dev.quorumgate.ui.SearchText;
 import dev.quorumgate.ui.StatusPage;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -37,15 +32,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** The web pages. They work with and without a majority, and say whether they are current. */
 public final class PageRoutes {
-    /** Groups on a page of the list. */
-    private static final String LIMIT = "50";
-
     private final PageViews views;
     private final Turns turns;
     private final LinearizableReads reads;
@@ -74,7 +65,15 @@ public final class PageRoutes {
     /** By path below the prefix. */
     public Map<String, Resource> resources() {
         Map<String, Resource> resources = new HashMap<>();
-        resources.put("/", Resource.readable("status", this::groups));
+        ListPages lists = new ListPages(web, names);
+        Route jobs = list(Frame.Tab.JOBS, lists::jobs);
+        Route groups = list(Frame.Tab.GROUPS, lists::groups);
+        Route first = (exchange, path) -> (ListPages.asksForGroups(exchange) ? groups : jobs).handle(exchange, path);
+        resources.put("/", Resource.readable("status", first));
+        resources.put("/groups", Resource.readable("groups", groups));
+        resources.put("/refused", Resource.readable("refused", list(Frame.Tab.REFUSED, lists::refused)));
+        resources.put("/trash", Resource.readable("trash", list(Frame.Tab.TRASH, lists::trash)));
+        resources.put("/docs", Resource.readable("docs", this::manual));
         resources.put("/group", Resource.readable("group", this::group));
         resources.put("/group.txt", Resource.readable("group", this::text));
         resources.put("/cluster", Resource.readable("cluster", this::cluster));
@@ -84,79 +83,25 @@ public final class PageRoutes {
     }
 
     /** Responds with a page. */
-    private interface Use<T> {
-        void of(T seen) throws IOException;
+    private interface Use {
+        void of(PageViews.Seen seen) throws IOException;
     }
 
-    /** The state, and the reports of the members. */
-    private record Sight(PageViews.Seen seen, ClusterView view) {}
-
-    private CompletableFuture<Void> seen(Exchange exchange, Use<PageViews.Seen> use) {
-        return use(exchange, views.see(), use);
+    private CompletableFuture<Void> seen(Exchange exchange, Use use) {
+        return views.see(exchange.pool())
+                .thenComposeAsync(
+                        seen -> turns.run(
+                                () -> {
+                                    Answer.unchecked(() -> use.of(seen));
+                                    return null;
+                                },
+                                exchange.pool()),
+                        exchange.pool());
     }
 
-    private <T> CompletableFuture<Void> use(Exchange exchange, CompletableFuture<T> coming, Use<T> use) {
-        return coming.thenComposeAsync(
-                seen -> turns.run(
-                        () -> {
-                            Answer.unchecked(() -> use.of(seen));
-                            return null;
-                        },
-                        exchange.pool()),
-                exchange.pool());
-    }
-
-    private CompletableFuture<Void> groups(Exchange exchange, RequestPath path) {
-        Map<String, List<String>> given = parameters(exchange);
-        SearchText search = new SearchText(given.getOrDefault("q", List.of("")).get(0));
-        return seen(exchange, seen -> {
-            Frame frame = views.frame(exchange, Frame.Tab.GROUPS, seen);
-            if (PageAnswer.isKnown(exchange, frame, seen.groups())) {
-                return;
-            }
-            GroupsPage page;
-            int status = 200;
-            try {
-                page = groups(seen, search, given);
-            } catch (InvalidParameterException | TooMuchToMatchException e) {
-                status = 400;
-                page = GroupsPage.mistaken(
-                        search, GroupQuery.USUAL_ORDER, seen.groups(), String.valueOf(e.getMessage()));
-            }
-            PageAnswer.send(exchange, status, Pages.groups(frame, page, web.telemetryPath()));
-        });
-    }
-
-    private GroupsPage groups(PageViews.Seen seen, SearchText search, Map<String, List<String>> given)
-            throws InvalidParameterException, TooMuchToMatchException {
-        GroupQuery query = query(given, search);
-        GroupPage page = GroupPage.of(seen.groups(), query);
-        if (page.groups().isEmpty() && page.total() > 0) {
-            // All groups of the last page have been deleted: the page before it is the last one now.
-            page = GroupPage.of(seen.groups(), query(behind(page.previousCursor(), given), search));
-        }
-        return GroupsPage.of(
-                search, query.order(), seen.groups(), page, query.selector().choosesAnyJob(), web.adminApi(), names);
-    }
-
-    private static Map<String, List<String>> behind(Optional<String> cursor, Map<String, List<String>> given) {
-        Map<String, List<String>> parameters = new TreeMap<>(given);
-        parameters.remove("cursor");
-        cursor.ifPresent(place -> parameters.put("cursor", List.of(place)));
-        return parameters;
-    }
-
-    /** The same search as a query of {@code /api/v2/groups}. */
-    private static GroupQuery query(Map<String, List<String>> given, SearchText search)
-            throws InvalidParameterException {
-        Map<String, List<String>> parameters = new TreeMap<>(search.parameters());
-        parameters.put("limit", List.of(LIMIT));
-        for (String name : List.of("sort", "order", "cursor")) {
-            if (given.containsKey(name)) {
-                parameters.put(name, given.getOrDefault(name, List.of()));
-            }
-        }
-        return GroupQuery.of(Parameters.of(parameters, GroupQuery.parameters()));
+    private Route list(Frame.Tab tab, ListPages.Page page) {
+        return (exchange, path) ->
+                seen(exchange, seen -> ListPages.send(page, exchange, views.frame(exchange, tab, seen), seen.data()));
     }
 
     private CompletableFuture<Void> group(Exchange exchange, RequestPath path) {
@@ -166,8 +111,8 @@ public final class PageRoutes {
             Optional<Group> group = key.flatMap(it -> GroupsV2.find(seen.groups(), it));
             if (group.isEmpty()) {
                 PageAnswer.send(exchange, 404, Pages.failure(frame, "No such group", missing(key)));
-            } else if (!PageAnswer.isKnown(exchange, frame, seen.groups())) {
-                PageAnswer.send(exchange, 200, Pages.group(frame, seen.groups(), group.get(), names));
+            } else if (!PageAnswer.isKnown(exchange, frame, seen.data(), List.of())) {
+                PageAnswer.send(exchange, 200, Pages.group(frame, seen.data(), group.get(), names));
             }
         });
     }
@@ -186,16 +131,12 @@ public final class PageRoutes {
     }
 
     private static String missing(Optional<GroupingKey> key) {
-        return key.map(it -> "Group " + it + " does not exist. It may have been deleted.")
+        return key.map(it -> "Group " + it + " does not exist. If it was deleted, the trash may still have it.")
                 .orElse("The address of a group has each of its labels once, including job: group?job=some_job");
     }
 
     private CompletableFuture<Void> cluster(Exchange exchange, RequestPath path) {
-        CompletableFuture<ClusterView> asked = cluster.survey().apply(views.patience());
-        return use(
-                exchange,
-                views.see().thenCombine(asked, Sight::new),
-                sight -> cluster(exchange, sight.seen, sight.view));
+        return seen(exchange, seen -> cluster(exchange, seen, seen.data().members()));
     }
 
     private void cluster(Exchange exchange, PageViews.Seen seen, ClusterView view) throws IOException {
@@ -227,16 +168,30 @@ public final class PageRoutes {
         });
     }
 
-    private static Map<String, List<String>> parameters(Exchange exchange) {
-        String query = exchange.request().getQueryString();
-        return Query.parameters(query == null ? "" : query);
+    private CompletableFuture<Void> manual(Exchange exchange, RequestPath path) {
+        String name = QueryParameters.all(exchange)
+                .getOrDefault("page", List.of(ManualPage.FIRST))
+                .get(0);
+        return seen(exchange, seen -> {
+            Frame frame = views.frame(exchange, Frame.Tab.DOCS, seen);
+            Optional<ManualPage> page = ManualPage.of(name);
+            if (page.isPresent()) {
+                PageAnswer.send(exchange, 200, Pages.manual(frame, page.get()));
+            } else {
+                PageAnswer.send(
+                        exchange,
+                        404,
+                        Pages.failure(frame, "No such page", "The documentation has no page with this name."));
+            }
+        });
     }
 
     /** Each parameter is a label; empty if they are not a grouping key. */
     private static Optional<GroupingKey> key(Exchange exchange) {
         List<Label> labels = new ArrayList<>();
         try {
-            parameters(exchange).forEach((name, values) -> values.forEach(value -> labels.add(new Label(name, value))));
+            QueryParameters.all(exchange)
+                    .forEach((name, values) -> values.forEach(value -> labels.add(new Label(name, value))));
             return Optional.of(GroupingKey.of(labels));
         } catch (IllegalArgumentException e) {
             return Optional.empty();

@@ -13,7 +13,9 @@ import dev.quorumgate.http.server.Exchange;
 import dev.quorumgate.telemetry.Readiness;
 import dev.quorumgate.ui.Format;
 import dev.quorumgate.ui.Frame;
+import dev.quorumgate.ui.Health;
 import dev.quorumgate.ui.Notice;
+import dev.quorumgate.ui.PageData;
 import jakarta.servlet.http.Cookie;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,6 +24,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
@@ -29,7 +32,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The data for pages. A scrape must be current or fail; a page shows the last state of this node, and says so. That is decided within
- * {@link #patience}, and at once if no leader is known.
+ * a second, and at once if no leader is known.
  */
 public final class PageViews {
     private static final Logger logger = LoggerFactory.getLogger(PageViews.class);
@@ -55,7 +58,7 @@ public final class PageViews {
     /** Why a view may be out of date, in a few words and in a sentence. */
     record Doubt(String title, String reason) {
         static Doubt noMajority(String reason) {
-            return new Doubt("No majority.", reason);
+            return new Doubt("The cluster has no quorum.", reason);
         }
     }
 
@@ -64,24 +67,32 @@ public final class PageViews {
      *
      * @param doubt empty if it shows every write that was acknowledged before
      */
-    record Seen(Groups groups, Optional<Doubt> doubt) {
+    record Seen(PageData data, Optional<Doubt> doubt) {
+        Groups groups() {
+            return data.groups();
+        }
+
         boolean isCurrent() {
             return doubt.isEmpty();
         }
     }
 
-    Duration patience() {
-        return PATIENCE;
+    private record Read(Groups groups, Optional<Doubt> doubt) {}
+
+    /** The best view that is available soon, with the reports of the members. Does not fail; any thread may complete it. */
+    CompletableFuture<Seen> see(Executor pool) {
+        return read().thenCombineAsync(
+                        cluster.survey().get(),
+                        (read, members) -> new Seen(PageData.of(read.groups, members, Instant.now()), read.doubt),
+                        pool);
     }
 
-    /** The best view that is available soon. Does not fail; any thread may complete it. */
-    CompletableFuture<Seen> see() {
+    private CompletableFuture<Read> read() {
         if (cluster.status().get().flatMap(RaftStatus::leader).isEmpty()) {
-            return CompletableFuture.completedFuture(
-                    stale(Doubt.noMajority("This node knows no leader at the moment.")));
+            return CompletableFuture.completedFuture(stale(Doubt.noMajority("This node has no leader.")));
         }
         return reader.linearizable()
-                .thenApply(groups -> new Seen(groups, Optional.empty()))
+                .thenApply(groups -> new Read(groups, Optional.empty()))
                 .orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> stale(doubt(Futures.cause(failure))));
     }
@@ -99,8 +110,8 @@ public final class PageViews {
         return Doubt.noMajority(String.valueOf(cause.getMessage()));
     }
 
-    private Seen stale(Doubt doubt) {
-        return new Seen(reader.latest(), Optional.of(doubt));
+    private Read stale(Doubt doubt) {
+        return new Read(reader.latest(), Optional.of(doubt));
     }
 
     /** The frame of a page. */
@@ -133,8 +144,9 @@ public final class PageViews {
                 Format.role(own.role()) + (own.drained() ? ", drained" : ""),
                 theme(exchange),
                 base(exchange),
-                seen.groups().position().appliedIndex(),
-                Instant.now(),
+                web.prometheusUrl(),
+                Health.of(seen.data.members(), seen.isCurrent()),
+                seen.data.now(),
                 notices);
     }
 
@@ -156,13 +168,12 @@ public final class PageViews {
 
     private Notice notice(Doubt doubt) {
         String confirmed = reader.sinceConfirmed()
-                .map(it -> " It was last confirmed to be current " + Format.span(it.toSeconds()) + " ago.")
+                .map(it -> " (last confirmed " + Format.span(it.toSeconds()) + " ago)")
                 .orElse("");
         return Notice.error(
                 doubt.title,
-                sentence(doubt.reason) + " This page shows the data of node " + nodeName + ", which may be out of date."
-                        + confirmed
-                        + " Without a majority nothing can be pushed or deleted through this node.");
+                sentence(doubt.reason) + " Pushes and deletions fail without a quorum. This data may be out of date"
+                        + confirmed + ".");
     }
 
     private static Notice notice(Alarm alarm) {

@@ -27,6 +27,9 @@ final class HintHeader {
             return "no group " + shown(key.toString()) + "; " + groups(none.groupsOfJob()) + " job=\""
                     + shown(key.job()) + "\"";
         }
+        if (hint instanceof Hint.NotRestorable) {
+            return "the group cannot be restored, because the trash has no room for it";
+        }
         if (hint instanceof Hint.PushedSince) {
             return "the group was pushed here after the imported time, and was not changed";
         }

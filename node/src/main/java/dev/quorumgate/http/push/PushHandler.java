@@ -1,5 +1,6 @@
 package dev.quorumgate.http.push;
 
+import dev.quorumgate.concurrent.Futures;
 import dev.quorumgate.groups.Command;
 import dev.quorumgate.groups.Outcome;
 import dev.quorumgate.http.server.AccessLog;
@@ -36,6 +37,10 @@ public final class PushHandler implements Route {
         GroupingKey key = GroupingKeyPath.parse(path, reader.names());
         return reader.command(exchange, key, scope)
                 .thenCompose(command -> appender.append(exchange, command))
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        Futures.cause(failure) instanceof RequestException refusal
+                                ? refusal.with("group", key.asMap())
+                                : failure))
                 .thenCompose(outcome ->
                         CompletableFuture.runAsync(() -> answer(exchange, key, outcome), responder(exchange, outcome)));
     }

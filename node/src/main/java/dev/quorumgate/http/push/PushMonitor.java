@@ -1,13 +1,18 @@
 package dev.quorumgate.http.push;
 
+import dev.quorumgate.cluster.RefusedPush;
 import dev.quorumgate.concurrent.Futures;
 import dev.quorumgate.groups.Outcome;
 import dev.quorumgate.http.server.Exchange;
 import dev.quorumgate.http.server.RequestException;
+import dev.quorumgate.model.GroupingKey;
 import dev.quorumgate.telemetry.NodeMetrics;
-import dev.quorumgate.telemetry.RefusalTally;
+import dev.quorumgate.telemetry.RefusalLog;
 import jakarta.servlet.http.HttpServletRequest;
+import java.time.Instant;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.eclipse.jetty.http.HttpField;
@@ -21,12 +26,13 @@ public final class PushMonitor {
     private static final double NANOS_PER_SECOND = 1e9;
 
     private final NodeMetrics metrics;
-    private final RefusalTally tally;
+    private final RefusalLog refusals;
+    private final String nodeName;
 
-    /** @param tally counts refused pushes by job */
-    public PushMonitor(NodeMetrics metrics, RefusalTally tally) {
+    public PushMonitor(NodeMetrics metrics, RefusalLog refusals, String nodeName) {
         this.metrics = metrics;
-        this.tally = tally;
+        this.refusals = refusals;
+        this.nodeName = nodeName;
     }
 
     /** Handles a push of one group; size and duration are measured whatever happens to it, as by the Pushgateway. */
@@ -57,17 +63,32 @@ public final class PushMonitor {
     void count(Exchange exchange, RequestException refusal) {
         String reason = String.valueOf(refusal.getMessage());
         metrics.countRefusedPush(refusal.reason().word());
-        if (refusal.members().get("group") instanceof Map<?, ?> labels && labels.get("job") instanceof String job) {
-            tally.count(job, reason);
-        }
+        String cause = reason.replace(Outcome.Rejected.WORDS + ": ", "");
+        refusals.add(new RefusedPush(
+                Instant.now(),
+                nodeName,
+                exchange.source(),
+                exchange.method() + " " + exchange.rawPath(),
+                keyOf(refusal),
+                refusal.status(),
+                cause,
+                1));
         // In the words of the Pushgateway, for which people search their logs.
         boolean isRejected = refusal.reason().isOfCluster();
         logger.atLevel(isRejected ? Level.ERROR : Level.DEBUG)
                 .addKeyValue("method", exchange.method())
                 .addKeyValue("path", exchange.rawPath())
                 .addKeyValue("source", exchange.source())
-                .addKeyValue("err", isRejected ? reason.replace(Outcome.Rejected.WORDS + ": ", "") : reason)
+                .addKeyValue("err", isRejected ? cause : reason)
                 .log(isRejected ? Outcome.Rejected.WORDS : "refused a push");
+    }
+
+    private static Optional<GroupingKey> keyOf(RequestException refusal) {
+        Map<String, String> labels = new HashMap<>();
+        if (refusal.members().get("group") instanceof Map<?, ?> group) {
+            group.forEach((name, value) -> labels.put(String.valueOf(name), String.valueOf(value)));
+        }
+        return RefusedPush.keyOf(labels);
     }
 
     /** The approximate size of the request line, the headers and the announced body. */

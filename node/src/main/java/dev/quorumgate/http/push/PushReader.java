@@ -2,7 +2,6 @@ package dev.quorumgate.http.push;
 
 import dev.quorumgate.api.InvalidParameterException;
 import dev.quorumgate.api.PushRequest;
-import dev.quorumgate.concurrent.Futures;
 import dev.quorumgate.exposition.BodyTooLargeException;
 import dev.quorumgate.exposition.ByteBuilder;
 import dev.quorumgate.exposition.MalformedPushException;
@@ -70,11 +69,7 @@ public final class PushReader {
 
     /** The command for the push of one group; fails with {@link RequestException}. */
     CompletableFuture<Command> command(Exchange exchange, GroupingKey key, Command.Scope scope) {
-        return parse(exchange, parsing -> parsing.command(key, parsing.body(), exchange.header("Content-Type"), scope))
-                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                        Futures.cause(failure) instanceof RequestException refusal
-                                ? refusal.with("group", key.asMap())
-                                : failure));
+        return parse(exchange, parsing -> parsing.command(key, parsing.body(), exchange.header("Content-Type"), scope));
     }
 
     /**

@@ -2,6 +2,7 @@ package dev.quorumgate.http.query;
 
 import dev.quorumgate.http.auth.CsrfCheck;
 import dev.quorumgate.http.server.Resource;
+import dev.quorumgate.http.server.Route;
 import dev.quorumgate.http.server.Router;
 import java.util.Map;
 import java.util.TreeMap;
@@ -14,13 +15,24 @@ public final class ApiV2Routes {
     static final String ONE_GROUP = "/groups/job/{job}";
 
     private final GroupRoutesV2 groups;
+    private final JobRoutesV2 jobs;
+    private final TrashRoutesV2 trash;
     private final NodeRoutesV2 node;
     private final MultiPushHandler push;
     private final CsrfCheck csrf;
     private final OpenApi openApi;
 
-    public ApiV2Routes(GroupRoutesV2 groups, NodeRoutesV2 node, MultiPushHandler push, CsrfCheck csrf, String prefix) {
+    public ApiV2Routes(
+            GroupRoutesV2 groups,
+            JobRoutesV2 jobs,
+            TrashRoutesV2 trash,
+            NodeRoutesV2 node,
+            MultiPushHandler push,
+            CsrfCheck csrf,
+            String prefix) {
         this.groups = groups;
+        this.jobs = jobs;
+        this.trash = trash;
         this.node = node;
         this.push = push;
         this.csrf = csrf;
@@ -40,9 +52,11 @@ public final class ApiV2Routes {
                 deletable(
                         new Resource.Endpoint("api/v2/group", groups::one),
                         new Resource.Endpoint("api/v2/group", groups::deleteOne)));
-        templates.put(
-                "/push",
-                new Resource("OPTIONS, POST", Map.of("POST", csrf.check(new Resource.Endpoint("api/v2/push", push)))));
+        templates.put("/push", postable("api/v2/push", push));
+        templates.put("/jobs", Resource.readable("api/v2/jobs", jobs::jobs));
+        templates.put("/refused-pushes", Resource.readable("api/v2/refused-pushes", jobs::refusedPushes));
+        templates.put("/trash", Resource.readable("api/v2/trash", trash::list));
+        templates.put("/trash/restore", postable("api/v2/restore", trash::restore));
         templates.put("/cluster", Resource.readable("api/v2/cluster", node::cluster));
         templates.put("/status", Resource.readable("api/v2/status", node::status));
         templates.put("/openapi.json", Resource.readable("api/v2/openapi", openApi));
@@ -71,5 +85,9 @@ public final class ApiV2Routes {
 
     private Resource deletable(Resource.Endpoint get, Resource.Endpoint delete) {
         return new Resource("DELETE, GET, OPTIONS", Map.of("GET", get, "HEAD", get, "DELETE", csrf.check(delete)));
+    }
+
+    private Resource postable(String handler, Route route) {
+        return new Resource("OPTIONS, POST", Map.of("POST", csrf.check(new Resource.Endpoint(handler, route))));
     }
 }

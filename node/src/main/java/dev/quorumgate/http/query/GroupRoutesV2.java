@@ -5,12 +5,14 @@ import dev.quorumgate.api.GroupsV2;
 import dev.quorumgate.api.InvalidParameterException;
 import dev.quorumgate.api.JsonDocument;
 import dev.quorumgate.api.Parameters;
+import dev.quorumgate.api.Search;
 import dev.quorumgate.api.SelectorParser;
 import dev.quorumgate.exposition.NameRules;
 import dev.quorumgate.groups.Command;
 import dev.quorumgate.groups.Group;
 import dev.quorumgate.groups.GroupSelector;
 import dev.quorumgate.groups.Groups;
+import dev.quorumgate.groups.Hint;
 import dev.quorumgate.groups.Outcome;
 import dev.quorumgate.groups.Selection;
 import dev.quorumgate.groups.TooMuchToMatchException;
@@ -24,7 +26,6 @@ import dev.quorumgate.http.server.RequestException;
 import dev.quorumgate.http.server.RequestPath;
 import dev.quorumgate.model.GroupingKey;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -106,33 +107,76 @@ public final class GroupRoutesV2 {
     }
 
     CompletableFuture<Void> deleteMatching(Exchange exchange, RequestPath path) throws IOException {
-        Parameters parameters = QueryParameters.of(exchange, SelectorParser.PARAMETER, DRY_RUN, EXPECTED_COUNT, ALL);
-        GroupSelector selector;
+        Parameters parameters =
+                QueryParameters.of(exchange, SelectorParser.PARAMETER, Search.PARAMETER, DRY_RUN, EXPECTED_COUNT, ALL);
+        Search search;
         OptionalLong expected;
         boolean dryRun;
         boolean all;
         try {
-            selector = SelectorParser.selector(parameters);
+            search = search(parameters);
             expected = parameters.number(EXPECTED_COUNT, 0, Long.MAX_VALUE);
             dryRun = parameters.isOn(DRY_RUN);
             all = parameters.isOn(ALL);
         } catch (InvalidParameterException e) {
             throw RequestException.of(e);
         }
-        requireNarrow(selector, all, dryRun);
-        if (dryRun) {
-            return reads.answer(exchange, (groups, out) -> tryDeletion(exchange, groups, selector, expected, out));
+        if (search.words().isEmpty()) {
+            requireNarrow(search.selector(), all, dryRun);
         }
-        // Fails here if matching takes too long, before it takes the time of every node.
-        reads.look(exchange, (groups, out) -> chosen(groups, selector));
+        if (dryRun) {
+            return reads.answer(
+                    exchange,
+                    (groups, out) -> JsonAnswer.stream(
+                            exchange, GroupsV2.wouldDelete(groups, found(groups, search, expected), names), out));
+        }
         return deleted(
                 exchange,
-                log.append(exchange, new Command.DeleteMatching(selector, expected, Selection.STEPS_MAX)),
+                search.words().isEmpty()
+                        ? deleteSelected(exchange, search, expected)
+                        : deleteFound(exchange, search, expected),
                 groups -> logger.atInfo()
-                        .addKeyValue("selector", selector)
+                        .addKeyValue("selector", search.selector())
+                        .addKeyValue("words", String.join(" ", search.words()))
                         .addKeyValue("groups", groups)
                         .addKeyValue("source", exchange.source())
                         .log("deleted groups by matchers"));
+    }
+
+    private static Search search(Parameters parameters) throws InvalidParameterException {
+        Search matchers = new Search(SelectorParser.selector(parameters), List.of());
+        Search search = Search.of(parameters);
+        if (!matchers.isEmpty() && !search.isEmpty()) {
+            throw new InvalidParameterException(Search.PARAMETER, "use match or search, not both");
+        }
+        return search.isEmpty() ? matchers : search;
+    }
+
+    private CompletableFuture<Outcome> deleteSelected(Exchange exchange, Search search, OptionalLong expected)
+            throws IOException {
+        // Fails here if matching takes too long, before it takes the time of every node.
+        reads.look(exchange, (groups, out) -> found(groups, search, OptionalLong.empty()));
+        return log.append(exchange, new Command.DeleteMatching(search.selector(), expected, Selection.STEPS_MAX));
+    }
+
+    /** The log gets the keys, so that the meaning of words does not become a part of its format. */
+    private CompletableFuture<Outcome> deleteFound(Exchange exchange, Search search, OptionalLong expected) {
+        if (expected.isEmpty()) {
+            throw new RequestException(
+                            400, "words can match more than you think, so set expected_count; dry_run=true shows it")
+                    .with("parameter", EXPECTED_COUNT);
+        }
+        return reads.find(exchange, groups -> keysToDelete(groups, search, expected))
+                .thenCompose(keys -> log.append(exchange, new Command.DeleteGroups(keys)));
+    }
+
+    private List<GroupingKey> keysToDelete(Groups groups, Search search, OptionalLong expected) {
+        List<Group> found = found(groups, search, expected);
+        if (!adminApi && search.amountsToWipe(found, groups)) {
+            throw new RequestException(
+                    403, "the search finds all groups, and deleting them needs a node with --web.enable-admin-api");
+        }
+        return found.stream().map(Group::key).toList();
     }
 
     /** Refuses to delete everything by mistake. */
@@ -156,19 +200,13 @@ public final class GroupRoutesV2 {
         }
     }
 
-    private void tryDeletion(
-            Exchange exchange, Groups groups, GroupSelector selector, OptionalLong expected, OutputStream out)
-            throws IOException {
-        List<Group> matching = chosen(groups, selector);
-        if (expected.isPresent() && expected.getAsLong() != matching.size()) {
-            throw unexpected(matching.size());
-        }
-        JsonAnswer.stream(exchange, GroupsV2.wouldDelete(groups, matching, names), out);
-    }
-
-    private static List<Group> chosen(Groups groups, GroupSelector selector) {
+    private static List<Group> found(Groups groups, Search search, OptionalLong expected) {
         try {
-            return new Selection(selector, Selection.STEPS_MAX).from(groups.byKey());
+            List<Group> found = search.groups(groups);
+            if (expected.orElse(found.size()) != found.size()) {
+                throw unexpected(found.size());
+            }
+            return found;
         } catch (TooMuchToMatchException e) {
             throw tooMuch(e.getMessage());
         }
@@ -181,7 +219,8 @@ public final class GroupRoutesV2 {
                 outcome -> {
                     long groups = deletedBy(outcome);
                     done.accept(groups);
-                    Answer.unchecked(() -> JsonAnswer.send(exchange, GroupsV2.deleted(groups)));
+                    Answer.unchecked(
+                            () -> JsonAnswer.send(exchange, GroupsV2.deleted(groups, Hint.NotRestorable.in(outcome))));
                 },
                 exchange.pool());
     }

@@ -12,6 +12,7 @@ import dev.quorumgate.http.server.SendingSlots;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** Reads for the query API: each shows every write that was acknowledged before the request, or fails with 503. */
 public final class LinearizableReads {
@@ -36,6 +37,13 @@ public final class LinearizableReads {
                     throw unavailable(Futures.cause(failure));
                 })
                 .thenAcceptAsync(groups -> Answer.unchecked(() -> withSlot(exchange, groups, use)), exchange.pool());
+    }
+
+    /** Like {@link #answer}, for a request that changes what it finds in the view. */
+    <T> CompletableFuture<T> find(Exchange exchange, Function<Groups, T> search) {
+        CompletableFuture<T> found = new CompletableFuture<>();
+        return answer(exchange, (groups, out) -> found.complete(search.apply(groups)))
+                .thenCompose(done -> found);
     }
 
     /** Uses the view of this node, which may be behind, on the thread of the caller. */

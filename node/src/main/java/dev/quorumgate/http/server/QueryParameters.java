@@ -2,8 +2,10 @@ package dev.quorumgate.http.server;
 
 import dev.quorumgate.api.InvalidParameterException;
 import dev.quorumgate.api.Parameters;
+import java.util.List;
+import java.util.Map;
 
-/** Reads the query of a request to {@code /api/v2}. */
+/** Reads the query of a request. */
 public final class QueryParameters {
     private QueryParameters() {}
 
@@ -14,11 +16,17 @@ public final class QueryParameters {
      * @throws RequestException if the query has another one
      */
     public static Parameters of(Exchange exchange, String... known) {
-        String query = exchange.request().getQueryString();
+
         try {
-            return Parameters.of(Query.parameters(query == null ? "" : query), known);
+            return Parameters.of(all(exchange), known);
         } catch (InvalidParameterException e) {
             throw RequestException.of(e);
         }
+    }
+
+    /** All parameters, unchecked. */
+    public static Map<String, List<String>> all(Exchange exchange) {
+        String query = exchange.request().getQueryString();
+        return Query.parameters(query == null ? "" : query);
     }
 }

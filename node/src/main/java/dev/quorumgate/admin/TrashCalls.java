@@ -1,0 +1,72 @@
+package dev.quorumgate.admin;
+
+import dev.quorumgate.api.InvalidParameterException;
+import dev.quorumgate.api.Search;
+import dev.quorumgate.api.TrashQuery;
+import dev.quorumgate.groups.Outcome;
+import dev.quorumgate.groups.RestoreCommands;
+import dev.quorumgate.proto.admin.ListDeletionsReply;
+import dev.quorumgate.proto.admin.RestoreGroupsReply;
+import dev.quorumgate.proto.admin.RestoreGroupsRequest;
+import dev.quorumgate.proto.admin.TrashFilter;
+import java.time.Instant;
+import java.util.OptionalLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Lists and restores deleted groups. */
+final class TrashCalls {
+    private static final Logger logger = LoggerFactory.getLogger(TrashCalls.class);
+
+    private final GroupAccess groups;
+
+    TrashCalls(GroupAccess groups) {
+        this.groups = groups;
+    }
+
+    ListDeletionsReply list(TrashFilter filter, CallDeadline deadline) throws Exception {
+        TrashQuery.Found found = find(query(filter), deadline);
+        ListDeletionsReply.Builder reply =
+                ListDeletionsReply.newBuilder().setGroups(found.groups().size());
+        found.deletions().stream()
+                .limit(TrashQuery.LISTED_MAX)
+                .forEach(deletion -> reply.addDeletionsBuilder()
+                        .setId(deletion.id())
+                        .setTimeNanos(deletion.timeNanos())
+                        .setGroups(deletion.groups().size())
+                        .addAllFirstGroup(GroupKeys.messages(deletion.groups().get(0))));
+        return reply.build();
+    }
+
+    RestoreGroupsReply restore(RestoreGroupsRequest request, CallDeadline deadline) throws Exception {
+        TrashQuery query = query(request.getFilter());
+        if (query.selectsAll() && !request.getAll()) {
+            throw Errors.invalid(
+                    "select groups with --deletion, --match, --since or --all; --dry-run lists the deletions");
+        }
+        TrashQuery.Found found = find(query, deadline);
+        Outcome.Restored result =
+                deadline.await(RestoreCommands.run(found.groups(), groups.rules(), groups.log()::append));
+        logger.atInfo()
+                .addKeyValue("groups", result.groups())
+                .addKeyValue("skipped", result.skipped())
+                .log("restored groups");
+        return RestoreGroupsReply.newBuilder()
+                .setRestored(result.groups())
+                .setPushedAgain(found.pushedAgain())
+                .setSkipped(result.skipped())
+                .setReason(result.reason())
+                .build();
+    }
+
+    private TrashQuery.Found find(TrashQuery query, CallDeadline deadline) throws Exception {
+        return query.find(deadline.await(groups.reader().linearizable()), Instant.now());
+    }
+
+    private static TrashQuery query(TrashFilter filter) throws InvalidParameterException {
+        return new TrashQuery(
+                Search.of(filter.getSearch()),
+                filter.hasDeletion() ? OptionalLong.of(filter.getDeletion()) : OptionalLong.empty(),
+                filter.hasMaxAgeSeconds() ? OptionalLong.of(filter.getMaxAgeSeconds()) : OptionalLong.empty());
+    }
+}

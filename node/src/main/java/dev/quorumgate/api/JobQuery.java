@@ -1,0 +1,38 @@
+package dev.quorumgate.api;
+
+import dev.quorumgate.cluster.ClusterView;
+import dev.quorumgate.groups.Groups;
+import dev.quorumgate.jobs.FailingGroups;
+import dev.quorumgate.jobs.Job;
+import dev.quorumgate.jobs.JobList;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * Selects a part of the list of jobs.
+ *
+ * @param job name of the only job; empty for all
+ */
+public record JobQuery(String job, Optional<Job.State> state, long offset, long limit) {
+    private static final int LIMIT_DEFAULT = 100;
+    private static final int LIMIT_MAX = 1000;
+
+    public static String[] parameters() {
+        return new String[] {"job", "state", "offset", "limit"};
+    }
+
+    public static JobQuery of(Parameters parameters) throws InvalidParameterException {
+        return new JobQuery(
+                parameters.one("job").orElse(""),
+                parameters.word("state", Job.State.class),
+                parameters.number("offset", 0, Integer.MAX_VALUE).orElse(0),
+                parameters.number("limit", 1, LIMIT_MAX).orElse(LIMIT_DEFAULT));
+    }
+
+    /** Returns the selected jobs of all pages. */
+    public JobList jobs(Groups view, ClusterView members, Instant now) {
+        FailingGroups failing = new FailingGroups(view, members.refusedPushes(), now);
+        return JobList.of(view, failing, name -> job.isEmpty() || job.equals(name), now)
+                .in(state);
+    }
+}

@@ -1,0 +1,55 @@
+package dev.quorumgate.groups;
+
+import dev.quorumgate.model.CodePointOrder;
+import dev.quorumgate.tree.SortedTree;
+
+/** What a view remembers of the past: when jobs have pushed, and which groups were deleted. Scrapes do not depend on it. Immutable. */
+public final class History {
+    static final History EMPTY = new History(SortedTree.empty(CodePointOrder.INSTANCE), 0, Trash.EMPTY);
+
+    private final SortedTree<String, PushHistory> jobs;
+    private final long jobsHash;
+    private final Trash trash;
+
+    private History(SortedTree<String, PushHistory> jobs, long jobsHash, Trash trash) {
+        this.jobs = jobs;
+        this.jobsHash = jobsHash;
+        this.trash = trash;
+    }
+
+    /** Returns the pushes by job. A job is forgotten when it has no groups any more, not even in the trash. */
+    public SortedTree<String, PushHistory> jobs() {
+        return jobs;
+    }
+
+    public Trash trash() {
+        return trash;
+    }
+
+    /** Returns whether there is nothing that versions without a history would lose. */
+    public boolean isEmpty() {
+        return jobs.isEmpty() && trash.byKey().isEmpty();
+    }
+
+    /** Returns the part of the history in the state hash; 0 if it is empty. */
+    long hash() {
+        return jobsHash + trash.hash();
+    }
+
+    History with(Trash next) {
+        return new History(jobs, jobsHash, next);
+    }
+
+    History withJob(String job, PushHistory pushes) {
+        return new History(jobs.with(job, pushes), hashWithout(job) + pushes.hash(job), trash);
+    }
+
+    History withoutJob(String job) {
+        return new History(jobs.without(job), hashWithout(job), trash);
+    }
+
+    private long hashWithout(String job) {
+        PushHistory old = jobs.get(job);
+        return old == null ? jobsHash : jobsHash - old.hash(job);
+    }
+}

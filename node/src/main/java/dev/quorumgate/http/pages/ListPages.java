@@ -1,0 +1,138 @@
+package dev.quorumgate.http.pages;
+
+import dev.quorumgate.api.GroupQuery;
+import dev.quorumgate.api.InvalidParameterException;
+import dev.quorumgate.api.JobQuery;
+import dev.quorumgate.api.Parameters;
+import dev.quorumgate.api.Search;
+import dev.quorumgate.api.TrashQuery;
+import dev.quorumgate.config.NodeConfig;
+import dev.quorumgate.exposition.NameRules;
+import dev.quorumgate.groups.TooMuchToMatchException;
+import dev.quorumgate.http.server.Exchange;
+import dev.quorumgate.http.server.QueryParameters;
+import dev.quorumgate.jobs.JobList;
+import dev.quorumgate.ui.Frame;
+import dev.quorumgate.ui.GroupFilter;
+import dev.quorumgate.ui.GroupsPage;
+import dev.quorumgate.ui.JobsPage;
+import dev.quorumgate.ui.PageData;
+import dev.quorumgate.ui.Pages;
+import dev.quorumgate.ui.Paging;
+import dev.quorumgate.ui.RefusedPage;
+import dev.quorumgate.ui.TrashPage;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+
+/** The pages that list jobs, groups, refused pushes and deletions. */
+final class ListPages {
+    private final NodeConfig.Web web;
+    private final NameRules names;
+
+    ListPages(NodeConfig.Web web, NameRules names) {
+        this.web = web;
+        this.names = names;
+    }
+
+    /** Answers with one of the lists. */
+    interface Page {
+        void send(Exchange exchange, Frame frame, PageData data)
+                throws IOException, InvalidParameterException, TooMuchToMatchException;
+    }
+
+    /** Sends a list, or explains what is wrong with the request for it. */
+    static void send(Page page, Exchange exchange, Frame frame, PageData data) throws IOException {
+        try {
+            page.send(exchange, frame, data);
+        } catch (InvalidParameterException | TooMuchToMatchException e) {
+            PageAnswer.send(exchange, 400, Pages.invalid(frame, search(exchange), String.valueOf(e.getMessage())));
+        }
+    }
+
+    /** Whether a request for the first page searches or sorts, which shows groups. */
+    static boolean asksForGroups(Exchange exchange) {
+        return !search(exchange).isEmpty()
+                || !given(exchange, "sort", "order", "cursor").isEmpty();
+    }
+
+    void jobs(Exchange exchange, Frame frame, PageData data) throws IOException, InvalidParameterException {
+        JobQuery query = JobQuery.of(parameters(exchange, "state", "offset"));
+        JobsPage page =
+                JobsPage.of(JobList.of(data.groups(), data.failing(), any -> true, data.now()), query, data.groups());
+        if (!PageAnswer.isKnown(exchange, frame, data, List.of(page))) {
+            PageAnswer.send(exchange, 200, Pages.jobs(frame, page, web.telemetryPath()));
+        }
+    }
+
+    void groups(Exchange exchange, Frame frame, PageData data)
+            throws IOException, InvalidParameterException, TooMuchToMatchException {
+        GroupQuery query = groupQuery(exchange);
+        GroupFilter filter = new GroupFilter(
+                search(exchange), parameters(exchange, "failing").isOn("failing"), query.order());
+        GroupsPage page = GroupsPage.of(filter, query, data, web.adminApi(), names);
+        if (!PageAnswer.isKnown(exchange, frame, data, page.jobs())) {
+            PageAnswer.send(exchange, 200, Pages.groups(frame, page, web.telemetryPath()));
+        }
+    }
+
+    void refused(Exchange exchange, Frame frame, PageData data)
+            throws IOException, InvalidParameterException, TooMuchToMatchException {
+        String search = search(exchange);
+        RefusedPage page = RefusedPage.of(
+                search,
+                Search.of(search).refusedPushes(data.refused()),
+                offset(exchange),
+                data.members().silentNames());
+        if (!PageAnswer.isKnown(exchange, frame, data, List.of())) {
+            PageAnswer.send(exchange, 200, Pages.refused(frame, page));
+        }
+    }
+
+    void trash(Exchange exchange, Frame frame, PageData data)
+            throws IOException, InvalidParameterException, TooMuchToMatchException {
+        String search = search(exchange);
+        TrashQuery query = new TrashQuery(Search.of(search), OptionalLong.empty(), OptionalLong.empty());
+        TrashPage page = TrashPage.of(search, query.find(data.groups(), data.now()), offset(exchange));
+        if (!PageAnswer.isKnown(exchange, frame, data, List.of(page.groups()))) {
+            PageAnswer.send(exchange, 200, Pages.trash(frame, page));
+        }
+    }
+
+    /** The same as a query of {@code /api/v2/groups}, but the latest push comes first by default. */
+    private static GroupQuery groupQuery(Exchange exchange) throws InvalidParameterException {
+        Map<String, List<String>> parameters = given(exchange, "sort", "order", "cursor");
+        if (parameters.putIfAbsent("sort", List.of("age")) == null) {
+            parameters.putIfAbsent("order", List.of("asc"));
+        }
+        parameters.put(Search.PARAMETER, List.of(search(exchange)));
+        parameters.put("limit", List.of(Integer.toString(Paging.ROWS)));
+        return GroupQuery.of(Parameters.of(parameters, GroupQuery.parameters()));
+    }
+
+    private static String search(Exchange exchange) {
+        return QueryParameters.all(exchange)
+                .getOrDefault("q", List.of(""))
+                .get(0)
+                .strip();
+    }
+
+    private static long offset(Exchange exchange) throws InvalidParameterException {
+        return parameters(exchange, "offset")
+                .number("offset", 0, Integer.MAX_VALUE)
+                .orElse(0);
+    }
+
+    private static Parameters parameters(Exchange exchange, String... known) throws InvalidParameterException {
+        return Parameters.of(given(exchange, known), known);
+    }
+
+    /** Unlike the API, pages ignore unknown parameters, which other programs add to links. */
+    private static Map<String, List<String>> given(Exchange exchange, String... known) {
+        Map<String, List<String>> given = new TreeMap<>(QueryParameters.all(exchange));
+        given.keySet().retainAll(List.of(known));
+        return given;
+    }
+}

@@ -1,0 +1,52 @@
+package dev.quorumgate.ui;
+
+import dev.quorumgate.api.Search;
+import dev.quorumgate.api.TrashQuery;
+import dev.quorumgate.model.Label;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * The deletions that can be undone, the latest first.
+ *
+ * @param search as it was typed
+ * @param groups number of groups on all pages
+ */
+public record TrashPage(String search, List<Row> rows, Paging paging, long groups) {
+    private static final int NAMED_MAX = 2;
+
+    /** A deletion, with the labels of its first groups. */
+    public record Row(String id, Instant time, int groups, List<List<Label>> named) {
+        static Row of(TrashQuery.Deletion deletion) {
+            return new Row(
+                    Long.toString(deletion.id()),
+                    Format.instant(deletion.timeNanos()),
+                    deletion.groups().size(),
+                    deletion.groups().stream()
+                            .limit(NAMED_MAX)
+                            .map(GroupRow::firstLabels)
+                            .toList());
+        }
+    }
+
+    public static TrashPage of(String search, TrashQuery.Found found, long offset) {
+        Paging paging = new Paging(offset, found.deletions().size());
+        return new TrashPage(
+                search,
+                paging.of(found.deletions()).stream().map(Row::of).toList(),
+                paging,
+                found.groups().size());
+    }
+
+    /** Returns the request that restores the groups found in a deletion; in all deletions for an empty id. */
+    public String restoring(String id) {
+        return Links.to(
+                "api/v2/trash/restore",
+                Search.PARAMETER,
+                search,
+                TrashQuery.DELETION,
+                id,
+                "all",
+                id.isEmpty() ? "true" : "");
+    }
+}

@@ -1,0 +1,29 @@
+@import dev.quorumgate.ui.Format
+@import dev.quorumgate.ui.Frame
+@import dev.quorumgate.ui.JobsPage
+@param Frame frame
+@param JobsPage page
+@param String telemetryPath
+@template.layout(frame = frame, title = "Jobs", content = @`
+@if(page.total() == 0 && frame.notices().isEmpty())
+@template.first(frame = frame, telemetryPath = telemetryPath)
+@else
+@template.search(frame = frame, search = "")
+<div class="found">
+<p><strong>${Format.count(page.total(), "job")}</strong> with ${Format.count(page.groups(), "group")}</p>
+<nav class="states" aria-label="Filter by state">
+<a class="state" href="./" aria-current="${page.state().isEmpty() ? "true" : null}">all</a>
+@for(var count : page.counts().entrySet())
+<a class="state ${count.getValue() > 0 ? count.getKey().word() : ""}" href="./?state=${count.getKey().word()}" aria-current="${page.state().orElse(null) == count.getKey() ? "true" : null}">${Format.count(count.getValue())} ${count.getKey().word()}</a>
+@endfor
+</nav>
+</div>
+@if(page.rows().isEmpty())
+<div class="empty"><p>@if(page.state().isPresent())No job is ${page.state().get().word()}.@else There are no jobs.@endif</p></div>
+@else
+@template.jobtable(frame = frame, rows = page.rows())
+@template.paging(paging = page.paging(), address = page.address())
+@endif
+<p class="note">A job is failing if the last push to one of its groups was refused, and overdue if it is silent for longer than usual. <a href="docs?page=docs/jobs.md">More about states</a></p>
+@endif
+`)

@@ -1,0 +1,8 @@
+@import dev.quorumgate.ui.Frame
+@import dev.quorumgate.ui.ManualPage
+@param Frame frame
+@param ManualPage page
+<%-- The text is a part of the program, and nothing in it comes from users. --%>
+@template.layout(frame = frame, title = "Documentation", content = @`
+<article class="manual">$unsafe{page.html()}</article>
+`)

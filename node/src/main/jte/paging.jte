@@ -1,0 +1,15 @@
+@import dev.quorumgate.ui.Format
+@import dev.quorumgate.ui.Paging
+@param Paging paging
+@param String address
+@if(paging.offset() > 0 || paging.end() < paging.total())
+<nav class="paging" aria-label="More rows">
+@if(paging.offset() > 0)
+<a rel="prev" href="${paging.link(address, -1)}">← Previous</a>
+@endif
+<span class="muted">${Format.count(paging.offset() + 1)}–${Format.count(paging.end())} of ${Format.count(paging.total())}</span>
+@if(paging.end() < paging.total())
+<a rel="next" href="${paging.link(address, 1)}">Next →</a>
+@endif
+</nav>
+@endif

@@ -1,0 +1,36 @@
+@import dev.quorumgate.ui.Format
+@import dev.quorumgate.ui.Frame
+@import dev.quorumgate.ui.GroupsPage
+@import dev.quorumgate.ui.Links
+@import dev.quorumgate.ui.RefusedPage
+@param Frame frame
+@param RefusedPage page
+@template.layout(frame = frame, title = "Refused pushes", content = @`
+@template.search(frame = frame, search = page.search())
+<div class="found"><p><strong>Refused pushes</strong>, the latest for each group and node</p></div>
+@if(!page.unreachable().isEmpty())
+<p class="missed" data-key="missing">The list lacks the pushes refused by ${String.join(" and ", page.unreachable())} (unreachable).</p>
+@endif
+@if(page.rows().isEmpty())
+<div class="empty"><p>${page.search().isEmpty() ? "No pushes were refused." : "No refused pushes match."}</p></div>
+@else
+<table class="list refused" data-key="refused">
+<caption class="unseen">Refused pushes</caption>
+<thead><tr><th scope="col">Group and reason</th><th scope="col">When</th><th scope="col">From</th><th scope="col">Node</th><th scope="col" class="n">Status</th><th scope="col" class="n">Times</th></tr></thead>
+<tbody>
+@for(var push : page.rows())
+<tr data-key="${RefusedPage.id(push)}">
+<th scope="row" class="what">@if(push.key().isPresent())@template.labels(labels = RefusedPage.labels(push), most = GroupsPage.VALUE_LENGTH_MAX, search = page.search(), list = "refused")@else<code>${push.request()}</code>@endif<pre class="reason">${Format.reason(push.reason())}</pre></th>
+<td>@template.time(frame = frame, time = push.time())</td>
+<td data-label="From">${push.source()}</td>
+<td data-label="Node">${push.node()}</td>
+<td data-label="Status" class="n">${push.status()}</td>
+<td data-label="Times" class="n">${Format.count(push.count())}</td>
+</tr>
+@endfor
+</tbody>
+</table>
+@template.paging(paging = page.paging(), address = Links.to("refused", "q", page.search()))
+@endif
+<p class="note">Each node keeps its latest refusals until it restarts.</p>
+`)

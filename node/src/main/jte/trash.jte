@@ -1,0 +1,43 @@
+@import dev.quorumgate.ui.Format
+@import dev.quorumgate.ui.Frame
+@import dev.quorumgate.ui.GroupsPage
+@import dev.quorumgate.ui.Links
+@import dev.quorumgate.ui.TrashPage
+@param Frame frame
+@param TrashPage page
+@template.layout(frame = frame, title = "Trash", content = @`
+@template.search(frame = frame, search = page.search())
+<div class="found">
+<p><strong>${Format.count(page.groups(), "deleted group")}</strong> can be restored</p>
+@if(page.paging().total() > 1)
+<button type="button" data-script hidden data-restore-all="${page.restoring("")}" data-count="${Long.toString(page.groups())}">Restore all ${Format.count(page.groups())}…</button>
+@endif
+</div>
+@if(page.rows().isEmpty())
+<div class="empty"><p>${page.search().isEmpty() ? "The trash is empty." : "No deleted groups match."}</p></div>
+@else
+<table class="list trash" data-key="trash">
+<caption class="unseen">Deletions</caption>
+<thead><tr><th scope="col">Groups</th><th scope="col">Deleted</th><th scope="col" class="n">Deletion id</th><th class="act"><span class="unseen">Actions</span></th></tr></thead>
+<tbody>
+@for(var row : page.rows())
+<tr data-key="${row.id()}">
+<th scope="row" class="what">
+@for(var labels : row.named())
+<div>@template.labels(labels = labels, most = GroupsPage.VALUE_LENGTH_MAX, search = page.search(), list = "trash")</div>
+@endfor
+@if(row.groups() > row.named().size())
+<span class="muted">and ${Format.count(row.groups() - row.named().size())} more</span>
+@endif
+</th>
+<td>@template.time(frame = frame, time = row.time())</td>
+<td data-label="Id" class="n">${row.id()}</td>
+<td class="act"><button type="button" data-script hidden data-restore="${page.restoring(row.id())}">Restore ${Format.count(row.groups(), "group")}</button></td>
+</tr>
+@endfor
+</tbody>
+</table>
+@template.paging(paging = page.paging(), address = Links.to("trash", "q", page.search()))
+@endif
+<p class="note">Deleted groups stay here for 24 hours, as long as there is room. They come back with their old push times. In a shell: <code>quorumgate group restore</code>.</p>
+`)
