@@ -1,16 +1,27 @@
 package dev.quorumgate.bench;
 
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The program behind {@code scripts/bench}. It prints tables in Markdown. */
 public final class Bench {
+    private static final String AGAINST = "--against=";
+
     private Bench() {}
 
-    /** Arguments: {@code --quick} and {@code --growth}, both optional. */
+    /** Arguments: {@code --quick}, {@code --growth} and {@code --against=FOLDER}, all optional. */
     public static void main(String[] arguments) throws Exception {
         Plan plan = List.of(arguments).contains("--quick") ? Plan.QUICK : Plan.FULL;
         double stolenBefore = ProcessFigures.stolenSeconds();
-        if (List.of(arguments).contains("--growth")) {
+        Optional<Path> other = Stream.of(arguments)
+                .filter(each -> each.startsWith(AGAINST))
+                .map(each -> Path.of(each.substring(AGAINST.length())).toAbsolutePath())
+                .findFirst();
+        if (other.isPresent()) {
+            System.out.println(new NodeBench(plan).against(other.get()));
+        } else if (List.of(arguments).contains("--growth")) {
             System.out.println(GrowthBench.run(plan));
         } else {
             System.out.println(new ClusterBench(plan).run());

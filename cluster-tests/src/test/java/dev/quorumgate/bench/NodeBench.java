@@ -1,10 +1,11 @@
 package dev.quorumgate.bench;
 
+import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.TestRun;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Compares one node with a Pushgateway, and with a node that serves HTTPS. */
+/** Compares one node with a Pushgateway, with a node that serves HTTPS, and with another version. */
 final class NodeBench {
     static final double WARM_UP_SECONDS = 45;
     private static final double STEADY_SECONDS = 5;
@@ -38,6 +39,24 @@ final class NodeBench {
             }
         }
         return table + "\n" + tls;
+    }
+
+    /** Compares with a node of another checkout. Small differences need more rounds. */
+    Table against(Path checkout) throws Exception {
+        Table table = new Table("other checkout", "this checkout", "other checkout");
+        try (TestRun ours = new TestRun(Path.of("bench/this"));
+                TestRun other = new TestRun(Path.of("bench/other"))) {
+            Pair pair = new Pair(
+                    new Plan(4 * plan.rounds(), plan.scale()),
+                    table,
+                    QuorumgateSubject.startOf(ours, Build.root()),
+                    QuorumgateSubject.startOf(other, checkout));
+            for (Subject subject : pair.both()) {
+                plan.saturate(subject, WARM_UP_SECONDS);
+            }
+            pair.pushes("warm");
+        }
+        return table;
     }
 
     private void scrapes(Pair pair, Subject subject) throws Exception {

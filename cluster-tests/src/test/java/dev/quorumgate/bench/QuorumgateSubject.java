@@ -2,7 +2,6 @@ package dev.quorumgate.bench;
 
 import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.Certificates;
-import dev.quorumgate.clustertests.harness.Program;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
 import java.io.IOException;
@@ -18,11 +17,8 @@ import javax.net.SocketFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
-/** Nodes of this checkout, started as the README says and with no flag that a user would not set. */
+/** Nodes of a checkout, started as the README says and with no flag that a user would not set. */
 record QuorumgateSubject(TestCluster cluster, SocketFactory sockets) implements Subject {
-    private static final Program AS_SHIPPED =
-            temporary -> List.of(Build.root().resolve("scripts/quorumgate").toString(), "serve");
-
     /** @param prefix of the command of each node */
     static QuorumgateSubject start(TestRun run, int nodes, List<String> prefix)
             throws IOException, InterruptedException {
@@ -30,13 +26,19 @@ record QuorumgateSubject(TestCluster cluster, SocketFactory sockets) implements 
         for (int node = 1; node <= nodes; node++) {
             builder.prefixOf("n" + node, prefix);
         }
-        return start(builder, SocketFactory.getDefault());
+        return start(builder, Build.root(), SocketFactory.getDefault());
     }
 
-    private static QuorumgateSubject start(TestCluster.Builder builder, SocketFactory sockets)
+    /** Starts one node of any checkout. */
+    static QuorumgateSubject startOf(TestRun run, Path checkout) throws IOException, InterruptedException {
+        return start(run.cluster().nodes(1), checkout, SocketFactory.getDefault());
+    }
+
+    private static QuorumgateSubject start(TestCluster.Builder builder, Path checkout, SocketFactory sockets)
             throws IOException, InterruptedException {
         QuorumgateSubject subject = new QuorumgateSubject(
-                builder.program(AS_SHIPPED)
+                builder.program(temporary ->
+                                List.of(checkout.resolve("scripts/quorumgate").toString(), "serve"))
                         .flagsOfTheProduct()
                         .flags("--log.level=warn")
                         .build(),
@@ -62,7 +64,10 @@ record QuorumgateSubject(TestCluster cluster, SocketFactory sockets) implements 
         trust.init(authorities);
         SSLContext tls = SSLContext.getInstance("TLS");
         tls.init(null, trust.getTrustManagers(), null);
-        return start(run.cluster().nodes(1).flagsOf("n1", "--web.config.file=" + config), tls.getSocketFactory());
+        return start(
+                run.cluster().nodes(1).flagsOf("n1", "--web.config.file=" + config),
+                Build.root(),
+                tls.getSocketFactory());
     }
 
     @Override
