@@ -75,8 +75,8 @@ public record Search(GroupSelector selector, List<String> words) {
 
     /** Returns the groups that are found, in the order of their keys. */
     public List<Group> groups(Groups view) throws TooMuchToMatchException {
-        List<Group> selected = new Selection(selector, Selection.STEPS_MAX).from(view.byKey());
-        return words.isEmpty() ? selected : new WordMatcher(words).filter(selected, view);
+        Selection selection = new Selection(selector, Selection.STEPS_MAX);
+        return words.isEmpty() ? selection.from(view.byKey()) : new WordMatcher(words).find(view, selection);
     }
 
     /** Returns whether deleting the result of {@link #groups} needs the permission to delete everything. */
@@ -98,7 +98,7 @@ public record Search(GroupSelector selector, List<String> words) {
         List<RefusedPush> found = new ArrayList<>();
         for (RefusedPush push : pushes) {
             GroupingKey key = push.key().orElse(null);
-            if (key == null ? isEmpty() : selection.chooses(key) && matcher.matches(key, List.of())) {
+            if (key == null ? isEmpty() : selection.chooses(key) && matcher.matches(key)) {
                 found.add(push);
             }
         }

@@ -48,6 +48,16 @@ class SearchTest extends SharedServer {
     }
 
     @Test
+    void findsTheLabelsOfTheLatestPush() throws IOException {
+        findsGroups("orders", 1);
+
+        server.post("/metrics/job/etl/instance/web-17", "rows_total{table=\"payments\"} 1\n");
+
+        findsGroups("orders", 0);
+        findsGroups("payments", 1);
+    }
+
+    @Test
     void deletesByWordsOnlyTheExpectedNumber() throws IOException {
         assertThat(server.delete(target("size")).status()).isEqualTo(400);
         assertThat(server.delete(target("size") + "&expected_count=1").status()).isEqualTo(409);
