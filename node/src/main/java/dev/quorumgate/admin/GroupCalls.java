@@ -69,7 +69,10 @@ final class GroupCalls {
         Groups view = view(deadline);
         Group group = view.byKey().get(key);
         if (group == null) {
-            throw Errors.notFound("there is no group " + key);
+            throw Errors.notFound("there is no group " + key
+                    + (view.hasJob(key.job())
+                            ? "; the job has others: 'group list' shows their labels, and -g NAME=VALUE selects one"
+                            : ""));
         }
         return GetGroupReply.newBuilder()
                 .setSummary(summary(view, group))

@@ -38,7 +38,7 @@ public record GroupQuery(
 
     /** The parameters that {@link #of} reads. */
     private static final String[] KNOWN = {
-        SelectorParser.PARAMETER, "q", Search.PARAMETER, "sort", "order", "limit", "cursor"
+        SelectorParser.PARAMETER, "q", "sort", "order", "limit", "cursor", Search.PARAMETER
     };
 
     public static String[] parameters() {

@@ -170,7 +170,7 @@ public final class Groups {
         }
         long timeNanos = Math.max(position.timeNanos, batch.proposedAtNanos());
         GroupsDelta delta = new GroupsDelta(this, batch.untypedFits());
-        HistoryDelta past = new HistoryDelta(history, delta, batch, timeNanos);
+        HistoryDelta past = new HistoryDelta(this, delta, batch, timeNanos);
         CommandExecutor executor = new CommandExecutor(delta, past, position.sequence, timeNanos);
         List<Outcome> outcomes = new ArrayList<>(batch.commands().size());
         for (Command command : batch.commands()) {

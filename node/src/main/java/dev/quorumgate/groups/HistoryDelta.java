@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The next {@link History} while a batch is applied. For one thread. */
 final class HistoryDelta {
+    private final Groups before;
     private final GroupsDelta groups;
     private final boolean isEnabled;
     private final long timeNanos;
@@ -19,13 +20,14 @@ final class HistoryDelta {
 
     private History history;
 
-    HistoryDelta(History base, GroupsDelta groups, Batch batch, long timeNanos) {
-        this.history = base;
+    HistoryDelta(Groups before, GroupsDelta groups, Batch batch, long timeNanos) {
+        this.before = before;
+        this.history = before.history();
         this.groups = groups;
         this.timeNanos = timeNanos;
         // Once there is a history, all members keep one, whatever format a later entry has.
-        this.isEnabled = batch.format() >= Batch.HISTORY_FORMAT || !base.isEmpty();
-        this.trashBytesMax = batch.trashBytesMax().orElse(base.trash().bytes());
+        this.isEnabled = batch.format() >= Batch.HISTORY_FORMAT || !history.isEmpty();
+        this.trashBytesMax = batch.trashBytesMax().orElse(history.trash().bytes());
         // Only a deletion applies the size. Otherwise any entry during a short alarm would empty the trash.
         trimTrash(Long.MAX_VALUE);
     }
@@ -39,7 +41,8 @@ final class HistoryDelta {
         long seconds = TimeUnit.NANOSECONDS.toSeconds(timeNanos);
         PushHistory old = history.jobs().get(job);
         if (old == null || old.last() < seconds) {
-            history = history.withJob(job, old == null ? PushHistory.of(seconds) : old.with(seconds));
+            boolean isRepeat = before.byKey().get(push.key()) != null || deleted(push.key()) != null;
+            history = history.withJob(job, old == null ? PushHistory.of(seconds) : old.with(seconds, isRepeat));
         }
     }
 

@@ -10,9 +10,10 @@ import java.util.List;
  *
  * @param first time of the first push, in Unix seconds like all times here
  * @param last time of the latest push
+ * @param hasRepeated whether any group was pushed twice; otherwise all pushes may be one run on many hosts
  * @param pauses the oldest one first
  */
-public record PushHistory(long first, long last, List<Pause> pauses) {
+public record PushHistory(long first, long last, boolean hasRepeated, List<Pause> pauses) {
     private static final int SHORT_PAUSES_MAX = 8;
 
     /** Enough for more than two weeks of a job that runs twice a day. */
@@ -39,11 +40,11 @@ public record PushHistory(long first, long last, List<Pause> pauses) {
 
     /** Returns the history of a single push. */
     public static PushHistory of(long time) {
-        return new PushHistory(time, time, List.of());
+        return new PushHistory(time, time, false, List.of());
     }
 
     /** Returns the history after another push; this instance if that is in the same second. */
-    public PushHistory with(long time) {
+    public PushHistory with(long time, boolean isRepeat) {
         if (time <= last) {
             return this;
         }
@@ -57,12 +58,13 @@ public record PushHistory(long first, long last, List<Pause> pauses) {
             }
         }
         next.add(latest);
-        return new PushHistory(first, time, next);
+        return new PushHistory(first, time, hasRepeated || isRepeat, next);
     }
 
     /** Returns the part of this history in the state hash. */
     long hash(String job) {
         long hash = Hash64.mix(Hash64.mix(Hash64.of(job), first), last);
+        hash = Hash64.mix(hash, hasRepeated ? 1 : 0);
         for (Pause pause : pauses) {
             hash = Hash64.mix(Hash64.mix(hash, pause.start), pause.end);
         }

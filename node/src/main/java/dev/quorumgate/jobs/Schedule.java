@@ -37,7 +37,8 @@ public record Schedule(Duration interval, boolean isRegular, Instant due) {
         for (int magnitude = longest; magnitude > 0; magnitude--) {
             List<Pause> pauses = latest(history, magnitude);
             if (pauses.size() >= PAUSES_MIN && areUsual(pauses.subList(0, PAUSES_MIN), history)) {
-                return Optional.of(of(history, pauses));
+                return Optional.of(of(history, pauses))
+                        .filter(schedule -> !isWithinARun(schedule.interval.toSeconds(), history));
             }
         }
         return Optional.empty();
@@ -63,6 +64,17 @@ public record Schedule(Duration interval, boolean isRegular, Instant due) {
                 Duration.ofSeconds(interval),
                 isRegular,
                 Instant.ofEpochSecond(Math.max(expected, resumes) + tolerance));
+    }
+
+    /** Returns whether short pauses are probably those between the hosts or steps of a run, of a job that has had few runs so far. */
+    private static boolean isWithinARun(long interval, PushHistory history) {
+        long age = history.last() - history.first();
+        long resting = history.pauses().stream()
+                .mapToLong(Pause::seconds)
+                .filter(seconds -> seconds >= DAY / 4)
+                .sum();
+        boolean isFirstRun = !history.hasRepeated() && age < DAY / 4;
+        return interval < QUARTER_HOUR && (isFirstRun || (age - resting < DAY / 4 && resting > 0));
     }
 
     /** Returns the latest pauses of at least this magnitude, the latest first. */

@@ -102,8 +102,10 @@ final class StoreRecords {
     }
 
     static byte[] job(PushHistory pushes) {
-        JobRecord.Builder record =
-                JobRecord.newBuilder().setFirstPush(pushes.first()).setLastPush(pushes.last());
+        JobRecord.Builder record = JobRecord.newBuilder()
+                .setFirstPush(pushes.first())
+                .setLastPush(pushes.last())
+                .setHasRepeated(pushes.hasRepeated());
         pushes.pauses()
                 .forEach(pause ->
                         record.addPausesBuilder().setStart(pause.start()).setEnd(pause.end()));
@@ -115,6 +117,7 @@ final class StoreRecords {
         return new PushHistory(
                 record.getFirstPush(),
                 record.getLastPush(),
+                record.getHasRepeated(),
                 record.getPausesList().stream()
                         .map(pause -> new PushHistory.Pause(pause.getStart(), pause.getEnd()))
                         .toList());

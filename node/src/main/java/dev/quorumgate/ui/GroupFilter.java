@@ -22,7 +22,7 @@ public record GroupFilter(String search, boolean isFailingOnly, GroupOrder order
     public static final List<Column> SORTED_COLUMNS = List.of(
             new Column("Group", GroupOrder.Sort.KEY, GroupOrder.Direction.ASC, false),
             new Column("Last push", GroupOrder.Sort.AGE, GroupOrder.Direction.ASC, false),
-            new Column("Size", GroupOrder.Sort.SIZE, GroupOrder.Direction.DESC, true));
+            new Column("Storage", GroupOrder.Sort.SIZE, GroupOrder.Direction.DESC, true));
 
     public boolean showsAll() {
         return search.isEmpty() && !isFailingOnly;

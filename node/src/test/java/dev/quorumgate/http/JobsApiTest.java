@@ -46,6 +46,18 @@ class JobsApiTest {
     }
 
     @Test
+    void theFirstRunOnManyHostsIsNoSchedule() throws IOException {
+        for (int host = 0; host < 10; host++) {
+            Instant time = Instant.now().minusSeconds(3600 - 10L * host);
+            server.log.useClock(() -> time);
+            server.put("/metrics/job/fleet/instance/" + host, "m 1\n");
+            server.put("/metrics/job/loop", "m 1\n");
+        }
+
+        assertThat(states()).containsExactly("loop overdue", "fleet new");
+    }
+
+    @Test
     void onlyAPushToTheSameGroupEndsAFailure() throws IOException {
         server.put("/metrics/job/a/i/1", "m one\n");
         server.put("/metrics/job/a/i/2", "m 1\n");

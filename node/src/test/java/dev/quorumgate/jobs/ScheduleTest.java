@@ -70,7 +70,7 @@ class ScheduleTest {
         }
 
         assertThat(silenceAllowed(pushes)).isBetween(DAY, 28 * HOUR);
-        assertThat(falseAlarms(pushes)).allMatch(time -> time <= pushes.get(400), "while it learns the first nights");
+        assertThat(falseAlarms(pushes)).allMatch(time -> time <= pushes.get(100), "after its first night");
     }
 
     @Test
@@ -146,7 +146,7 @@ class ScheduleTest {
             Schedule.of(history)
                     .filter(schedule -> schedule.due().getEpochSecond() < push)
                     .ifPresent(any -> late.add(push));
-            history = history.with(push);
+            history = history.with(push, true);
         }
         return late;
     }
@@ -162,7 +162,7 @@ class ScheduleTest {
     private static PushHistory history(List<Long> pushes) {
         PushHistory history = PushHistory.of(pushes.get(0));
         for (long push : pushes) {
-            history = history.with(push);
+            history = history.with(push, true);
         }
         return history;
     }

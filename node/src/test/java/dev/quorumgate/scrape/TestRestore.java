@@ -29,6 +29,7 @@ final class TestRestore {
                 }
             }
         }
+        groups.history().jobs().forEachEntry(restorer::job);
         return restorer.finish(groups.position());
     }
 

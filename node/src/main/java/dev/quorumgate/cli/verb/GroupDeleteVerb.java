@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
         description = {
             "Delete the matching groups. If more than one group matches, --yes or --expect is needed. "
                     + "Otherwise the groups are listed, and"
-                    + " the exit code is 6."
+                    + " the exit code is 6. 'group restore' undoes a deletion."
         })
 public final class GroupDeleteVerb extends OnlineVerb {
     @Option(

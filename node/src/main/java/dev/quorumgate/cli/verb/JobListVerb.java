@@ -56,7 +56,7 @@ public final class JobListVerb extends OnlineVerb {
                 .number("groups")
                 .column("push_time", "LAST PUSH")
                 .column("interval_seconds", "INTERVAL")
-                .column("due_time", "DUE")
+                .column("due_time", "OVERDUE")
                 .column("failure");
         for (JobSummary job : reply.getJobsList()) {
             jobs.row(
@@ -69,9 +69,7 @@ public final class JobListVerb extends OnlineVerb {
                     failure(job.getFailureReason()));
         }
         show(report);
-        if (reply.getTotal() == 0) {
-            say("no jobs found");
-        } else if (reply.getJobsCount() < reply.getTotal()) {
+        if (reply.getJobsCount() < reply.getTotal()) {
             say("these are " + reply.getJobsCount() + " of " + reply.getTotal()
                     + " jobs; --limit and --offset show others");
         }

@@ -47,9 +47,7 @@ public final class JobRefusedVerb extends OnlineVerb {
                     Cell.of(push.getReason(), line));
         }
         show(report);
-        if (reply.getPushesCount() == 0) {
-            say("no refused pushes found");
-        }
+
         reply.getSilentList().forEach(member -> say(missing(member)));
         return ExitCode.DONE;
     }
