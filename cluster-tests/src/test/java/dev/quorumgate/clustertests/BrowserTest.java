@@ -72,7 +72,7 @@ class BrowserTest {
         TestCluster cluster = run.cluster().start();
         SampleGroups.pushTo(cluster.leader().gateway());
         Browser browser = Browser.open(run);
-        browser.go(cluster.followers().get(0).gateway().url() + "/?q=etl-orders");
+        browser.go(cluster.followers().get(0).gateway().url() + "/?q=etl-orders+batch-01");
         browser.awaitScript();
 
         browser.click("tr.group:first-of-type [data-open]");

@@ -42,6 +42,9 @@ class SlowMemberTest {
                 .filter(each -> !each.equals(slow))
                 .findFirst()
                 .orElseThrow();
+        // The first entries of a term cost the slow node several further syncs.
+        push(leader, 1);
+        TestCluster.awaitReady(slow);
         List<Boolean> ready = new ArrayList<>();
         for (int i = 0; i < CHECKS; i++) {
             push(leader, PUSHES / CHECKS);
