@@ -101,7 +101,7 @@ class AlertsTest {
 
         assertThat(watched.balancer().push("/job/wrong", "m 1\n").status()).isEqualTo(200);
         assertThat(watched.balancer()
-                        .push("/job/wrong", "# TYPE load_value counter\nload_value 1\n")
+                        .push("/job/wrong", "# TYPE load_value summary\nload_value_count 1\n")
                         .status())
                 .isEqualTo(CONFLICT);
         String fails = "QuorumgateGroupFails{job=wrong}";
@@ -167,6 +167,9 @@ class AlertsTest {
             node.kill();
             expected.add("QuorumgateTargetDown{instance=" + compose.host(node) + ":9091, job=quorumgate}");
         }
+        // The balancer cuts the requests to a node at the moment when it finds that the node is not ready.
+        Waiting.until(left + " is not ready", () -> !left.gateway().isReady());
+        watched.prometheus().awaitTime(BALANCER_NOTICES.multipliedBy(2));
         // A single refusal is forgotten before the last of these alerts is due.
         Waiting.untilAsserted("these alerts and no others", () -> {
             assertThat(watched.balancer().push("/job/lost", "lost 1\n").status())

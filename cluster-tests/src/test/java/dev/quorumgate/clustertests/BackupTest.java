@@ -223,7 +223,10 @@ class BackupTest {
                 .json();
 
         assertThat(saved.get("node").getAsString()).isEqualTo("n2");
-        assertThat(saved.get("hash").getAsString()).isEqualTo(before.header("Quorumgate-State-Hash"));
+        // While a new member is slow to catch up, the leader appends a mark, whose time is part of the hash.
+        Answer after = cluster.node("n1").gateway().scrapePushed();
+        assertThat(after.text()).isEqualTo(before.text());
+        assertThat(saved.get("hash").getAsString()).isEqualTo(after.header("Quorumgate-State-Hash"));
     }
 
     @Tag("long")
