@@ -167,7 +167,7 @@ class AlertsTest {
             node.kill();
             expected.add("QuorumgateTargetDown{instance=" + compose.host(node) + ":9091, job=quorumgate}");
         }
-        // The balancer cuts the requests to a node at the moment when it finds that the node is not ready.
+        // HAProxy may close a connection without an answer if it loses its last node during a retry.
         Waiting.until(left + " is not ready", () -> !left.gateway().isReady());
         watched.prometheus().awaitTime(BALANCER_NOTICES.multipliedBy(2));
         // A single refusal is forgotten before the last of these alerts is due.

@@ -8,6 +8,7 @@ import dev.quorumgate.clustertests.harness.Folders;
 import dev.quorumgate.clustertests.harness.SmallDisk;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.Waiting;
 import dev.quorumgate.clustertests.history.PushLoad;
 import dev.quorumgate.clustertests.history.Scenario;
 import java.nio.file.Files;
@@ -197,12 +198,23 @@ class DamageTest {
 
     @Tag("long")
     @Test
-    void aNodeThatLosesItsStoreStopsAndTheOthersContinue(TestRun run) throws Exception {
+    void aNodeThatLosesItsStoreWritesItAgain(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().flags("--raft.snapshot-entries=50").start();
         ClusterNode victim = cluster.leader();
 
-        loseAndFindAgain(
-                victim.storage().resolve("live"), Set.of(CANNOT_APPLY), "cannot apply log entry", victim, run, cluster);
+        Scenario scenario = Scenario.begin(run, cluster);
+        PushLoad load = scenario.load(cluster.except(victim), BODY_BYTES);
+        load.awaitMore(PUSHES);
+        Path live = victim.storage().resolve("live");
+
+        Files.move(live, live.resolveSibling("elsewhere"));
+
+        Waiting.until("the store exists again", () -> Files.exists(live.resolve("CURRENT")));
+        load.awaitMore(PUSHES);
+        assertThat(victim.process().stop()).isZero();
+        victim.start();
+        TestCluster.awaitReady(victim);
+        scenario.endAndCheck();
     }
 
     @Test
