@@ -47,7 +47,7 @@
 ${content}
 </main>
 <p id="held" data-own hidden>The list has changed. Its rows stay in place while you point at it.</p>
-<p id="told" role="status" aria-live="polite" data-own></p>
+<p id="toast" role="status" aria-live="polite" data-own></p>
 <p id="heard" class="unseen" role="status" aria-live="polite" data-own></p>
 </body>
 </html>

@@ -1,15 +1,15 @@
 // Questions before a change, and short messages after it.
 
-const TOLD_MS = 15000;
+const TOAST_MS = 15000;
 
-const told = document.getElementById("told");
-let telling;
+const toast = document.getElementById("toast");
+let toastTimer;
 
 /** Shows texts and elements for a while. */
-export function tell(...parts) {
-  clearTimeout(telling);
-  told.replaceChildren(...parts);
-  telling = setTimeout(() => told.replaceChildren(), TOLD_MS);
+export function showToast(...parts) {
+  clearTimeout(toastTimer);
+  toast.replaceChildren(...parts);
+  toastTimer = setTimeout(() => toast.replaceChildren(), TOAST_MS);
 }
 
 /**
@@ -49,9 +49,9 @@ export function confirmed(question, act) {
     try {
       const message = await act();
       dialog.close();
-      tell(...message);
+      showToast(...message);
     } catch (failure) {
-      if (!dialog.open) return tell(failure.message);
+      if (!dialog.open) return showToast(failure.message);
       part(".mistake").textContent = failure.message;
       ask();
     }

@@ -1,4 +1,4 @@
-/** Makes `old` like `made` with as few changes as possible: what is opened, focused, selected or typed stays so. */
+/** Updates `old` to match `made` with as few changes as possible. Open rows, the focus, selections and typed text are kept. */
 export function morph(old, made) {
   for (const { name } of [...old.attributes]) {
     if (!made.hasAttribute(name) && !isOurs(old, name)) old.removeAttribute(name);

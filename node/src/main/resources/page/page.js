@@ -2,7 +2,7 @@
 // The server creates all content. This script only requests a page again and applies what has changed.
 
 import { morph } from "./morph.js";
-import { confirmed, tell } from "./dialog.js";
+import { confirmed, showToast } from "./dialog.js";
 
 const REFRESH_MS = document.querySelector(".members") ? 2000 : 5000;
 const PATIENCE_MS = 10000;
@@ -279,7 +279,7 @@ const refreshOpened = (hasChanged) =>
 
 /** Sends a change, shows its effect, and returns the answer. `done` is "deleted" or "restored". */
 async function change(method, address, done) {
-  // Without a leader, the node would hold the request until it times out. A page tells at once.
+  // Without a leader, the node would hold the request until it times out. A page shows that at once.
   const { page } = await fetched("status").catch((failure) => {
     throw new Error(`Not ${done}. ${words(failure)}`);
   });
@@ -345,7 +345,7 @@ async function restore(address) {
 
 async function restoreOne(button) {
   button.disabled = true;
-  tell(...(await restore(button.dataset.restore).catch((failure) => [failure.message])));
+  showToast(...(await restore(button.dataset.restore).catch((failure) => [failure.message])));
   button.disabled = false;
   (button.isConnected ? button : main).focus({ preventScroll: true });
 }
@@ -367,10 +367,10 @@ async function copy(button) {
   try {
     if (!navigator.clipboard) throw new Error("the browser allows this only on secure connections");
     await navigator.clipboard.writeText(code.textContent);
-    tell("Copied.");
+    showToast("Copied.");
   } catch {
     getSelection().selectAllChildren(code);
-    tell(document.execCommand("copy") ? "Copied." : "Selected: press Ctrl+C to copy.");
+    showToast(document.execCommand("copy") ? "Copied." : "Selected: press Ctrl+C to copy.");
   }
 }
 

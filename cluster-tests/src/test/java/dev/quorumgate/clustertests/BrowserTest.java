@@ -117,7 +117,7 @@ class BrowserTest {
         assertThat(browser.count(ROW)).isEqualTo(5);
         browser.click("tr.group:first-of-type [data-delete]");
         browser.click("dialog .sure");
-        browser.await("#told", "The group was deleted.");
+        browser.await("#toast", "The group was deleted.");
         browser.awaitCount(ROW, 4);
 
         browser.click("[data-delete-all]");
@@ -128,7 +128,7 @@ class BrowserTest {
         browser.await("dialog .mistake", "5 groups match, which is not the expected count; nothing was deleted");
         browser.retype("dialog input", "5");
         browser.click("dialog .sure");
-        browser.await("#told", "5 groups deleted.");
+        browser.await("#toast", "5 groups deleted.");
         browser.await("#main", "No groups match");
         assertThat(pusher.scrapePushed().text()).doesNotContain("job=\"etl\"").contains("job=\"report\"");
 
@@ -213,7 +213,7 @@ class BrowserTest {
         browser.awaitCount("dialog[open]", 1);
         browser.press(Keys.TAB, Keys.ENTER);
 
-        browser.await("#told", "The group was deleted.");
+        browser.await("#toast", "The group was deleted.");
         Waiting.until(
                 "the focus is in the page although its button has gone",
                 () -> "main".equals(browser.run("return document.activeElement.id")));

@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Goal: in Chromium, the pages tell which job did not run, which one fails and why, and what a job reported; and a deletion can be undone. */
+/** Goal: in Chromium, the pages show which job did not run, which one fails and why, and what a job reported; and a deletion can be undone. */
 @Tag("long")
 @ClusterTest
 class JobPagesTest {
@@ -76,12 +76,12 @@ class JobPagesTest {
         browser.click("[data-delete-all]");
         browser.type("dialog input", "300");
         browser.click("dialog .sure");
-        browser.await("#told", "300 groups deleted.");
+        browser.await("#toast", "300 groups deleted.");
         assertThat(gateway.scrapePushed().text()).doesNotContain("fleet-1").contains("fleet-0");
-        browser.click("#told a");
+        browser.click("#toast a");
         browser.click("[data-restore]");
 
-        browser.await("#told", "300 groups restored.");
+        browser.await("#toast", "300 groups restored.");
         assertThat(gateway.scrapePushed().text()).isEqualTo(before);
         assertThat(browser.complaints()).isEmpty();
     }

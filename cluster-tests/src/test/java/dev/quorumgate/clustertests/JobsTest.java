@@ -16,7 +16,7 @@ import dev.quorumgate.clustertests.harness.Waiting;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Goal: all nodes agree on jobs and deleted groups, also after failures, and tell the terminal and Prometheus the same. */
+/** Goal: all nodes agree on jobs and deleted groups, also after failures, and report the same to the terminal and to Prometheus. */
 @ClusterTest
 class JobsTest {
     @Test

@@ -75,7 +75,7 @@ class ProxiedPagesTest {
         browser.click("tr.group [data-delete]");
         browser.click("dialog .sure");
 
-        browser.await("#told", "The group was deleted.");
+        browser.await("#toast", "The group was deleted.");
     }
 
     @Tag("long")

@@ -10,6 +10,7 @@ import dev.quorumgate.cluster.RefusedException;
 import dev.quorumgate.exposition.write.ExpositionFormat;
 import dev.quorumgate.groups.Command;
 import dev.quorumgate.groups.Group;
+import dev.quorumgate.groups.GroupFamily;
 import dev.quorumgate.groups.GroupSelector;
 import dev.quorumgate.groups.Groups;
 import dev.quorumgate.groups.Hint;
@@ -31,7 +32,6 @@ import dev.quorumgate.scrape.Scrape;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -166,10 +166,8 @@ final class GroupCalls {
     }
 
     private static String text(Groups view, Group group) throws IOException {
-        List<MetricFamily> families = new ArrayList<>();
-        for (String name : group.familyNames()) {
-            view.family(group.key(), name).ifPresent(held -> families.add(held.family()));
-        }
+        List<MetricFamily> families =
+                view.families(group).stream().map(GroupFamily::family).toList();
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         new Scrape(
                         Groups.EMPTY,

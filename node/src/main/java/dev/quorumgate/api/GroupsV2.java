@@ -66,9 +66,7 @@ public final class GroupsV2 {
             json.writeStartObject();
             groups.writeSummary(group);
             json.writeName("families").writeStartArray();
-            for (String name : group.familyNames()) {
-                view.family(group.key(), name).ifPresent(held -> groups.write(held, values));
-            }
+            view.families(group).forEach(held -> groups.write(held, values));
             json.writeEndArray();
             json.writeNumberProperty(APPLIED_INDEX, view.position().appliedIndex());
             json.writeEndObject();

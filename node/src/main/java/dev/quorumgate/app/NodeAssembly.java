@@ -291,7 +291,6 @@ final class NodeAssembly implements Closeable {
         metrics.showAlarms(alarms.board()::all, alarms::disk);
         metrics.showStore(() -> figures(node.latest()));
         metrics.showOverdueJobs(() -> Schedules.overdue(node.latest(), Instant.now()));
-        metrics.showTrash(() -> node.latest().history().trash().bytes());
         return metrics;
     }
 
@@ -410,7 +409,11 @@ final class NodeAssembly implements Closeable {
 
     private static NodeMetrics.StoreFigures figures(Groups groups) {
         return new NodeMetrics.StoreFigures(
-                groups.byKey().size(), groups.seriesCount(), groups.byName().size(), groups.withheldCount());
+                groups.byKey().size(),
+                groups.seriesCount(),
+                groups.byName().size(),
+                groups.withheldCount(),
+                groups.history().trash().bytes());
     }
 
     private static void warnIfOpen(NodeConfig.Cluster cluster) {

@@ -1,6 +1,7 @@
 package dev.quorumgate.cluster;
 
 import dev.quorumgate.model.GroupingKey;
+import dev.quorumgate.model.Utf16;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Map;
@@ -30,8 +31,8 @@ public record RefusedPush(
     private static final int KEY_BYTES_MAX = 1000;
 
     public RefusedPush {
-        request = cut(request, REQUEST_LENGTH_MAX);
-        reason = cut(reason, REASON_LENGTH_MAX);
+        request = Utf16.cut(request, REQUEST_LENGTH_MAX);
+        reason = Utf16.cut(reason, REASON_LENGTH_MAX);
         key = key.filter(each -> each.encoded().length <= KEY_BYTES_MAX);
     }
 
@@ -81,12 +82,5 @@ public record RefusedPush(
                 .setReason(reason)
                 .setCount(count)
                 .build();
-    }
-
-    private static String cut(String text, int lengthMax) {
-        if (text.length() <= lengthMax) {
-            return text;
-        }
-        return text.substring(0, text.offsetByCodePoints(lengthMax, -1)) + "…";
     }
 }

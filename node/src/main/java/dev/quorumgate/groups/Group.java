@@ -2,6 +2,7 @@ package dev.quorumgate.groups;
 
 import dev.quorumgate.model.GroupingKey;
 import dev.quorumgate.model.Hash64;
+import dev.quorumgate.model.Utf16;
 import java.util.List;
 
 /**
@@ -33,7 +34,7 @@ public record Group(
         public static final Failure NEVER = new Failure(0, "", "");
 
         public Failure {
-            reason = Reasons.cut(reason, REASON_LENGTH_MAX);
+            reason = Utf16.cut(reason, REASON_LENGTH_MAX);
         }
     }
 

@@ -7,6 +7,7 @@ import dev.quorumgate.model.MetricFamily;
 import dev.quorumgate.model.MetricType;
 import dev.quorumgate.model.PushedFamily;
 import dev.quorumgate.model.PushedMetric;
+import dev.quorumgate.model.Utf16;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -88,8 +89,8 @@ public final class PushCommands {
     }
 
     private static String timestampMistake(PushedFamily family, PushedMetric metric) {
-        return "pushed metrics must not have timestamps\nmetric \"" + Reasons.cut(family.name(), 100) + "\" "
-                + Reasons.cut(Label.format(metric.labels()), 200) + " has the timestamp "
+        return "pushed metrics must not have timestamps\nmetric \"" + Utf16.cut(family.name(), 100) + "\" "
+                + Utf16.cut(Label.format(metric.labels()), 200) + " has the timestamp "
                 + metric.timestamp().orElseThrow() + "; send the value alone";
     }
 
@@ -127,7 +128,7 @@ public final class PushCommands {
                 .map(PushedMetric::labels)
                 .filter(labels -> withGroupingLabels(labels).equals(stored))
                 .limit(2)
-                .map(labels -> Reasons.cut(Label.format(labels), 100))
+                .map(labels -> Utf16.cut(Label.format(labels), 100))
                 .collect(Collectors.joining(" and "));
     }
 

@@ -4,6 +4,7 @@ import dev.quorumgate.model.GroupingKey;
 import dev.quorumgate.model.Label;
 import dev.quorumgate.model.PushedFamily;
 import dev.quorumgate.model.PushedMetric;
+import dev.quorumgate.model.Utf16;
 import dev.quorumgate.model.Utf8Length;
 import java.util.List;
 
@@ -88,6 +89,6 @@ final class PushSize {
     }
 
     private static String shown(String text) {
-        return "\"" + Reasons.cut(text, SHOWN_CHARACTERS_MAX) + "\"";
+        return "\"" + Utf16.cut(text, SHOWN_CHARACTERS_MAX) + "\"";
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorumgate.groups;
 
+import dev.quorumgate.model.Utf16;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -31,25 +32,16 @@ final class Reasons {
     /** Returns a single reason as it is, and several as a list in the format of the Pushgateway. A long text is cut. */
     String text() {
         if (count == 1) {
-            return cut(told.get(0), LENGTH_MAX);
+            return Utf16.cut(told.get(0), LENGTH_MAX);
         }
         StringBuilder text = new StringBuilder();
         text.append(count).append(" error(s) occurred:");
         for (String reason : told) {
-            text.append("\n* ").append(cut(reason, LENGTH_MAX / TOLD_MAX));
+            text.append("\n* ").append(Utf16.cut(reason, LENGTH_MAX / TOLD_MAX));
         }
         if (count > told.size()) {
             text.append("\n* and ").append(count - told.size()).append(" more");
         }
         return text.toString();
-    }
-
-    /** Returns at most this number of characters, with a mark where text is missing. */
-    static String cut(String text, int lengthMax) {
-        if (text.length() <= lengthMax) {
-            return text;
-        }
-        int end = lengthMax - 1;
-        return text.substring(0, Character.isHighSurrogate(text.charAt(end - 1)) ? end - 1 : end) + "…";
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorumgate.groups;
 
+import dev.quorumgate.model.Utf16;
 import java.util.Optional;
 
 /**
@@ -43,6 +44,6 @@ public record RecentPushers(String last, String before, int returns) {
     private static String host(String source) {
         int port = source.lastIndexOf(':');
         String host = port < 0 ? source : source.substring(0, port);
-        return Reasons.cut(host, HOST_LENGTH_MAX);
+        return Utf16.cut(host, HOST_LENGTH_MAX);
     }
 }

@@ -34,4 +34,13 @@ public final class Utf16 {
         }
         return text;
     }
+
+    /** Returns at most this number of characters, with a mark where text is missing. No surrogate pair is split. */
+    public static String cut(String text, int lengthMax) {
+        if (text.length() <= lengthMax) {
+            return text;
+        }
+        int end = lengthMax - 1;
+        return text.substring(0, Character.isHighSurrogate(text.charAt(end - 1)) ? end - 1 : end) + "…";
+    }
 }

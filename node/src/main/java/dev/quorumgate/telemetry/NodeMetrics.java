@@ -19,7 +19,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
@@ -52,7 +51,7 @@ public final class NodeMetrics {
     }
 
     /** The values of the gauges for the store. */
-    public record StoreFigures(long groups, long series, long familyNames, long withheldFamilies) {}
+    public record StoreFigures(long groups, long series, long familyNames, long withheldFamilies, long trashBytes) {}
 
     /**
      * Creates the metrics of this node.
@@ -182,15 +181,11 @@ public final class NodeMetrics {
                         + " without the consistency check.",
                 present,
                 StoreFigures::withheldFamilies);
-    }
-
-    /** Adds the size of the deleted groups. */
-    public void showTrash(LongSupplier bytes) {
-        GaugeWithCallback.builder()
-                .name("quorumgate_store_trash_bytes")
-                .help("Estimated size of the deleted groups that are kept to be restored.")
-                .callback(callback -> callback.call((double) bytes.getAsLong()))
-                .register(registry);
+        gauge(
+                "quorumgate_store_trash_bytes",
+                "Estimated size of the deleted groups that are kept to be restored.",
+                present,
+                StoreFigures::trashBytes);
     }
 
     /** Adds the overdue jobs. Their label is not {@code job}, so that queries for the metrics of a job find nothing new. */

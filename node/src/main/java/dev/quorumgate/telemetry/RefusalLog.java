@@ -19,9 +19,6 @@ public final class RefusalLog {
     private final List<RefusedPush> entries = new ArrayList<>();
 
     public synchronized void add(RefusedPush push) {
-        if (push.key().isPresent()) {
-            tally.count(push.job(), push.reason());
-        }
         List<RefusedPush> ofJob =
                 entries.stream().filter(each -> each.job().equals(push.job())).toList();
         Optional<RefusedPush> repeated =

@@ -1,7 +1,9 @@
 package dev.quorumgate.tree;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +22,7 @@ public final class Leaf<K, V> extends Node<K, V> {
     private final Object[] values;
 
     /** Data that a reader has derived from this leaf; written under its lock. */
-    private volatile @Nullable Object derived;
+    private volatile List<Object> derived = List.of();
 
     Leaf(Object[] keys, Object[] values) {
         this.keys = keys;
@@ -51,23 +53,33 @@ public final class Leaf<K, V> extends Node<K, V> {
     /**
      * Returns the result of {@code compute} for this leaf, and keeps it for later calls.
      *
-     * <p>A leaf keeps one value of one type, and {@code compute} must depend on the leaf alone. Calls may overlap: one of them
+     * <p>A leaf keeps one value of each type, and {@code compute} must depend on the leaf alone. Calls may overlap: one of them
      * computes, and the others wait for it. If all computed the same value, they would need the memory several times.
      */
     public <T> T derived(Class<T> type, Function<? super Leaf<K, V>, ? extends T> compute) {
-        Object known = derived;
-        if (type.isInstance(known)) {
-            return type.cast(known);
+        T known = known(type);
+        if (known != null) {
+            return known;
         }
         synchronized (this) {
-            Object made = derived;
-            if (type.isInstance(made)) {
-                return type.cast(made);
+            T value = known(type);
+            if (value == null) {
+                value = compute.apply(this);
+                List<Object> more = new ArrayList<>(derived);
+                more.add(value);
+                derived = List.copyOf(more);
             }
-            T computed = compute.apply(this);
-            derived = computed;
-            return computed;
+            return value;
         }
+    }
+
+    private <T> @Nullable T known(Class<T> type) {
+        for (Object each : derived) {
+            if (type.isInstance(each)) {
+                return type.cast(each);
+            }
+        }
+        return null;
     }
 
     @Override

@@ -82,7 +82,9 @@ public record GroupsPage(
     private static GroupPage page(Groups view, List<Group> listed, GroupQuery query) throws InvalidParameterException {
         GroupPage page = GroupPage.of(view, listed, query);
         // If all groups of the last page have been deleted, the page before it is the last one now.
-        return page.groups().isEmpty() ? GroupPage.of(view, listed, query.after(page.previousCursor())) : page;
+        return page.groups().isEmpty() && !listed.isEmpty()
+                ? GroupPage.of(view, listed, query.after(page.previousCursor()))
+                : page;
     }
 
     /** Includes jobs that have no group because all their pushes were refused. */

@@ -38,7 +38,7 @@ public record JobRow(Job job) {
         return job.schedule()
                 .map(known ->
                         known.isRegular() ? "every " + rounded(known.interval().toSeconds()) : "irregular")
-                .orElse("too few runs to tell");
+                .orElse("too few runs");
     }
 
     public String dueText() {

@@ -7,6 +7,7 @@ import dev.quorumgate.model.Label;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Addresses of lists and graphs. Those of this node are relative, because it does not know the path under which a proxy exposes it. */
 public final class Links {
@@ -26,19 +27,19 @@ public final class Links {
         return path + query;
     }
 
-    /** Returns a list with a label added to its search. A long value would make each row long, so its beginning is searched for. */
-    public static String narrowed(String list, String search, Label label) {
-        String value = label.value();
-        String term = value.length() > GroupsPage.VALUE_LENGTH_MAX
-                ? Search.quoted(value.substring(0, value.offsetByCodePoints(GroupsPage.VALUE_LENGTH_MAX, -1)))
-                : Search.term(label);
+    /** Returns a list with a label added to its search. A long value gets no link, which would make each row long. */
+    public static @Nullable String narrowed(String list, String search, Label label) {
+        if (label.value().length() > GroupsPage.VALUE_LENGTH_MAX) {
+            return null;
+        }
+        String term = Search.term(label);
         if (search.length() > KEPT_SEARCH_LENGTH_MAX) {
             return to(list, "q", term);
         }
         return to(list, "q", (" " + search + " ").contains(" " + term + " ") ? search : (search + " " + term).strip());
     }
 
-    public static String job(String job) {
+    public static @Nullable String job(String job) {
         return narrowed("groups", "", new Label(GroupingKey.JOB, job));
     }
 

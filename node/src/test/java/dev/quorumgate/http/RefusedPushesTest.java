@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import ch.qos.logback.classic.Level;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.groups.NotAppendedException;
+import dev.quorumgate.groups.Outcome;
 import dev.quorumgate.groups.OutcomeUnknownException;
 import dev.quorumgate.groups.StoreFullException;
 import dev.quorumgate.http.push.PushMonitor;
@@ -110,10 +111,13 @@ class RefusedPushesTest {
         push(way, "etl", "a 1\nb 1\nc 1\n");
         push(way, "etl", "m 1 1\n");
         push(way, "other", "x\n");
+        server.log.failAppends(new NotAppendedException("no leader"));
+        push(way, "other", "m 1\n");
 
         assertThat(server.refusals.tally().top(10))
                 .extracting(RefusalTally.Entry::job, RefusalTally.Entry::refused)
                 .containsExactly(tuple("etl", 3L), tuple("other", 1L));
+        assertThat(server.refusals.tally().top(1).get(0).lastReason()).startsWith(Outcome.Rejected.WORDS);
     }
 
     @Test

@@ -184,4 +184,13 @@ class SortedTreeTest {
         assertThat(order).isSorted().hasSize(content.size());
         return content;
     }
+
+    @Test
+    void aLeafKeepsOneDerivedValueOfEachType() {
+        Leaf<Integer, Integer> leaf = Leaf.of(1, 2);
+        leaf.derived(String.class, any -> "first");
+        leaf.derived(Integer.class, any -> 1);
+
+        assertThat(leaf.derived(String.class, any -> "second")).isEqualTo("first");
+    }
 }

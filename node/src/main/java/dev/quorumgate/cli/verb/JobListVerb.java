@@ -6,6 +6,7 @@ import dev.quorumgate.cli.OnlineVerb;
 import dev.quorumgate.cli.output.Cell;
 import dev.quorumgate.cli.output.Mood;
 import dev.quorumgate.cli.output.Report;
+import dev.quorumgate.model.Utf16;
 import dev.quorumgate.proto.admin.JobSummary;
 import dev.quorumgate.proto.admin.ListJobsReply;
 import dev.quorumgate.proto.admin.ListJobsRequest;
@@ -98,9 +99,6 @@ public final class JobListVerb extends OnlineVerb {
     /** People get the beginning, and {@code job refused} has the rest. */
     private static Cell failure(String reason) {
         String line = reason.lines().findFirst().orElse("");
-        return line.isEmpty()
-                ? Cell.nothing()
-                : Cell.of(
-                        reason, line.length() > REASON_LENGTH_MAX ? line.substring(0, REASON_LENGTH_MAX) + "…" : line);
+        return line.isEmpty() ? Cell.nothing() : Cell.of(reason, Utf16.cut(line, REASON_LENGTH_MAX));
     }
 }

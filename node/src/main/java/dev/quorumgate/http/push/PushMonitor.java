@@ -64,12 +64,16 @@ public final class PushMonitor {
         String reason = String.valueOf(refusal.getMessage());
         metrics.countRefusedPush(refusal.reason().word());
         String cause = reason.replace(Outcome.Rejected.WORDS + ": ", "");
+        Optional<GroupingKey> key = keyOf(refusal);
+        if (key.isPresent() && refusal.status() < 500) { // an outage is not a mistake of the job
+            refusals.tally().count(key.get().job(), reason);
+        }
         refusals.add(new RefusedPush(
                 Instant.now(),
                 nodeName,
                 exchange.source(),
                 exchange.method() + " " + exchange.rawPath(),
-                keyOf(refusal),
+                key,
                 refusal.status(),
                 cause,
                 1));
