@@ -215,6 +215,7 @@ class ArchitectureTest {
                                 "io.grpc.util..",
                                 "javax.net.ssl..",
                                 "javax.security.auth.x500..",
+                                "javax.naming..",
                                 "org.slf4j..")),
                 arguments(
                         "webconfig",
@@ -229,6 +230,7 @@ class ArchitectureTest {
                 arguments(
                         "http",
                         List.of(
+                                "..text..",
                                 "..model..",
                                 "..jobs..",
                                 "..groups..",

@@ -338,13 +338,12 @@ final class NodeAssembly implements Closeable {
                 admin::survey);
     }
 
-    /** The address for links from the pages of other members, without the password that an external URL may have. */
+    /** The address for links from the pages of other members. */
     private String webUrl(HttpServer http, Member self) {
         ListenAddress bound = http.addresses().get(0);
         ListenAddress address = bound.isAnywhere() ? new ListenAddress(self.host(), bound.port()) : bound;
         return config.web()
                 .externalUrl()
-                .map(url -> url.replaceFirst("//[^/]*@", "//"))
                 .orElse(http.scheme() + "://" + address + config.web().routePrefix());
     }
 

@@ -36,6 +36,7 @@ import dev.quorumgate.cli.verb.VerifyVerb;
 import dev.quorumgate.cli.verb.VersionVerb;
 import dev.quorumgate.cli.verb.WipeVerb;
 import dev.quorumgate.cluster.FileFailure;
+import dev.quorumgate.text.ControlCharacters;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -211,7 +212,7 @@ public final class Cli {
         } else {
             reported = new CliException(ExitCode.FAILED, "internal error: " + failure + " (please report this)");
         }
-        command.getErr().println(NAME + ": " + reported.getMessage());
+        command.getErr().println(ControlCharacters.escape(NAME + ": " + reported.getMessage()));
         return reported.exitCode().number();
     }
 

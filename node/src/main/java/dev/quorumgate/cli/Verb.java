@@ -2,6 +2,7 @@ package dev.quorumgate.cli;
 
 import dev.quorumgate.cli.output.Format;
 import dev.quorumgate.cli.output.Report;
+import dev.quorumgate.text.ControlCharacters;
 import dev.quorumgate.text.UnicodeText;
 import dev.quorumgate.tls.Authorities;
 import dev.quorumgate.tls.InvalidPemException;
@@ -97,7 +98,7 @@ public abstract class Verb implements Callable<Integer> {
 
     /** Prints a message beside the data. */
     protected final void say(String text) {
-        err().println(text);
+        err().println(ControlCharacters.escape(text));
         err().flush();
     }
 

@@ -14,10 +14,12 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -36,6 +38,10 @@ public final class DataFolder implements Closeable {
     private static final String LOG = "raft";
     /** In the root of a new file system. The log may have its own disk. */
     private static final String OF_A_NEW_DISK = "lost+found";
+
+    private static final Set<String> OWN_ENTRIES =
+            Set.of(LOCK, IDENTITY, MEMBERS, FLAGS, LOG, OF_A_NEW_DISK, "live", "pins", "removed");
+
     /** Follows the process id in the lock file. */
     private static final String STOPPING = " stopping";
 
@@ -231,6 +237,7 @@ public final class DataFolder implements Closeable {
     private static FileChannel openLock(Path path) throws IOException {
         try {
             Files.createDirectories(path);
+            makePrivate(path);
             return FileChannel.open(
                     path.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
         } catch (AccessDeniedException e) {
@@ -245,6 +252,18 @@ public final class DataFolder implements Closeable {
                     "cannot use data folder '" + path + "': " + FileFailure.words(e)
                             + "; choose another --storage.path",
                     e);
+        }
+    }
+
+    /** A folder with foreign files, or with other permissions than the usual default, stays as its owner has set it up. */
+    private static void makePrivate(Path path) {
+        try (Stream<Path> content = Files.list(path)) {
+            if (Files.getPosixFilePermissions(path).equals(PosixFilePermissions.fromString("rwxr-xr-x"))
+                    && content.allMatch(each -> OWN_ENTRIES.contains(String.valueOf(each.getFileName())))) {
+                Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwx------"));
+            }
+        } catch (IOException | UnsupportedOperationException e) {
+            // Some volumes have no permissions, and the node can still use them.
         }
     }
 

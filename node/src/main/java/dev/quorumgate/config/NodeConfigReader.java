@@ -98,7 +98,13 @@ public final class NodeConfigReader {
         shown.put(Flag.WEB_ROUTE_PREFIX.flagName(), routePrefix);
         Duration interval = duration(Flag.PERSISTENCE_INTERVAL, Duration.ZERO, Duration.ofDays(3650));
         shown.put(Flag.PERSISTENCE_INTERVAL.flagName(), Quantities.text(interval));
-        return new ShownFlags(shown, values.asArguments());
+        String url = values.get(Flag.WEB_EXTERNAL_URL);
+        shown.put(Flag.WEB_EXTERNAL_URL.flagName(), withoutPassword(url));
+        return new ShownFlags(
+                shown,
+                values.asArguments().stream()
+                        .map(flag -> flag.replace(url, withoutPassword(url)))
+                        .toList());
     }
 
     private List<String> warnings(List<String> ofEnvironment) {
@@ -154,8 +160,13 @@ public final class NodeConfigReader {
         return prefix.isEmpty() || prefix.startsWith("/") ? prefix : "/" + prefix;
     }
 
+    /** Pages, logs and other members get to see the URL. */
+    private static String withoutPassword(String url) {
+        return url.replaceFirst("//[^/]*@", "//");
+    }
+
     private URI externalUrl() {
-        String text = values.get(Flag.WEB_EXTERNAL_URL);
+        String text = withoutPassword(values.get(Flag.WEB_EXTERNAL_URL));
         try {
             URI url = new URI(text);
             if (text.isEmpty() || (url.getScheme() != null && url.getHost() != null)) {

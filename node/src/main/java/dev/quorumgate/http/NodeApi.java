@@ -84,7 +84,7 @@ public record NodeApi(
      */
     public HttpServer serve(NodeConfig.Web web, WebConfigFile webConfig) throws IOException {
         Router router = router(web);
-        return HttpServer.start(router, new AuthHandler(webConfig::state, web, router.bodies()), web, webConfig);
+        return HttpServer.start(router, new AuthHandler(webConfig::state, web, router), web, webConfig);
     }
 
     private Router router(NodeConfig.Web web) {
@@ -149,10 +149,15 @@ public record NodeApi(
                 "DELETE, OPTIONS, POST, PUT",
                 Map.of(
                         "PUT",
-                        new Resource.Endpoint("push", new PushHandler(Command.Scope.GROUP, pushes, appender, monitor)),
+                        new Resource.Endpoint(
+                                "push",
+                                csrf.checkIfAuthenticated(
+                                        new PushHandler(Command.Scope.GROUP, pushes, appender, monitor))),
                         "POST",
                         new Resource.Endpoint(
-                                "push", new PushHandler(Command.Scope.NAMED_FAMILIES, pushes, appender, monitor)),
+                                "push",
+                                csrf.checkIfAuthenticated(
+                                        new PushHandler(Command.Scope.NAMED_FAMILIES, pushes, appender, monitor))),
                         "DELETE",
                         new Resource.Endpoint("delete", csrf.check(new DeleteHandler(names(), appender)))));
         return new Router(

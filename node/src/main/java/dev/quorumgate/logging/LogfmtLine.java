@@ -30,6 +30,7 @@ final class LogfmtLine implements LineFormat {
 
     private static boolean isPlain(String value) {
         return !value.isEmpty()
-                && value.chars().allMatch(c -> c > ' ' && c != '=' && c != '"' && c != 0x7F && c != '\\');
+                && value.chars()
+                        .allMatch(c -> c > ' ' && c != '=' && c != '"' && !Character.isISOControl(c) && c != '\\');
     }
 }

@@ -15,7 +15,7 @@ final class Quoting {
                 case '\r' -> line.append("\\r");
                 case '\t' -> line.append("\\t");
                 default -> {
-                    if (c < ' ' || c == 0x7F) {
+                    if (Character.isISOControl(c)) {
                         line.append(String.format("\\u%04x", (int) c));
                     } else {
                         line.append(c);

@@ -38,6 +38,10 @@ public final class NodeMetrics {
     private final Summary pushDuration;
     private final Summary pushSize;
     private final Counter refusedPushes;
+    private final Counter failedLogins = Counter.builder()
+            .name("quorumgate_auth_failures_total")
+            .help("Requests whose password was wrong, or was not checked because of too many guesses.")
+            .register(registry);
     private final Summary scrapeWait;
     private final Summary scrapeWrite;
     private final Counter scrapes;
@@ -216,6 +220,10 @@ public final class NodeMetrics {
     /** Counts a push that was not stored. {@code reason} is one of a few words. */
     public void countRefusedPush(String reason) {
         refusedPushes.labelValues(reason).inc();
+    }
+
+    public void countFailedLogin() {
+        failedLogins.inc();
     }
 
     public void countScrape(ScrapeResult result) {

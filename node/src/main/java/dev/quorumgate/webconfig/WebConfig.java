@@ -67,4 +67,9 @@ public record WebConfig(
      * @param burst number of requests allowed at once after a quiet time
      */
     public record RateLimit(Duration interval, int burst) {}
+
+    /** Whether the names in client certificates can be trusted. */
+    public boolean verifiesClients() {
+        return tls.isPresent() && tls.get().clientAuth().verifies();
+    }
 }

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class DataFolderTest {
@@ -221,5 +223,17 @@ class DataFolderTest {
             assertThatThrownBy(folder::identity)
                     .hasMessageContaining("has format 3, this program reads up to 2; upgrade it");
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"rwxr-xr-x, live, rwx------", "rwxr-x---, live, rwxr-x---", "rwxr-xr-x, photos, rwxr-xr-x"})
+    void becomesPrivateUnlessItsOwnerSharesIt(String before, String entry, String after) throws IOException {
+        Files.createDirectory(temp.resolve(entry));
+        Files.setPosixFilePermissions(temp, PosixFilePermissions.fromString(before));
+
+        DataFolder.open(temp).close();
+
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(temp)))
+                .isEqualTo(after);
     }
 }

@@ -472,4 +472,11 @@ class NodeConfigReaderTest {
     private static NodeConfig read(String... arguments) throws InvalidConfigException {
         return NodeConfigReader.read(Arrays.asList(arguments), Map.of());
     }
+
+    @Test
+    void dropsThePasswordOfTheExternalUrl() throws InvalidConfigException {
+        assertThat(read("--web.external-url=https://ops:hunter2@example.org/pg").toString())
+                .contains("https://example.org/pg")
+                .doesNotContain("hunter2");
+    }
 }

@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,6 +62,45 @@ class GuardTest {
                 arguments("GET", "/-/healthy", "X: y"),
                 arguments("GET", "/nowhere", "X: y"),
                 arguments("OPTIONS", "*", "X: y"));
+    }
+
+    @Test
+    void countsWrongPasswordsAndWarnsOnce() throws IOException {
+        try (TestServer server = start(USERS);
+                Logs logs = Logs.open()) {
+            for (String guess : List.of("alice:a", "alice:b", "bob:c")) {
+                server.get("/", basic(guess));
+            }
+
+            assertThat(server.get("/metrics", ALICE).text()).contains("quorumgate_auth_failures_total 3\n");
+            assertThat(logs.events())
+                    .singleElement()
+                    .satisfies(event ->
+                            assertThat(event.getKeyValuePairs().toString()).contains("alice", "127.0.0.1"));
+        }
+    }
+
+    @Test
+    void refusesAPushFromAnotherSiteWithThePasswordOfAUser() throws IOException {
+        try (TestServer server = start(USERS)) {
+            assertThat(server.post(GROUP, "m 1\n", ALICE, "Sec-Fetch-Site: cross-site")
+                            .status())
+                    .isEqualTo(403);
+            assertThat(server.post(GROUP, "m 1\n", ALICE, "Origin: http://other.example")
+                            .status())
+                    .isEqualTo(403);
+            assertThat(server.log.commands()).isEmpty();
+        }
+    }
+
+    @Test
+    void escapesTheLabelsOfOtherGroupsInErrors() throws IOException {
+        try (TestServer server = start(USERS)) {
+            server.put("/metrics/job/%1B%C2%9B", "# TYPE m gauge\nm 1\n", ALICE);
+
+            assertThat(server.put(GROUP, "# TYPE m counter\nm 1\n", ALICE).text())
+                    .contains("job=\"\\u001b\\u009b\"");
+        }
     }
 
     @Test

@@ -151,12 +151,7 @@ final class TestServer implements AutoCloseable {
             Router router, NodeConfig.Web web, WebConfigFile webConfig, Duration idleTimeout, int restingMax)
             throws IOException {
         return HttpServer.start(
-                router,
-                new AuthHandler(webConfig::state, web, router.bodies()),
-                web,
-                webConfig,
-                idleTimeout,
-                restingMax);
+                router, new AuthHandler(webConfig::state, web, router), web, webConfig, idleTimeout, restingMax);
     }
 
     int connections() {

@@ -68,4 +68,9 @@ class LineEncoderTest {
     private static String encoded(LineFormat format, LoggingEvent event) {
         return new String(new LineEncoder(format).encode(event), StandardCharsets.UTF_8);
     }
+
+    @Test
+    void escapesAllControlCharacters() {
+        assertThat(encoded(new LogfmtLine(), event("a\u009b2J"))).contains("msg=\"a\\u009b2J\"");
+    }
 }

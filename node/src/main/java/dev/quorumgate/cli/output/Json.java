@@ -1,5 +1,6 @@
 package dev.quorumgate.cli.output;
 
+import dev.quorumgate.text.ControlCharacters;
 import java.io.StringWriter;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,7 @@ final class Json {
         try (JsonGenerator json = new JsonFactory().createGenerator(new Indented(), text)) {
             value(json, tree);
         }
-        return text.append('\n').toString();
+        return ControlCharacters.escape(text + "\n");
     }
 
     private static void value(JsonGenerator json, @Nullable Object value) {

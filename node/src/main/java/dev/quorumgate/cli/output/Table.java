@@ -1,5 +1,6 @@
 package dev.quorumgate.cli.output;
 
+import dev.quorumgate.text.ControlCharacters;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -64,15 +65,7 @@ final class Table {
 
     /** Texts from nodes and clients may contain anything, but must not control the terminal. */
     private static String shown(Cell cell) {
-        StringBuilder text = new StringBuilder();
-        cell.text().codePoints().forEach(each -> {
-            if (Character.isISOControl(each)) {
-                text.append(each == '\n' ? "\\n" : String.format("\\u%04x", each));
-            } else {
-                text.appendCodePoint(each);
-            }
-        });
-        return text.toString();
+        return ControlCharacters.escape(cell.text()).replace("\n", "\\n").replace("\t", "\\t");
     }
 
     private static int width(String text) {

@@ -18,6 +18,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Iterator;
 import picocli.CommandLine.Command;
@@ -87,6 +88,9 @@ public final class BackupSaveVerb extends OnlineVerb {
         Path unfinished = file.resolveSibling(own);
         long begun = System.nanoTime();
         try {
+            Files.deleteIfExists(unfinished);
+            Files.createFile(
+                    unfinished, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
             try (FileOutputStream out = new FileOutputStream(unfinished.toFile())) {
                 receive(endpoints, out);
                 out.getFD().sync();

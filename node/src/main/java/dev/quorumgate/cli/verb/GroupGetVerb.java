@@ -9,6 +9,7 @@ import dev.quorumgate.cli.output.Report;
 import dev.quorumgate.proto.admin.GetGroupReply;
 import dev.quorumgate.proto.admin.GetGroupRequest;
 import dev.quorumgate.proto.admin.GroupSummary;
+import dev.quorumgate.text.ControlCharacters;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -31,7 +32,7 @@ public final class GroupGetVerb extends OnlineVerb {
                         .addAllLabels(group.labels())
                         .build());
         if (format() == Format.TABLE) {
-            out().print(reply.getExposition());
+            out().print(ControlCharacters.escape(reply.getExposition()));
             out().flush();
             return ExitCode.DONE;
         }

@@ -2,16 +2,21 @@ package dev.quorumgate.http.auth;
 
 import dev.quorumgate.concurrent.Futures;
 import dev.quorumgate.config.NodeConfig;
+import dev.quorumgate.http.server.Exchange;
 import dev.quorumgate.http.server.PlainErrors;
 import dev.quorumgate.http.server.RequestBodies;
 import dev.quorumgate.http.server.Route;
+import dev.quorumgate.http.server.Router;
+import dev.quorumgate.tls.CertificateNames;
 import dev.quorumgate.webconfig.WebConfig;
 import dev.quorumgate.webconfig.WebConfigFile;
+import java.security.cert.X509Certificate;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
@@ -33,10 +38,12 @@ public final class AuthHandler extends Handler.Wrapper {
     private final Optional<RateLimiter> rateLimiter;
     private final Set<String> publicPaths;
     private final RequestBodies bodies;
+    private final FailedLogins failures;
 
     /** @param state the current web configuration; the rate limit stays as it is at the start */
-    public AuthHandler(Supplier<WebConfigFile.State> state, NodeConfig.Web web, RequestBodies bodies) {
-        this.bodies = bodies;
+    public AuthHandler(Supplier<WebConfigFile.State> state, NodeConfig.Web web, Router router) {
+        this.bodies = router.bodies();
+        this.failures = new FailedLogins(router.metrics());
         this.state = state;
         this.rateLimiter = state.get()
                 .config()
@@ -65,6 +72,9 @@ public final class AuthHandler extends Handler.Wrapper {
         }
         setHeaders(response, now.config());
         if (now.config().passwords().isEmpty()) {
+            if (now.config().verifiesClients()) {
+                request.setAttribute(Exchange.USER_NAMES, certificateNames(request));
+            }
             return super.handle(request, response, callback);
         }
         Optional<BasicCredentials> credentials =
@@ -72,7 +82,29 @@ public final class AuthHandler extends Handler.Wrapper {
         if (credentials.isEmpty()) {
             return unauthorized(request, response, callback);
         }
-        return decided(passwords.check(now.config().passwords(), credentials.get()), request, response, callback);
+        return decided(login(request, now.config(), credentials.get()), request, response, callback);
+    }
+
+    private CompletableFuture<Passwords.Verdict> login(
+            Request request, WebConfig config, BasicCredentials credentials) {
+        String address = Request.getRemoteAddr(request);
+        return passwords.check(config.passwords(), credentials, address).thenApply(verdict -> {
+            if (verdict == Passwords.Verdict.RIGHT) {
+                request.setAttribute(Exchange.USER_NAMES, new String[] {credentials.user()});
+            } else {
+                failures.add(Optional.of(credentials.user()).filter(config.passwords()::containsKey), address);
+            }
+            return verdict;
+        });
+    }
+
+    private static String[] certificateNames(Request request) {
+        EndPoint.SslSessionData tls =
+                request.getConnectionMetaData().getConnection().getEndPoint().getSslSessionData();
+        X509Certificate[] chain = tls == null ? null : tls.peerCertificates();
+        return chain == null || chain.length == 0
+                ? new String[0]
+                : CertificateNames.of(chain[0]).toArray(String[]::new);
     }
 
     @Override

@@ -15,8 +15,6 @@ import java.util.stream.Stream;
  * Refuses cross-site requests (CSRF), which a browser sends together with the user's password. Browsers ask in advance whether another site
  * may send DELETE or PUT, and this node never allows it; but they simply send a POST. Programs are not affected, because they do not send
  * the headers that are checked.
- *
- * <p>PUT and POST of a group are not checked, because the Pushgateway accepts them from any page. {@code /api/v2/push} is checked.
  */
 public final class CsrfCheck {
     private static final Set<String> OWN = Set.of("same-origin", "none");
@@ -38,6 +36,12 @@ public final class CsrfCheck {
             }
             return route.handle(exchange, path);
         };
+    }
+
+    /** For pushes, which the Pushgateway accepts from any page. Another site gains something only from the credentials of a user. */
+    public Route checkIfAuthenticated(Route route) {
+        Route checked = check(route);
+        return (exchange, path) -> (exchange.userNames().isEmpty() ? route : checked).handle(exchange, path);
     }
 
     public Resource.Endpoint check(Resource.Endpoint endpoint) {

@@ -8,6 +8,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -16,6 +19,7 @@ import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
@@ -24,29 +28,33 @@ import org.jspecify.annotations.Nullable;
  * Checks passwords against bcrypt hashes. By design, a check takes about 50 ms of a core. So only some of the cores do it, equal checks
  * share their result, and results are cached. Calls may overlap.
  *
- * <p>Guessing must not lock out users who know their password. Existing users are checked first, and each of them can have a limited number
- * of passwords waiting. Too many guesses at unknown users are refused without a check, after the time that a check would have taken.
+ * <p>Guessing must not lock out users who know their password. Existing users are checked first. Each user has a queue for each client address,
+ * and the queues take turns. Too many guesses at unknown users are refused without a check, after the time that a check would have taken.
  */
 final class Passwords implements AutoCloseable {
-    private static final int WAITING_OF_A_USER_MAX = 16;
-    private static final int WAITING_OF_NOBODY_MAX = 16;
+    private static final int QUEUE_MAX = 256;
+    private static final int QUEUE_OF_UNKNOWN_USERS_MAX = 16;
+
+    /** Beyond this number of waiting passwords, each queue takes only one. */
+    private static final int WAITING_MAX = 2000;
+
     private static final int KEPT_MAX = 1000;
 
     /** How long a check takes, until the first one was made. */
     private static final long FIRST_GUESS_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /** Not a possible user, since it has a colon. */
-    private static final String NOBODY = ":";
+    private static final String UNKNOWN_USERS = ":";
 
     private static final String MAC = "HmacSHA256";
 
     /** The hash for unknown users; the result of the check is ignored. */
-    private static final String NOBODYS_DIGEST = ".".repeat(53);
+    private static final String UNKNOWN_USER_DIGEST = ".".repeat(53);
 
     enum Verdict {
         RIGHT,
         WRONG,
-        /** Not checked: too many other passwords of this user wait to be. */
+        /** Not checked: too many other passwords of this user and address are waiting. */
         TOO_MANY
     }
 
@@ -96,8 +104,9 @@ final class Passwords implements AutoCloseable {
     private final AtomicLong asked = new AtomicLong();
     private volatile long lastNanos = FIRST_GUESS_NANOS;
     private final ConcurrentHashMap<Question, CompletableFuture<Verdict>> underWay = new ConcurrentHashMap<>();
-    /** How many passwords wait, by user; those of unknown users by {@link #NOBODY}. */
-    private final ConcurrentHashMap<String, Integer> waiting = new ConcurrentHashMap<>();
+    /** By user and address; unknown users share {@link #UNKNOWN_USERS}. Guarded by this instance. */
+    private final Map<String, Deque<Supplier<Waiting>>> queues = new HashMap<>();
+
     // Two caches, so that wrong guesses do not displace right passwords.
     private final Map<Question, Verdict> right = kept();
     private final Map<Question, Verdict> wrong = kept();
@@ -134,11 +143,11 @@ final class Passwords implements AutoCloseable {
      *
      * @param hashes by user
      */
-    CompletableFuture<Verdict> check(Map<String, Secret> hashes, BasicCredentials credentials) {
+    CompletableFuture<Verdict> check(Map<String, Secret> hashes, BasicCredentials credentials, String address) {
         Secret hash = hashes.get(credentials.user());
         boolean isKnown = hash != null;
         // The same work for unknown users: the time must not reveal which users exist.
-        String compared = hash != null ? hash.text() : nobodys(hashes);
+        String compared = hash != null ? hash.text() : unknownUserHash(hashes);
         Question question = question(credentials, compared);
         Verdict known = kept(question);
         if (known != null) {
@@ -149,20 +158,42 @@ final class Passwords implements AutoCloseable {
         if (others != null) {
             return others;
         }
-        String user = isKnown ? credentials.user() : NOBODY;
-        int before = waiting.merge(user, 1, Integer::sum) - 1;
-        Futures.whenDone(mine, (verdict, failure) -> {
-            underWay.remove(question);
-            waiting.computeIfPresent(user, (name, count) -> count == 1 ? null : count - 1);
-        });
-        if (before < (isKnown ? WAITING_OF_A_USER_MAX : WAITING_OF_NOBODY_MAX)) {
-            threads.execute(new Waiting(question, credentials.password(), compared, isKnown, mine));
-        } else if (isKnown) {
-            mine.complete(Verdict.TOO_MANY);
-        } else {
-            return mine.completeOnTimeout(Verdict.WRONG, lastNanos, TimeUnit.NANOSECONDS);
+        Futures.whenDone(mine, (verdict, failure) -> underWay.remove(question));
+        String queue = isKnown ? credentials.user() + ":" + address : UNKNOWN_USERS;
+        if (enqueue(queue, () -> new Waiting(question, credentials.password(), compared, isKnown, mine))) {
+            return mine;
         }
-        return mine;
+        return mine.completeOnTimeout(isKnown ? Verdict.TOO_MANY : Verdict.WRONG, lastNanos, TimeUnit.NANOSECONDS);
+    }
+
+    /** Returns false if the queue is full. Only the first check of a queue waits for a thread. */
+    private synchronized boolean enqueue(String name, Supplier<Waiting> check) {
+        Deque<Supplier<Waiting>> queue = queues.computeIfAbsent(name, any -> new ArrayDeque<>());
+        int room =
+                name.equals(UNKNOWN_USERS) ? QUEUE_OF_UNKNOWN_USERS_MAX : underWay.size() > WAITING_MAX ? 1 : QUEUE_MAX;
+        if (queue.size() >= room) {
+            return false;
+        }
+        queue.add(check);
+        if (queue.size() == 1) {
+            startFirst(name, queue);
+        }
+        return true;
+    }
+
+    private void startFirst(String name, Deque<Supplier<Waiting>> queue) {
+        Waiting first = queue.element().get();
+        Futures.whenDone(first.verdict, (verdict, failure) -> advance(name, queue));
+        threads.execute(first);
+    }
+
+    private synchronized void advance(String name, Deque<Supplier<Waiting>> queue) {
+        queue.remove();
+        if (queue.isEmpty() || threads.isShutdown()) {
+            queues.remove(name);
+        } else {
+            startFirst(name, queue);
+        }
     }
 
     @Override
@@ -206,12 +237,12 @@ final class Passwords implements AutoCloseable {
     }
 
     /** A hash that takes as long to check as the slowest of the existing ones. */
-    private static String nobodys(Map<String, Secret> hashes) {
+    private static String unknownUserHash(Map<String, Secret> hashes) {
         return "$2y$"
                 + hashes.values().stream()
                         .map(hash -> hash.text().substring(4, 6))
                         .max(String::compareTo)
-                        .orElse("10") + "$" + NOBODYS_DIGEST;
+                        .orElse("10") + "$" + UNKNOWN_USER_DIGEST;
     }
 
     private static Map<Question, Verdict> kept() {

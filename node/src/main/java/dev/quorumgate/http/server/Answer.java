@@ -1,5 +1,6 @@
 package dev.quorumgate.http.server;
 
+import dev.quorumgate.text.ControlCharacters;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -59,6 +60,6 @@ public final class Answer {
     /** Responds with an error as Go's {@code http.Error} does: the text and a line feed. */
     public static void error(HttpServletResponse response, int status, String text) throws IOException {
         response.setHeader("X-Content-Type-Options", "nosniff");
-        text(response, status, text + "\n");
+        text(response, status, ControlCharacters.escape(text) + "\n");
     }
 }

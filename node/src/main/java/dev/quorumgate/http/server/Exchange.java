@@ -4,6 +4,7 @@ import dev.quorumgate.concurrent.Futures;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -27,6 +28,9 @@ import org.eclipse.jetty.util.Callback;
  * @param errors how errors are written
  */
 public record Exchange(HttpServletRequest request, HttpServletResponse response, Executor pool, ErrorFormat errors) {
+    /** The attribute of a request that has its {@link #userNames}, as an array. */
+    public static final String USER_NAMES = "quorumgate.user";
+
     private static final int ABORT_SECONDS = 1;
 
     Exchange(HttpServletRequest request, HttpServletResponse response, Executor pool) {
@@ -72,6 +76,11 @@ public record Exchange(HttpServletRequest request, HttpServletResponse response,
     public Optional<String> authority() {
         return Optional.ofNullable(request.getHeader("Host"))
                 .or(() -> Optional.ofNullable(incoming().getHttpURI().getAuthority()));
+    }
+
+    /** The user of the password, or else the names in a verified client certificate; empty for an anonymous client. */
+    public List<String> userNames() {
+        return request.getAttribute(USER_NAMES) instanceof String[] names ? List.of(names) : List.of();
     }
 
     /** Address and port of the client. */

@@ -51,6 +51,10 @@ public final class Router {
         this.bodies = bodies;
     }
 
+    public NodeMetrics metrics() {
+        return metrics;
+    }
+
     public RequestBodies bodies() {
         return bodies;
     }

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Goal: checking passwords costs little for those who know theirs, and a bounded amount for those who guess. */
@@ -57,7 +58,7 @@ class PasswordsTest {
         String other = "$2y$07$" + "b".repeat(53);
 
         passwords
-                .check(Map.of("alice", new Secret(other)), credentials("alice", "right"))
+                .check(Map.of("alice", new Secret(other)), credentials("alice", "right"), "10.0.0.1")
                 .get();
 
         assertThat(compared).containsExactly(HASH, other);
@@ -79,20 +80,22 @@ class PasswordsTest {
     }
 
     @Test
-    void limitsConcurrentGuessesAndStillAcceptsKnownPasswords() throws Exception {
-        check("alice", "right").get();
+    void guessesDoNotLockOutTheRightPassword() throws Exception {
         slow = new CountDownLatch(1);
-        List<CompletableFuture<Passwords.Verdict>> guesses = new ArrayList<>();
-        for (int i = 0; i < 200; i++) {
-            guesses.add(check("alice", "guess " + i));
-        }
+        List<CompletableFuture<Passwords.Verdict>> guesses = IntStream.range(0, 300)
+                .mapToObj(i -> check("alice", "guess " + i))
+                .toList();
+        assertThat(guesses.get(299).get()).isEqualTo(Passwords.Verdict.TOO_MANY);
+        CompletableFuture<Passwords.Verdict> right = passwords.check(USERS, credentials("alice", "right"), "10.0.0.2");
+        CompletableFuture<Integer> checksUntilThen = right.thenApply(any -> compared.size());
 
-        assertThat(guesses.get(199).getNow(Passwords.Verdict.RIGHT)).isEqualTo(Passwords.Verdict.TOO_MANY);
-        assertThat(check("alice", "right").getNow(Passwords.Verdict.WRONG)).isEqualTo(Passwords.Verdict.RIGHT);
         slow.countDown();
+
         await().until(() -> guesses.stream().allMatch(CompletableFuture::isDone));
-        assertThat(compared).hasSizeLessThan(100);
-        assertThat(check("alice", "guess 199").get()).isEqualTo(Passwords.Verdict.WRONG);
+        assertThat(right.get()).isEqualTo(Passwords.Verdict.RIGHT);
+        assertThat(checksUntilThen.get()).isEqualTo(2);
+        slow = new CountDownLatch(1);
+        assertThat(check("alice", "right")).isCompletedWithValue(Passwords.Verdict.RIGHT);
     }
 
     @Test
@@ -119,9 +122,9 @@ class PasswordsTest {
         slow = new CountDownLatch(1);
         List<CompletableFuture<Passwords.Verdict>> guesses = new ArrayList<>();
         for (int i = 0; i < 200; i++) {
-            guesses.add(passwords.check(users, credentials("alice", "guess " + i)));
+            guesses.add(passwords.check(users, credentials("alice", "guess " + i), "10.0.0.1"));
         }
-        CompletableFuture<Passwords.Verdict> bob = passwords.check(users, credentials("bob", "right"));
+        CompletableFuture<Passwords.Verdict> bob = passwords.check(users, credentials("bob", "right"), "10.0.0.1");
         slow.countDown();
 
         assertThat(bob.get()).isEqualTo(Passwords.Verdict.RIGHT);
@@ -129,7 +132,7 @@ class PasswordsTest {
     }
 
     private CompletableFuture<Passwords.Verdict> check(String user, String password) {
-        return passwords.check(USERS, credentials(user, password));
+        return passwords.check(USERS, credentials(user, password), "10.0.0.1");
     }
 
     private static BasicCredentials credentials(String user, String password) {

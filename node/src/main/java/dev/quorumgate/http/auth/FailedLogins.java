@@ -1,0 +1,34 @@
+package dev.quorumgate.http.auth;
+
+import dev.quorumgate.telemetry.NodeMetrics;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Counts refused passwords, and warns about them at most once a minute. Calls may overlap. */
+final class FailedLogins {
+    private static final Logger logger = LoggerFactory.getLogger(FailedLogins.class);
+
+    private final RateLimiter warnings = new RateLimiter(Duration.ofMinutes(1), 1, System::nanoTime);
+    private final AtomicLong total = new AtomicLong();
+    private final NodeMetrics metrics;
+
+    FailedLogins(NodeMetrics metrics) {
+        this.metrics = metrics;
+    }
+
+    /** @param user empty if there is no such user, because people type passwords into that field */
+    void add(Optional<String> user, String address) {
+        metrics.countFailedLogin();
+        long count = total.incrementAndGet();
+        if (warnings.tryTake()) {
+            logger.atWarn()
+                    .addKeyValue("user", user.orElse("(unknown)"))
+                    .addKeyValue("source", address)
+                    .addKeyValue("total", count)
+                    .log("refused a password; this warning appears at most once a minute");
+        }
+    }
+}
