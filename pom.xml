@@ -57,6 +57,7 @@
     <jte.version>3.2.4</jte.version>
     <jte-maven-plugin.version>3.2.3</jte-maven-plugin.version>
     <commonmark.version>0.33.0</commonmark.version>
+    <java-diff-utils.version>4.18</java-diff-utils.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.6</logback.version>
     <jspecify.version>1.0.1</jspecify.version>
@@ -219,6 +220,11 @@
         <groupId>org.commonmark</groupId>
         <artifactId>commonmark-ext-heading-anchor</artifactId>
         <version>${commonmark.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.github.java-diff-utils</groupId>
+        <artifactId>java-diff-utils</artifactId>
+        <version>${java-diff-utils.version}</version>
       </dependency>
       <dependency>
         <groupId>org.xerial.snappy</groupId>

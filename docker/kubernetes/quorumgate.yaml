@@ -123,6 +123,8 @@ data:
     .else
       bind "${BALANCER}"
     .endif
+      # With this key, a push that HAProxy repeats is added only once to an aggregated group.
+      http-request set-header Idempotency-Key %[uuid()] unless { req.fhdr(Idempotency-Key) -m len gt 0 }
       use_backend ready if { nbsrv(ready) gt 0 }
       # During an election, no node is ready for a second or two. Nodes hold requests during that time, and HAProxy cannot. So it also
       # sends requests to nodes that are not ready, if none is.
@@ -302,7 +304,7 @@ spec:
         app.kubernetes.io/name: quorumgate-balancer
       annotations:
         # HAProxy reads this file only when it starts.
-        checksum/config: 32e399695b07bdae5c3da4553f3dbffcbe1d66be01363e035d7fb5279424fca9
+        checksum/config: acd3eaba0ab94a0044745469a98d5c5e2417d149c1e5d0c97f3ae1f101bf60a0
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false

@@ -7,7 +7,7 @@
 <p class="crumb"><a href="groups">← All groups</a></p>
 <div class="title">
 <h1>@template.labels(labels = group.row().labels(), most = 20000, search = "")</h1>
-@if(group.row().address().path().isPresent())
+@if(group.row().address().path().isPresent() && frame.mayDelete(group.row().key()))
 <button type="button" class="danger" data-script hidden data-delete="${group.row().address().path().get()}">Delete this group…</button>
 @endif
 </div>

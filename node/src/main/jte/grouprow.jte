@@ -12,6 +12,9 @@
 @template.refusal(frame = frame, failure = row.failure().get())
 @endif
 <ul class="values">
+@if(row.isExpired())
+<li>expired</li>
+@endif
 @for(var family : row.preview())
 !{var time = family.only().flatMap(family::time);}
 <li>${Format.label(family.name(), 80)} @if(time.isPresent())<b>@template.time(frame = frame, time = time.get())</b>@elseif(family.only().isPresent())<b>${family.only().get().value()}</b>@else(${Format.count(family.seriesCount())} series)@endif</li>
@@ -23,5 +26,5 @@
 </th>
 <td>@if(row.pushed().isPresent())@template.time(frame = frame, time = row.pushed().get())@else<span class="muted">never</span>@endif</td>
 <td class="n"><a class="details" href="${row.address().page()}">${Format.count(row.families(), "metric")}</a></td><td class="n wide">${Format.count(row.size().series())}</td><td class="n">${Format.bytes(row.size().bytes())}</td>
-<td class="act">@if(row.shortPath().isPresent())<button type="button" class="quiet danger" data-script hidden data-delete="${row.shortPath().get()}" aria-label="Delete ${row.title()}">Delete</button>@endif</td>
+<td class="act">@if(row.shortPath().isPresent() && frame.mayDelete(row.key()))<button type="button" class="quiet danger" data-script hidden data-delete="${row.shortPath().get()}" aria-label="Delete ${row.title()}">Delete</button>@endif</td>
 </tr>

@@ -31,7 +31,7 @@
 · <a class="bad" href="${filter.failingOnly()}">${Format.count(page.failing())} failing</a>
 @endif
 </p>
-@if(found.total() > 0 && !filter.isFailingOnly())
+@if(found.total() > 0 && page.hasRightToDelete() && !filter.isFailingOnly())
 @if(page.mayDelete())
 <button type="button" class="danger" data-script hidden data-delete-all="${page.deleting()}" data-count="${Long.toString(found.total())}">${found.total() == 1 ? "Delete this group" : "Delete all " + Format.count(found.total())}…</button>
 @elseif(!filter.showsAll())

@@ -24,7 +24,9 @@
 <li title="${time.help()}"><a href="${frame.prometheus().map(url -> time.graph(url, group.row())).orElse(null)}">${time.name()}</a> <b>${time.series().get(0).value()}</b></li>
 @endfor
 </ul>
-@if(group.families().isEmpty())
+@if(group.row().isExpired())
+<p class="empty">The metrics of this group have expired by a <a href="docs?page=docs/rules.md">rule</a>. The <a href="trash">trash</a> keeps them for up to a day.</p>
+@elseif(group.families().isEmpty())
 <p class="empty">There are no metrics in this group.</p>
 @endif
 @for(var family : group.families())

@@ -9,7 +9,7 @@
 @template.search(frame = frame, search = page.search())
 <div class="found">
 <p><strong>${Format.count(page.groups(), "deleted group")}</strong> can be restored</p>
-@if(page.paging().total() > 1)
+@if(page.paging().total() > 1 && page.mayRestoreAll())
 <button type="button" data-script hidden data-restore-all="${page.restoring("")}" data-count="${Long.toString(page.groups())}">Restore all ${Format.count(page.groups())}…</button>
 @endif
 </div>
@@ -32,12 +32,12 @@
 </th>
 <td>@template.time(frame = frame, time = row.time())</td>
 <td data-label="Id" class="n">${row.id()}</td>
-<td class="act"><button type="button" data-script hidden data-restore="${page.restoring(row.id())}">Restore ${Format.count(row.groups(), "group")}</button></td>
+<td class="act">@if(row.restorable() > 0)<button type="button" data-script hidden data-restore="${page.restoring(row.id())}">Restore ${Format.count(row.restorable(), "group")}</button>@endif</td>
 </tr>
 @endfor
 </tbody>
 </table>
 @template.paging(paging = page.paging(), address = Links.to("trash", "q", page.search()))
 @endif
-<p class="note">Deleted groups stay here for 24 hours, as long as there is room. They come back with their old push times. In a shell: <code>quorumgate group restore</code>.</p>
+<p class="note">Deleted and expired groups stay here for 24 hours, as long as there is room. They come back with their old push times. In a shell: <code>quorumgate group restore</code>.</p>
 `)

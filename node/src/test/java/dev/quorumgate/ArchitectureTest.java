@@ -41,7 +41,23 @@ class ArchitectureTest {
                 arguments("text", List.of()),
                 // RE2J: linear time, and its own tables of Unicode, so that a pattern matches alike on every Java
                 // version.
-                arguments("groups", List.of("..model..", "..tree..", "com.google.re2j..")),
+                arguments("groups", List.of("..model..", "..tree..", "..aggregate..", "com.google.re2j..")),
+                // Stored values are messages of the client model.
+                arguments("aggregate", List.of("..model..", "..proto.client..", "com.google.protobuf..")),
+                arguments("yaml", List.of("..config..", "org.yaml.snakeyaml..")),
+                arguments("audit", List.of("..model..", "..groups..", "..concurrent..", "org.slf4j..")),
+                arguments(
+                        "rules",
+                        List.of(
+                                "..model..",
+                                "..tree..",
+                                "..groups..",
+                                "..aggregate..",
+                                "..api..",
+                                "..config..",
+                                "dev.quorumgate.yaml..",
+                                "org.slf4j..")),
+                arguments("codec", List.of("..groups..", "..aggregate..", "..proto.log..", "com.google.protobuf..")),
                 arguments(
                         "exposition",
                         List.of(
@@ -56,6 +72,8 @@ class ArchitectureTest {
                 arguments(
                         "store",
                         List.of(
+                                "..codec..",
+                                "..proto.log..",
                                 "..tree..",
                                 "..model..",
                                 "..groups..",
@@ -93,6 +111,7 @@ class ArchitectureTest {
                 arguments(
                         "raft",
                         List.of(
+                                "..codec..",
                                 "..model..",
                                 "..groups..",
                                 "..tree..",
@@ -124,6 +143,10 @@ class ArchitectureTest {
                 arguments(
                         "admin",
                         List.of(
+                                "..audit..",
+                                "..rules..",
+                                "..tls..",
+                                "javax.net.ssl..",
                                 "..model..",
                                 "..jobs..",
                                 "..tree..",
@@ -166,11 +189,13 @@ class ArchitectureTest {
                                 "io.grpc..",
                                 "javax.net.ssl..",
                                 "picocli..",
+                                "com.github.difflib..",
                                 "tools.jackson.core..",
                                 "org.yaml.snakeyaml..")),
                 arguments(
                         "telemetry",
                         List.of(
+                                "..groups..",
                                 "..model..",
                                 "..cluster..",
                                 "..proto.admin..",
@@ -224,12 +249,13 @@ class ArchitectureTest {
                                 "..tls..",
                                 "..concurrent..",
                                 "javax.net.ssl..",
-                                "org.yaml.snakeyaml..",
+                                "dev.quorumgate.yaml..",
                                 "org.slf4j..")),
                 arguments("logging", List.of("..config..", "ch.qos.logback..", "org.slf4j..")),
                 arguments(
                         "http",
                         List.of(
+                                "..audit..",
                                 "..text..",
                                 "..model..",
                                 "..jobs..",
@@ -277,7 +303,7 @@ class ArchitectureTest {
     @Test
     void stateMachineCodeIsDeterministic() {
         noClasses()
-                .that(resideInAnyPackage("..model..", "..groups..", "..tree.."))
+                .that(resideInAnyPackage("..model..", "..groups..", "..aggregate..", "..tree.."))
                 .should()
                 .dependOnClassesThat(
                         resideInAnyPackage("java.io..", "java.nio.file..", "java.net..", "java.util.concurrent.locks..")

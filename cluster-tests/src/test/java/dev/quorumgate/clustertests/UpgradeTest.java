@@ -99,7 +99,7 @@ class UpgradeTest {
         assertThat(node.log().lines())
                 .anySatisfy(line -> assertThat(line)
                         .contains("this node stops: cannot apply log entry ")
-                        .contains("has format 99, this node reads up to 5; upgrade it, its data is intact"));
+                        .contains("has format 99, this node reads up to 6; upgrade it, its data is intact"));
     }
 
     @Test
@@ -111,7 +111,7 @@ class UpgradeTest {
         node.start();
 
         assertRefuses(
-                node, "the store in '", "has format 99, this program reads up to 2; upgrade it, the data is intact");
+                node, "the store in '", "has format 99, this program reads up to 3; upgrade it, the data is intact");
         assertThat(node.log().lines()).last().asString().doesNotContain("damaged", "copy its newest folder");
     }
 

@@ -5,6 +5,8 @@ import dev.quorumgate.cluster.ClusterAdmin;
 import dev.quorumgate.cluster.Membership;
 import dev.quorumgate.proto.admin.AddMemberRequest;
 import dev.quorumgate.proto.admin.AdminServiceGrpc;
+import dev.quorumgate.proto.admin.ApplyRulesReply;
+import dev.quorumgate.proto.admin.ApplyRulesRequest;
 import dev.quorumgate.proto.admin.BackupPart;
 import dev.quorumgate.proto.admin.ClearAlarmsReply;
 import dev.quorumgate.proto.admin.ClearAlarmsRequest;
@@ -16,6 +18,8 @@ import dev.quorumgate.proto.admin.DiagnoseReply;
 import dev.quorumgate.proto.admin.DiagnoseRequest;
 import dev.quorumgate.proto.admin.GetGroupReply;
 import dev.quorumgate.proto.admin.GetGroupRequest;
+import dev.quorumgate.proto.admin.GetRulesReply;
+import dev.quorumgate.proto.admin.GetRulesRequest;
 import dev.quorumgate.proto.admin.GroupSummary;
 import dev.quorumgate.proto.admin.HealthReply;
 import dev.quorumgate.proto.admin.HealthRequest;
@@ -86,6 +90,7 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase i
     private final GroupCalls groups;
     private final TrashCalls trash;
     private final JobCalls jobs;
+    private final RulesCalls rules;
     private final PushCalls pushes;
     private final TopCalls top;
     private final BackupCalls backups;
@@ -119,6 +124,7 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase i
         groups = new GroupCalls(admin, access);
         trash = new TrashCalls(access);
         jobs = new JobCalls(admin, access.reader());
+        rules = new RulesCalls(access);
         pushes = new PushCalls(access);
         top = new TopCalls(admin, access, new RefusedJobs(admin, forwarding, refusals));
         backups = new BackupCalls(backupSource);
@@ -135,6 +141,7 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase i
         return ServerInterceptors.intercept(
                 this,
                 new Deadlines(longer, clock),
+                new Operators(),
                 new SingleHop(() -> admin.self().id().toString()));
     }
 
@@ -258,6 +265,16 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase i
                         out);
             }
         });
+    }
+
+    @Override
+    public void getRules(GetRulesRequest request, StreamObserver<GetRulesReply> observer) {
+        budget.answer(observer, rules::get);
+    }
+
+    @Override
+    public void applyRules(ApplyRulesRequest request, StreamObserver<ApplyRulesReply> observer) {
+        budget.answer(observer, deadline -> rules.apply(request, deadline));
     }
 
     @Override

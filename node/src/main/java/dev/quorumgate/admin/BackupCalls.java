@@ -1,5 +1,6 @@
 package dev.quorumgate.admin;
 
+import dev.quorumgate.audit.AuditLog;
 import dev.quorumgate.cluster.BackupSource;
 import dev.quorumgate.cluster.NodeException;
 import dev.quorumgate.proto.admin.BackupPart;
@@ -13,6 +14,8 @@ import org.slf4j.LoggerFactory;
 /** Sends backups of this node, one at a time: each reads all of the store. */
 final class BackupCalls {
     private static final Logger logger = LoggerFactory.getLogger(BackupCalls.class);
+
+    private static final AuditLog.Action BACKUP = new AuditLog.Action("backup", "all groups");
 
     private final BackupSource source;
     private final Semaphore turn = new Semaphore(1);
@@ -30,9 +33,14 @@ final class BackupCalls {
         }
         try {
             PartStream parts = new PartStream(out);
-            source.writeTo(parts, allowStale);
+            long groups = source.writeTo(parts, allowStale);
             parts.flush();
+            AuditLog.write(Operators.current(), BACKUP, AuditLog.DONE, groups);
+        } catch (FlowControlledStream.NobodyListensException e) {
+            AuditLog.write(Operators.current(), BACKUP, AuditLog.UNKNOWN, 0);
+            throw e;
         } catch (IOException e) {
+            AuditLog.write(Operators.current(), BACKUP, AuditLog.UNKNOWN, 0);
             logger.warn("a backup was aborted: {}", e.getMessage());
             throw Status.UNAVAILABLE
                     .withDescription(e.getMessage())

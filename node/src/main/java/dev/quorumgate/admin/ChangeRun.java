@@ -1,9 +1,12 @@
 package dev.quorumgate.admin;
 
+import dev.quorumgate.audit.Actor;
+import dev.quorumgate.audit.AuditLog;
 import dev.quorumgate.cluster.Configuration;
 import dev.quorumgate.cluster.Member;
 import dev.quorumgate.cluster.Membership;
 import dev.quorumgate.cluster.Membership.ChangeProgress;
+import dev.quorumgate.concurrent.Futures;
 import dev.quorumgate.proto.admin.MemberProgress;
 import dev.quorumgate.rpc.FlowControlledStream;
 import java.util.concurrent.CompletableFuture;
@@ -11,6 +14,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Changes the members and reports the progress to the caller. The change continues if the caller disconnects. */
@@ -33,7 +37,7 @@ final class ChangeRun {
             FlowControlledStream<MemberProgress> out)
             throws Exception {
         AtomicReference<@Nullable ChangeProgress> latest = new AtomicReference<>();
-        CompletableFuture<Long> changed = membership.change(from, to, why, latest::set);
+        CompletableFuture<Long> changed = start(from, to, why, latest::set);
         while (!isDone(changed)) {
             ChangeProgress now = latest.getAndSet(null);
             if (now != null) {
@@ -44,6 +48,20 @@ final class ChangeRun {
             }
         }
         return deadline.await(changed); // throws the reason of a failure
+    }
+
+    /** Starts a change, and writes its result to the audit log. */
+    CompletableFuture<Long> start(Configuration from, Configuration to, String why, Consumer<ChangeProgress> progress) {
+        Actor operator = Operators.current();
+        CompletableFuture<Long> changed = membership.change(from, to, why, progress);
+        Futures.whenDone(
+                changed,
+                (index, failure) -> AuditLog.write(
+                        operator,
+                        new AuditLog.Action("members", why),
+                        failure == null ? AuditLog.DONE : AuditLog.UNKNOWN,
+                        to.all().size()));
+        return changed;
     }
 
     private static void send(MemberProgress progress, FlowControlledStream<MemberProgress> out)

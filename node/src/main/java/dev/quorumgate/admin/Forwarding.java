@@ -134,7 +134,7 @@ final class Forwarding {
 
     private Channel channel(Member member) {
         return SingleHop.marking(
-                channels.to(member.adminAddress()),
+                Operators.naming(channels.to(member.adminAddress())),
                 admin.self().id().toString(),
                 member.id().toString());
     }

@@ -1,9 +1,16 @@
 package dev.quorumgate.admin;
 
+import dev.quorumgate.audit.Actor;
+import dev.quorumgate.audit.AuditLog;
 import dev.quorumgate.exposition.NameRules;
+import dev.quorumgate.groups.Command;
 import dev.quorumgate.groups.CommandLog;
 import dev.quorumgate.groups.GroupsReader;
+import dev.quorumgate.groups.Outcome;
 import dev.quorumgate.groups.PushRules;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ForkJoinPool;
+import java.util.function.Predicate;
 
 /**
  * Access to groups, with the settings of this node.
@@ -11,5 +18,17 @@ import dev.quorumgate.groups.PushRules;
  * @param names that metrics and labels may have
  * @param rules for pushes
  * @param bodyBytesMax size limit of a push
+ * @param canLogIn whether HTTP clients of this node can have a user name
  */
-public record GroupAccess(GroupsReader reader, CommandLog log, NameRules names, PushRules rules, int bodyBytesMax) {}
+public record GroupAccess(
+        GroupsReader reader,
+        CommandLog log,
+        NameRules names,
+        PushRules rules,
+        int bodyBytesMax,
+        Predicate<String> canLogIn) {
+    /** Appends a command, and writes it to the audit log. */
+    CompletableFuture<Outcome> append(Actor operator, Command command) {
+        return AuditLog.watch(operator, command, log.append(command), ForkJoinPool.commonPool());
+    }
+}

@@ -35,12 +35,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Reads and deletes groups. Like over HTTP, every node can do that. */
 final class GroupCalls {
-    private static final Logger logger = LoggerFactory.getLogger(GroupCalls.class);
 
     private static final int LIMIT = 100;
     private static final int LIMIT_MAX = 100_000;
@@ -94,8 +91,8 @@ final class GroupCalls {
         }
         OptionalLong expected =
                 request.hasExpectedCount() ? OptionalLong.of(request.getExpectedCount()) : OptionalLong.empty();
-        Outcome outcome = deadline.await(
-                groups.log().append(new Command.DeleteMatching(selector, expected, Selection.STEPS_MAX)));
+        Outcome outcome = deadline.await(groups.append(
+                Operators.current(), new Command.DeleteMatching(selector, expected, Selection.STEPS_MAX)));
         if (outcome instanceof Outcome.UnexpectedCount unexpected) {
             throw new RefusedException(
                     unexpected.matching() + " groups match, which is not the expected count; nothing was deleted",
@@ -107,10 +104,6 @@ final class GroupCalls {
             throw Errors.invalid(rejected.reason());
         }
         long deleted = outcome instanceof Outcome.Accepted accepted ? accepted.deletedGroups() : 0;
-        logger.atInfo()
-                .addKeyValue("selector", selector)
-                .addKeyValue("groups", deleted)
-                .log("deleted groups");
         return reply.setGroups(deleted)
                 .setNotRestorable(Hint.NotRestorable.in(outcome))
                 .build();
@@ -132,9 +125,8 @@ final class GroupCalls {
                     "use --cluster-id=ID; 'quorumgate status' shows the id",
                     false);
         }
-        Outcome outcome = deadline.await(groups.log().append(new Command.Wipe()));
+        Outcome outcome = deadline.await(groups.append(Operators.current(), new Command.Wipe()));
         long deleted = outcome instanceof Outcome.Accepted accepted ? accepted.deletedGroups() : 0;
-        logger.atWarn().addKeyValue("groups", deleted).log("wiped: all groups are deleted");
         return reply.setGroups(deleted)
                 .setNotRestorable(Hint.NotRestorable.in(outcome))
                 .build();
@@ -162,6 +154,7 @@ final class GroupCalls {
                 .setFamilies(group.familyNames().size())
                 .setSeries(size.series())
                 .setBytes(size.bytes())
+                .setExpired(group.isExpired())
                 .build();
     }
 

@@ -22,7 +22,7 @@ import java.util.Optional;
 /** Adds, promotes and removes members. Runs on the leader. */
 final class MembershipCalls {
     private final ClusterAdmin admin;
-    private final Membership membership;
+
     private final NewNodes newNodes;
     private final ChangeRun changes;
     private final ReplaceCall replacing;
@@ -30,7 +30,6 @@ final class MembershipCalls {
     /** @param flags TLS flags for the command that starts a new node */
     MembershipCalls(ClusterAdmin admin, Membership membership, List<String> flags) {
         this.admin = admin;
-        this.membership = membership;
         this.newNodes = new NewNodes(membership, flags);
         this.changes = new ChangeRun(membership);
         this.replacing = new ReplaceCall(admin, membership, newNodes);
@@ -111,7 +110,7 @@ final class MembershipCalls {
             boolean isDryRun,
             CallDeadline deadline)
             throws Exception {
-        long index = isDryRun ? from.index() : deadline.await(membership.change(from, to, why, progress -> {}));
+        long index = isDryRun ? from.index() : deadline.await(changes.start(from, to, why, progress -> {}));
         return reply(index)
                 .setQuorum(Quorums.message(quorum))
                 .setNote(quorum.note().orElse(""))

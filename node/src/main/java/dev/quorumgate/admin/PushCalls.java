@@ -1,5 +1,6 @@
 package dev.quorumgate.admin;
 
+import dev.quorumgate.api.Rejections;
 import dev.quorumgate.exposition.BodyTooLargeException;
 import dev.quorumgate.exposition.MalformedPushException;
 import dev.quorumgate.exposition.push.PushBody;
@@ -54,7 +55,7 @@ final class PushCalls {
                         .get(0)
                 : deadline.await(groups.log().append(command));
         if (outcome instanceof Outcome.Rejected rejected) {
-            return refused(reply, REFUSED, Outcome.Rejected.WORDS + ": " + rejected.reason());
+            return refused(reply, Rejections.status(rejected), Rejections.text(rejected));
         }
         return reply.setStatus(OK)
                 .setPushedSince(Hint.isGiven(Hint.PushedSince.class, outcome))

@@ -3,6 +3,7 @@ package dev.quorumgate.admin;
 import dev.quorumgate.api.InvalidParameterException;
 import dev.quorumgate.api.Search;
 import dev.quorumgate.api.TrashQuery;
+import dev.quorumgate.audit.Actor;
 import dev.quorumgate.groups.Outcome;
 import dev.quorumgate.groups.RestoreCommands;
 import dev.quorumgate.proto.admin.ListDeletionsReply;
@@ -11,12 +12,9 @@ import dev.quorumgate.proto.admin.RestoreGroupsRequest;
 import dev.quorumgate.proto.admin.TrashFilter;
 import java.time.Instant;
 import java.util.OptionalLong;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Lists and restores deleted groups. */
 final class TrashCalls {
-    private static final Logger logger = LoggerFactory.getLogger(TrashCalls.class);
 
     private final GroupAccess groups;
 
@@ -45,12 +43,9 @@ final class TrashCalls {
                     "select groups with --deletion, --match, --since or --all; --dry-run lists the deletions");
         }
         TrashQuery.Found found = find(query, deadline);
-        Outcome.Restored result =
-                deadline.await(RestoreCommands.run(found.groups(), groups.rules(), groups.log()::append));
-        logger.atInfo()
-                .addKeyValue("groups", result.groups())
-                .addKeyValue("skipped", result.skipped())
-                .log("restored groups");
+        Actor operator = Operators.current();
+        Outcome.Restored result = deadline.await(
+                RestoreCommands.run(found.groups(), groups.rules(), command -> groups.append(operator, command)));
         return RestoreGroupsReply.newBuilder()
                 .setRestored(result.groups())
                 .setPushedAgain(found.pushedAgain())

@@ -142,6 +142,9 @@ public final class GroupsV2 {
         json.writeNumberProperty("family_count", group.familyNames().size());
         json.writeNumberProperty("series_count", size.series());
         json.writeNumberProperty("bytes", size.bytes());
+        if (group.isExpired()) {
+            json.writeBooleanProperty("expired", true);
+        }
     }
 
     private void write(GroupFamily held, boolean values) {

@@ -30,6 +30,7 @@ import dev.quorumgate.telemetry.BuildInfo;
 import dev.quorumgate.telemetry.NodeInfo;
 import dev.quorumgate.telemetry.NodeMetrics;
 import dev.quorumgate.telemetry.RefusalLog;
+import dev.quorumgate.telemetry.RuleMetrics;
 import dev.quorumgate.tls.MutualTls;
 import dev.quorumgate.webconfig.WebConfigFile;
 import io.grpc.ServerServiceDefinition;
@@ -129,13 +130,13 @@ final class NodeAssembly implements Closeable {
         supervisor.readiness().askAlso(commands.claim()::refusal);
         NodeAdmin admin = parts.opened("node admin", nodeAdmin(own, bootstrap, node, client));
         NodeMetrics metrics = metrics(identity, node);
+        RuleMetrics ruleMetrics = metrics.showRules(node::latest);
         metrics.showCertificates(() -> certificateEnds(tls, webConfig));
         NodeApi api = api(identity, node, commands, metrics, admin);
         PeerEndpoint peers = parts.opened(
                 "peer service", new PeerEndpoint(own::clusterId, handshake, node, admin::reportAt, alarms));
-        AdminEndpoint operators = parts.opened(
-                "admin service",
-                adminEndpoint(admin, channels, api, node, commands, new HostDiagnosticsCollector(config, webConfig)));
+        AdminEndpoint operators =
+                parts.opened("admin service", adminEndpoint(admin, channels, api, node, commands, webConfig));
         RpcServer rpc = parts.opened(
                 "admin port",
                 startRpcServer(
@@ -160,6 +161,7 @@ final class NodeAssembly implements Closeable {
                 this::showWaiting);
         awaitFirstRead(node);
         handshake.confirmed();
+        parts.opened("expiry", NodeExpiry.start(node, commands, ruleMetrics));
         if (!config.scrape().maxStaleness().isZero()) {
             parts.opened("freshness", keepConfirming(node, config.scrape().maxStaleness()));
         }
@@ -253,7 +255,7 @@ final class NodeAssembly implements Closeable {
             NodeApi api,
             RaftNode node,
             ClaimedLog commands,
-            HostDiagnosticsCollector surroundings) {
+            WebConfigFile webConfig) {
         NodeBackups backups =
                 new NodeBackups(admin.self().name(), build.version(), node, Clock.systemUTC(), alarms::damaged);
         alarms.checkSnapshotsBy(backups::isReadable);
@@ -266,10 +268,11 @@ final class NodeAssembly implements Closeable {
                         commands,
                         api.names(),
                         api.pushRules(),
-                        config.push().bodyBytesMax()),
+                        config.push().bodyBytesMax(),
+                        user -> webConfig.state().config().canLogIn(user)),
                 refusals.tally(),
                 backups,
-                surroundings,
+                new HostDiagnosticsCollector(config, webConfig),
                 NodeTls.flagsOfNewNodes(config.cluster()));
     }
 

@@ -67,7 +67,7 @@ final class NodeBackups implements BackupSource {
     }
 
     @Override
-    public void writeTo(OutputStream out, boolean allowStale) throws NodeException, IOException, InterruptedException {
+    public long writeTo(OutputStream out, boolean allowStale) throws NodeException, IOException, InterruptedException {
         if (!allowStale) {
             awaitEverythingAcknowledged();
         }
@@ -85,7 +85,8 @@ final class NodeBackups implements BackupSource {
                     .addKeyValue(
                             "millis",
                             Duration.ofNanos(System.nanoTime() - begun).toMillis())
-                    .log("gave a backup");
+                    .log("read a snapshot for a backup or a check");
+            return snapshot.groups();
         } catch (CorruptStoreException e) {
             damage.accept(String.valueOf(e.getMessage()));
             throw e;

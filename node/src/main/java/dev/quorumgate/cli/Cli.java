@@ -28,6 +28,9 @@ import dev.quorumgate.cli.verb.MemberReplaceVerb;
 import dev.quorumgate.cli.verb.PushVerb;
 import dev.quorumgate.cli.verb.RecoverApplyVerb;
 import dev.quorumgate.cli.verb.RecoverPlanVerb;
+import dev.quorumgate.cli.verb.RulesApplyVerb;
+import dev.quorumgate.cli.verb.RulesDiffVerb;
+import dev.quorumgate.cli.verb.RulesGetVerb;
 import dev.quorumgate.cli.verb.SnapshotCreateVerb;
 import dev.quorumgate.cli.verb.StatusVerb;
 import dev.quorumgate.cli.verb.TopVerb;
@@ -63,6 +66,7 @@ public final class Cli {
             "alarm",
             "job",
             "group",
+            "rules",
             "push",
             "import",
             "wipe",
@@ -153,6 +157,11 @@ public final class Cli {
                                 new GroupGetVerb(),
                                 new GroupDeleteVerb(),
                                 new GroupRestoreVerb()));
+            case "rules" ->
+                VerbGroup.of(
+                        name,
+                        "Manage expiry, limits, aggregation and access.",
+                        List.of(new RulesGetVerb(), new RulesDiffVerb(), new RulesApplyVerb()));
             case "push" -> new CommandLine(new PushVerb());
             case "wipe" -> new CommandLine(new WipeVerb());
             case "top" -> new CommandLine(new TopVerb());

@@ -11,8 +11,9 @@ public interface BackupSource {
      *
      * @param allowStale whether to use the data of this node, which may lack pushes that others have acknowledged; otherwise
      *     the backup has everything that was acknowledged before this call
+     * @return the number of groups
      * @throws NoQuorumException if no majority confirms what was acknowledged
      * @throws IOException if {@code out} fails, or this node cannot read its own data; the message says which
      */
-    void writeTo(OutputStream out, boolean allowStale) throws NodeException, IOException, InterruptedException;
+    long writeTo(OutputStream out, boolean allowStale) throws NodeException, IOException, InterruptedException;
 }

@@ -6,11 +6,13 @@ import dev.quorumgate.proto.admin.StatusReply;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /**
  * The reports of all members, and the reasons why some are missing. The members are those of the newest configuration that any of
@@ -217,5 +219,13 @@ public record ClusterView(Configuration configuration, Map<NodeId, NodeReport> r
                 .ifPresent(follower ->
                         row.setLagEntries(follower.getLagEntries()).setLastContactMillis(follower.getSilenceMillis()));
         return row.build();
+    }
+
+    /** Returns the same reports with only some of the refused pushes. */
+    public ClusterView withRefusedPushes(Predicate<RefusedPush> isKept) {
+        Map<NodeId, NodeReport> narrowed = new LinkedHashMap<>(reports);
+        narrowed.replaceAll((id, report) -> report.withRefusedPushes(
+                report.refusedPushes().stream().filter(isKept).toList()));
+        return new ClusterView(configuration, narrowed, silent);
     }
 }

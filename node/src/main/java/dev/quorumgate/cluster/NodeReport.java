@@ -139,6 +139,7 @@ public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
 
     public NodeReport withRefusedPushes(List<RefusedPush> pushes) {
         return new NodeReport(message.toBuilder()
+                .clearRefusedPushes()
                 .addAllRefusedPushes(pushes.stream().map(RefusedPush::toMessage).toList())
                 .build());
     }

@@ -11,16 +11,40 @@ import java.util.OptionalLong;
  * @param commands applied in this order, as a whole
  * @param format of the entry, which selects the rules; older versions must get the same results from the formats that they read
  * @param trashBytesMax room for deleted groups; empty for as much as they take now
+ * @param origins the parts of the commands, in their order; empty for a trial
  */
-public record Batch(long index, long proposedAtNanos, List<Command> commands, int format, OptionalLong trashBytesMax) {
+public record Batch(
+        long index,
+        long proposedAtNanos,
+        List<Command> commands,
+        int format,
+        OptionalLong trashBytesMax,
+        List<Origin> origins) {
     /** The first format in which untyped families fit counters and gauges of the same name. */
     public static final int UNTYPED_FITS_FORMAT = 4;
 
     /** The first format that keeps a {@link History}. */
     public static final int HISTORY_FORMAT = 5;
 
+    /** The first format with {@link Rules}. */
+    public static final int RULES_FORMAT = 6;
+
+    /**
+     * Consecutive commands that one node has sent together.
+     *
+     * @param sender differs after each start of that node
+     * @param callId grows, and stays the same if the commands are sent again
+     */
+    public record Origin(String sender, long callId, int commands) {}
+
     public Batch {
         commands = List.copyOf(commands);
+        origins = List.copyOf(origins);
+    }
+
+    /** Creates a batch without origins. */
+    public Batch(long index, long proposedAtNanos, List<Command> commands, int format, OptionalLong trashBytesMax) {
+        this(index, proposedAtNanos, commands, format, trashBytesMax, List.of());
     }
 
     /** Creates a batch that the current rules apply to, without a limit on the trash. */

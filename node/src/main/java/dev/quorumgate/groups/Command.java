@@ -6,6 +6,7 @@ import dev.quorumgate.model.Utf16;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.UUID;
 
 /**
  * One replicated write. It has every input of {@link Groups#apply} except the time, which is in the batch. So the result is the
@@ -32,6 +33,12 @@ public sealed interface Command {
         R wipe(Wipe wipe);
 
         R restore(Restore restore);
+
+        R setRules(SetRules change);
+
+        R expire(Expire expire);
+
+        R request(Request request);
     }
 
     /**
@@ -171,6 +178,47 @@ public sealed interface Command {
         @Override
         public <R> R match(Cases<R> cases) {
             return cases.restore(this);
+        }
+    }
+
+    /** Replaces the rules. */
+    record SetRules(Rules rules) implements Command {
+        @Override
+        public <R> R match(Cases<R> cases) {
+            return cases.setRules(this);
+        }
+    }
+
+    /**
+     * Advances the {@link ExpiryClock}, and expires those of these groups that are due then.
+     *
+     * @param clockNanos the reading that the leader saw; at another one the clock stays, so that no time counts twice
+     */
+    record Expire(long clockNanos, long elapsedNanos, List<GroupingKey> keys) implements Command {
+        public Expire {
+            keys = List.copyOf(keys);
+        }
+
+        @Override
+        public <R> R match(Cases<R> cases) {
+            return cases.expire(this);
+        }
+    }
+
+    /**
+     * A command of an HTTP client. Its rights are checked when it is applied, so a node that lags behind cannot use outdated rules.
+     *
+     * @param userNames the names of the client; none if it is anonymous
+     * @param idempotencyKey a hash of the key that the client sent
+     */
+    record Request(Command command, List<String> userNames, Optional<UUID> idempotencyKey) implements Command {
+        public Request {
+            userNames = List.copyOf(userNames);
+        }
+
+        @Override
+        public <R> R match(Cases<R> cases) {
+            return cases.request(this);
         }
     }
 }

@@ -4,6 +4,7 @@ import dev.quorumgate.model.GroupingKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +16,13 @@ final class CommandExecutor implements Command.Cases<Outcome> {
     private final GroupsDelta delta;
     private final HistoryDelta history;
     private final long timeNanos;
+    private final PushExecutor pushes;
     private long sequence;
+
+    /** These belong to the client of the current command. */
+    private Permissions client = Permissions.ALL;
+
+    private Optional<UUID> idempotencyKey = Optional.empty();
 
     /**
      * @param sequence number of commands that were applied before
@@ -26,6 +33,7 @@ final class CommandExecutor implements Command.Cases<Outcome> {
         this.history = history;
         this.sequence = sequence;
         this.timeNanos = timeNanos;
+        this.pushes = new PushExecutor(delta, history, timeNanos);
     }
 
     /** Returns the number of applied commands, including earlier ones. Each push of a group of pushes counts. */
@@ -33,50 +41,70 @@ final class CommandExecutor implements Command.Cases<Outcome> {
         return sequence;
     }
 
-    Outcome apply(Command command) {
-        sequence++;
+    List<Outcome> applyAll(Batch batch) {
+        if (batch.origins().isEmpty()) {
+            return applyEach(batch.commands());
+        }
+        List<Outcome> outcomes = new ArrayList<>(batch.commands().size());
+        for (Batch.Origin origin : batch.origins()) {
+            List<Command> commands = batch.commands().subList(outcomes.size(), outcomes.size() + origin.commands());
+            outcomes.addAll(history.batches().outcomesOf(origin).orElseGet(() -> applyFirstTime(origin, commands)));
+        }
+        return outcomes;
+    }
+
+    private List<Outcome> applyFirstTime(Batch.Origin origin, List<Command> commands) {
+        List<Outcome> outcomes = applyEach(commands);
+        if (delta.rules().document().aggregates() && !commands.isEmpty()) {
+            history.applied(origin, outcomes, sequence);
+        }
+        return outcomes;
+    }
+
+    private List<Outcome> applyEach(List<Command> commands) {
+        List<Outcome> outcomes = new ArrayList<>(commands.size());
+        for (Command command : commands) {
+            sequence++;
+            client = Permissions.ALL;
+            idempotencyKey = Optional.empty();
+            outcomes.add(execute(command));
+        }
+        return outcomes;
+    }
+
+    private Outcome execute(Command command) {
         delta.limitComparisons(command instanceof Command.Push || command instanceof Command.PushGroups);
         return command.match(this);
     }
 
     @Override
+    public Outcome request(Command.Request request) {
+        client = Permissions.of(delta.rules().document(), request.userNames());
+        idempotencyKey = request.idempotencyKey();
+        Optional<String> denial = request.command().match(new AccessCheck(client));
+        return denial.isPresent()
+                ? new Outcome.Rejected(Outcome.Cause.DENIED, denial.get(), 0)
+                : execute(request.command());
+    }
+
+    @Override
     public Outcome push(Command.Push push) {
-        PushTransaction judge = new PushTransaction(delta, push, sequence, timeNanos);
-        if (judge.isOutdated()) {
-            return new Outcome.Accepted(0, Optional.of(new Hint.PushedSince()));
-        }
-        PushTransaction.Refusal refusal = judge.apply();
-        if (refusal != null) {
-            return refuse(push, refusal, 0);
-        }
-        history.pushed(push);
-        Group group = delta.group(push.key());
-        Optional<String> rival = group == null || push.scope() != Command.Scope.GROUP
-                ? Optional.empty()
-                : group.sources().rival();
-        return rival.<Outcome>map(host -> new Outcome.Accepted(0, Optional.of(new Hint.AlternatingSources(host))))
-                .orElse(Outcome.ACCEPTED);
+        return pushes.one(push, idempotencyKey, sequence);
     }
 
     @Override
     public Outcome pushGroups(Command.PushGroups command) {
-        GroupsDelta.Savepoint before = delta.savepoint();
-        for (int i = 0; i < command.pushes().size(); i++) {
-            Command.Push push = command.pushes().get(i);
-            sequence++; // the order of the pushes in a command also decides which came first
-            PushTransaction.Refusal refusal = new PushTransaction(delta, push, sequence, timeNanos).apply();
-            if (refusal != null) {
-                delta.restore(before);
-                return refuse(push, refusal, i);
-            }
-        }
-        command.pushes().forEach(history::pushed);
-        return Outcome.ACCEPTED;
+        Outcome outcome = pushes.all(command.pushes(), idempotencyKey, sequence + 1);
+        // The order of the pushes in a command also decides which came first, so each has its own number.
+        sequence += outcome instanceof Outcome.Rejected rejected
+                ? rejected.position() + 1
+                : command.pushes().size();
+        return outcome;
     }
 
     @Override
     public Outcome recordFailure(Command.RecordFailure failure) {
-        fail(failure);
+        pushes.fail(failure, sequence);
         return new Outcome.Rejected(Outcome.Cause.INCONSISTENT, failure.reason(), 0);
     }
 
@@ -93,7 +121,11 @@ final class CommandExecutor implements Command.Cases<Outcome> {
     public Outcome deleteMatching(Command.DeleteMatching delete) {
         List<Group> matching;
         try {
-            matching = new Selection(delete.selector(), delete.stepsMax()).from(delta.byKey());
+            matching = new Selection(delete.selector(), delete.stepsMax())
+                    .from(
+                            client.mayAll(Right.DELETE)
+                                    ? delta.byKey()
+                                    : delta.byKey().filter(key -> client.may(Right.DELETE, key)));
         } catch (TooMuchToMatchException e) {
             return new Outcome.Rejected(Outcome.Cause.LIMIT, String.valueOf(e.getMessage()), 0);
         }
@@ -106,10 +138,11 @@ final class CommandExecutor implements Command.Cases<Outcome> {
 
     @Override
     public Outcome deleteGroups(Command.DeleteGroups delete) {
-        return remove(delete.keys().stream()
-                .distinct()
-                .flatMap(key -> Stream.ofNullable(delta.group(key)))
-                .toList());
+        return remove(existing(delete.keys()).toList());
+    }
+
+    private Stream<Group> existing(List<GroupingKey> keys) {
+        return keys.stream().distinct().flatMap(key -> Stream.ofNullable(delta.group(key)));
     }
 
     @Override
@@ -126,8 +159,11 @@ final class CommandExecutor implements Command.Cases<Outcome> {
         } else {
             groups.forEach(delta::removeWithFamilies);
         }
-        return new Outcome.Accepted(
-                groups.size(), lost == 0 ? Optional.empty() : Optional.of(new Hint.NotRestorable(lost)));
+        return deleted(groups.size(), lost);
+    }
+
+    private static Outcome deleted(int groups, int lost) {
+        return new Outcome.Accepted(groups, lost == 0 ? Optional.empty() : Optional.of(new Hint.NotRestorable(lost)));
     }
 
     @Override
@@ -155,7 +191,7 @@ final class CommandExecutor implements Command.Cases<Outcome> {
             return "it was pushed again after its deletion";
         }
         delta.limitComparisons(true);
-        PushTransaction.Refusal refusal = PushTransaction.restore(delta, deleted, command, sequence);
+        Refusal refusal = PushTransaction.restore(delta, deleted, command, sequence);
         if (refusal != null) {
             return refusal.reason();
         }
@@ -173,33 +209,38 @@ final class CommandExecutor implements Command.Cases<Outcome> {
         return count[0];
     }
 
-    private Outcome refuse(Command.Push push, PushTransaction.Refusal refusal, int position) {
-        if (refusal.cause() != Outcome.Cause.LIMIT) { // a failure time would fill a limited store further
-            fail(new Command.RecordFailure(push.key(), refusal.reason(), push.limits(), push.source()));
+    @Override
+    public Outcome setRules(Command.SetRules change) {
+        if (!change.rules().equals(delta.rules().document())) {
+            delta.setRules(delta.rules().replacedBy(change.rules(), timeNanos));
         }
-        return new Outcome.Rejected(refusal.cause(), refusal.reason(), position);
+        return Outcome.ACCEPTED;
     }
 
-    /**
-     * Sets the failure time of the group. As in the Pushgateway, a group that did not exist is created. A limited store is an
-     * exception: clients whose pushes all fail must not take the room of others.
-     */
-    private void fail(Command.RecordFailure command) {
-        Group.Failure failure = new Group.Failure(timeNanos, command.reason(), command.source());
-        Group old = delta.group(command.key());
-        if (old != null) {
-            delta.putGroup(old.with(failure));
-            return;
+    @Override
+    public Outcome expire(Command.Expire expire) {
+        if (delta.rules().document().shortestExpiry().isPresent()
+                && delta.rules().clock().nowNanos() == expire.clockNanos()) {
+            delta.advanceExpiryClock(expire.elapsedNanos());
         }
-        if (!command.limits().equals(StoreLimits.UNLIMITED)) {
-            return;
+        ActiveRules rules = delta.rules();
+        List<Group> due = existing(expire.keys()).filter(rules::isDue).toList();
+        List<Group> expiring = due.stream().filter(group -> !group.isExpired()).toList();
+        int lost = history.deleting(expiring, sequence);
+        for (Group group : due) {
+            if (group.wasPushed()
+                    && !rules.document()
+                            .expiryOf(group.key())
+                            .orElseThrow()
+                            .keepPushTime()
+                            .isZero()) {
+                group.familyNames().forEach(name -> delta.remove(group.key(), name));
+                delta.putGroup(group.expired(rules.renewal()));
+            } else {
+                delta.removeWithFamilies(group);
+                history.removed(group.key());
+            }
         }
-        GroupsDelta.Savepoint before = delta.savepoint();
-        delta.putGroup(new Group(command.key(), sequence, 0, failure, RecentPushers.NONE, List.of()));
-        // No group is created if a twin of this key ({job="a"} and {job="a",instance=""}) already has the same two time
-        // series.
-        if (!delta.unexposed().isEmpty()) {
-            delta.restore(before);
-        }
+        return deleted(expiring.size(), lost);
     }
 }

@@ -13,6 +13,8 @@ import java.util.List;
  * @param failure time and reason of the last failed push
  * @param sources the hosts that last replaced the group
  * @param familyNames sorted names of the families, without those of {@link TimeFamilies}
+ * @param renewedNanos reading of the {@link ExpiryClock} at the last push, restore or expiry; 0 if expiry was off
+ * @param isExpired whether the metrics have expired, and only the times are left
  */
 public record Group(
         GroupingKey key,
@@ -20,7 +22,9 @@ public record Group(
         long pushTimeNanos,
         Failure failure,
         RecentPushers sources,
-        List<String> familyNames) {
+        List<String> familyNames,
+        long renewedNanos,
+        boolean isExpired) {
     /**
      * The last refused push.
      *
@@ -42,9 +46,9 @@ public record Group(
         familyNames = List.copyOf(familyNames);
     }
 
-    /** Returns whether any push has succeeded. Otherwise the group only records a failure. */
+    /** Returns whether the group has the result of a push. Otherwise it only records a failure or an expired push. */
     public boolean wasPushed() {
-        return pushTimeNanos != 0 || !familyNames.isEmpty();
+        return !isExpired && (pushTimeNanos != 0 || !familyNames.isEmpty());
     }
 
     /** Returns whether the last push succeeded; also true if there was no push. */
@@ -54,11 +58,19 @@ public record Group(
 
     /** Returns the same group with another instance of an equal list of names. */
     Group withNames(List<String> equalNames) {
-        return new Group(key, since, pushTimeNanos, failure, sources, equalNames);
+        return new Group(key, since, pushTimeNanos, failure, sources, equalNames, renewedNanos, isExpired);
     }
 
     Group with(Failure next) {
-        return new Group(key, since, pushTimeNanos, next, sources, familyNames);
+        return new Group(key, since, pushTimeNanos, next, sources, familyNames, renewedNanos, isExpired);
+    }
+
+    Group renewed(long nanos) {
+        return new Group(key, since, pushTimeNanos, failure, sources, familyNames, nanos, isExpired);
+    }
+
+    Group expired(long nanos) {
+        return new Group(key, since, pushTimeNanos, failure, sources, List.of(), nanos, true);
     }
 
     /**
@@ -69,6 +81,8 @@ public record Group(
     long hash() {
         long hash = Hash64.mix(Hash64.mix(key.hash64(), since), pushTimeNanos);
         hash = Hash64.mix(hash, failure.timeNanos);
-        return Hash64.mix(hash, Hash64.of(failure.source));
+        hash = Hash64.mix(hash, Hash64.of(failure.source));
+        // Versions without expiry must get the same hash.
+        return renewedNanos == 0 && !isExpired ? hash : Hash64.mix(Hash64.mix(hash, renewedNanos), isExpired ? 1 : 0);
     }
 }

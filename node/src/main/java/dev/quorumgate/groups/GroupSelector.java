@@ -58,7 +58,21 @@ public final class GroupSelector {
      * groups. PromQL checks whether the empty label set matches, but no group is without a job, so {@code job!=""} would pass.
      */
     public boolean choosesAnyJob() {
-        return matchers.stream().allMatch(matcher -> matcher.matches(matcher.valueIn(ANY_JOB)));
+        return matches(ANY_JOB);
+    }
+
+    /** Returns whether a group is selected. Patterns from requests need a {@link Selection}, which limits their time. */
+    public boolean matches(GroupingKey key) {
+        for (LabelMatcher matcher : cheapestFirst) {
+            if (!matcher.matches(matcher.valueIn(key))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    int programSize() {
+        return matchers.stream().mapToInt(LabelMatcher::programSize).sum();
     }
 
     @Override

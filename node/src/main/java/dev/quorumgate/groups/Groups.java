@@ -5,10 +5,12 @@ import dev.quorumgate.model.GroupingKey;
 import dev.quorumgate.model.Hash64;
 import dev.quorumgate.tree.Leaf;
 import dev.quorumgate.tree.SortedTree;
-import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * All groups as of one log entry: the view. It is immutable and shares structure with the views before and after it. Readers may
@@ -24,7 +26,8 @@ public final class Groups {
             SortedTree.empty(Comparator.naturalOrder()),
             SortedTree.empty(CodePointOrder.INSTANCE),
             LabelNameSets.EMPTY,
-            History.EMPTY);
+            History.EMPTY,
+            ActiveRules.NONE);
 
     /**
      * The place of a view in the history.
@@ -50,6 +53,7 @@ public final class Groups {
     private final SortedTree<String, SharedFamily> byName;
     private final LabelNameSets labelNameSets;
     private final History history;
+    private final ActiveRules rules;
 
     Groups(
             Position position,
@@ -57,13 +61,15 @@ public final class Groups {
             SortedTree<GroupingKey, Group> byKey,
             SortedTree<String, SharedFamily> byName,
             LabelNameSets labelNameSets,
-            History history) {
+            History history,
+            ActiveRules rules) {
         this.position = position;
         this.seriesCount = seriesCount;
         this.byKey = byKey;
         this.byName = byName;
         this.labelNameSets = labelNameSets;
         this.history = history;
+        this.rules = rules;
     }
 
     public Position position() {
@@ -111,6 +117,50 @@ public final class Groups {
 
     public History history() {
         return history;
+    }
+
+    public ActiveRules rules() {
+        return rules;
+    }
+
+    /** Returns the part of this view for which a client has a right. It is only for reading: commands must not be applied to it. */
+    public Groups permitted(Permissions client, Right right) {
+        if (client.mayAll(right)) {
+            return this;
+        }
+        Predicate<GroupingKey> isPermitted = key -> client.may(right, key);
+        SortedTree<GroupingKey, Group> groups = byKey.filter(isPermitted);
+        Set<GroupingKey> keys = new HashSet<>();
+        Set<String> names = new HashSet<>();
+        long series = 0;
+        for (Leaf<GroupingKey, Group> leaf : groups) {
+            for (int i = 0; i < leaf.size(); i++) {
+                keys.add(leaf.key(i));
+                names.addAll(leaf.value(i).familyNames());
+                series += TimeFamilies.EACH + seriesOf(families(leaf.value(i)));
+            }
+        }
+        if (!keys.isEmpty()) {
+            names.addAll(List.of(TimeFamilies.PUSH_TIME.name(), TimeFamilies.FAILURE_TIME.name()));
+        }
+        SortedTree<String, SharedFamily> families = EMPTY.byName;
+        for (Leaf<String, SharedFamily> leaf : byName.filter(names::contains)) {
+            for (int i = 0; i < leaf.size(); i++) {
+                families = families.with(leaf.key(i), leaf.value(i).filter(keys::contains));
+            }
+        }
+        return new Groups(
+                position,
+                series,
+                groups,
+                families,
+                labelNameSets,
+                history.with(history.trash().filter(isPermitted)),
+                rules);
+    }
+
+    static long seriesOf(List<GroupFamily> families) {
+        return families.stream().mapToLong(held -> held.family().metricCount()).sum();
     }
 
     /** Returns whether the job has a group. */
@@ -172,10 +222,7 @@ public final class Groups {
         GroupsDelta delta = new GroupsDelta(this, batch.untypedFits());
         HistoryDelta past = new HistoryDelta(this, delta, batch, timeNanos);
         CommandExecutor executor = new CommandExecutor(delta, past, position.sequence, timeNanos);
-        List<Outcome> outcomes = new ArrayList<>(batch.commands().size());
-        for (Command command : batch.commands()) {
-            outcomes.add(executor.apply(command));
-        }
+        List<Outcome> outcomes = executor.applyAll(batch);
         Groups next = delta.view(batch.index(), executor.sequence(), timeNanos, past.finish());
         return new Transition(next, outcomes);
     }
@@ -193,6 +240,7 @@ public final class Groups {
                 byKey,
                 byName,
                 labelNameSets,
-                history);
+                history,
+                rules);
     }
 }

@@ -8,6 +8,7 @@ import dev.quorumgate.tree.TreePath;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,7 @@ final class GroupsDelta {
 
     private long stateHash;
     private long seriesCount;
+    private ActiveRules rules;
     private DuplicateSeries rivals = DuplicateSeries.unlimited();
 
     /** Families that were added since the savepoint and are not exposed. */
@@ -48,7 +50,8 @@ final class GroupsDelta {
             SortedTree<String, SharedFamily> byName,
             LabelNameSets labelNameSets,
             long stateHash,
-            long seriesCount) {}
+            long seriesCount,
+            ActiveRules rules) {}
 
     /** @param untypedFits see {@link Batch#untypedFits} */
     GroupsDelta(Groups base, boolean untypedFits) {
@@ -56,7 +59,10 @@ final class GroupsDelta {
         this.byKey = base.byKey();
         this.byName = base.byName();
         this.labelNameSets = base.labelNameSets();
-        this.stateHash = base.position().stateHash() - base.history().hash();
+        this.stateHash = base.position().stateHash()
+                - base.history().hash()
+                - base.rules().hash();
+        this.rules = base.rules();
         this.seriesCount = base.seriesCount();
     }
 
@@ -79,6 +85,33 @@ final class GroupsDelta {
     /** See {@link Groups#seriesCount}. */
     long seriesCount() {
         return seriesCount;
+    }
+
+    ActiveRules rules() {
+        return rules;
+    }
+
+    /** Sets rules without any usage, and counts all groups for them. */
+    void setRules(ActiveRules unused) {
+        rules = unused;
+        byKey.forEachEntry((key, group) -> {
+            if (rules.document().limits(key)) {
+                rules = rules.counting(key, count(group), Groups.seriesOf(familiesOf(group)));
+            }
+        });
+    }
+
+    void advanceExpiryClock(long nanos) {
+        rules = rules.later(nanos);
+    }
+
+    private static int count(@Nullable Group group) {
+        return group == null || group.isExpired() ? 0 : 1;
+    }
+
+    Optional<MetricFamily> family(GroupingKey key, String name) {
+        return Optional.ofNullable(find(named(name), key))
+                .map(found -> found.held().family());
     }
 
     @Nullable
@@ -114,12 +147,13 @@ final class GroupsDelta {
 
     Groups view(long appliedIndex, long sequence, long timeNanos, History history) {
         return new Groups(
-                new Groups.Position(appliedIndex, sequence, timeNanos, stateHash + history.hash()),
+                new Groups.Position(appliedIndex, sequence, timeNanos, stateHash + history.hash() + rules.hash()),
                 seriesCount,
                 byKey,
                 byName,
                 labelNameSets,
-                history);
+                history,
+                rules);
     }
 
     /**
@@ -138,7 +172,7 @@ final class GroupsDelta {
     Savepoint savepoint() {
         outrivaled.clear();
         unexposed.clear();
-        return new Savepoint(byKey, byName, labelNameSets, stateHash, seriesCount);
+        return new Savepoint(byKey, byName, labelNameSets, stateHash, seriesCount, rules);
     }
 
     /** Returns to the savepoint, and removes the limit on comparisons. */
@@ -149,6 +183,7 @@ final class GroupsDelta {
         labelNameSets = savepoint.labelNameSets;
         stateHash = savepoint.stateHash;
         seriesCount = savepoint.seriesCount;
+        rules = savepoint.rules;
     }
 
     /** Returns the families that were added since the last savepoint and are not exposed. */
@@ -197,6 +232,7 @@ final class GroupsDelta {
             stateHash -= old.hash();
         }
         stateHash += group.hash();
+        rules = rules.counting(key, count(group) - count(old), 0);
         byKey = slot.with(group);
         long pushTime = group.pushTimeNanos();
         if (old == null || old.pushTimeNanos() != pushTime) {
@@ -214,6 +250,7 @@ final class GroupsDelta {
         withdraw(key, TimeFamilies.PUSH_TIME.name());
         withdraw(key, TimeFamilies.FAILURE_TIME.name());
         stateHash -= group.hash();
+        rules = rules.counting(key, -count(group), 0);
         byKey = byKey.without(key);
         labelNameSets = labelNameSets.without(key);
     }
@@ -233,6 +270,7 @@ final class GroupsDelta {
         labelNameSets = Groups.EMPTY.labelNameSets();
         stateHash = Groups.EMPTY.position().stateHash();
         seriesCount = 0;
+        rules = ActiveRules.unused(rules.document(), rules.version(), rules.clock());
     }
 
     /** Makes {@code family} the family of an existing group under its name. */
@@ -246,6 +284,10 @@ final class GroupsDelta {
         }
         GroupFamily next = new GroupFamily(named.sharing(family, old), heldSince, timeNanos, 0);
         stateHash += next.hash(key);
+        rules = rules.counting(
+                key,
+                0,
+                family.metricCount() - (old == null ? 0 : old.held().family().metricCount()));
         exchange(named, key, old, next, sequence);
     }
 
@@ -253,6 +295,7 @@ final class GroupsDelta {
     void remove(GroupingKey key, String name) {
         GroupFamily old = withdraw(key, name);
         stateHash -= old.hash(key);
+        rules = rules.counting(key, 0, -old.family().metricCount());
     }
 
     /** Restores a stored name, before the groups that have it. */

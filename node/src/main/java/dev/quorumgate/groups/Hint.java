@@ -28,6 +28,9 @@ public sealed interface Hint {
         }
     }
 
+    /** A push had no effect, because one with the same idempotency key was added before. */
+    record Repeated() implements Hint {}
+
     /** An import did not change a group, because the group was pushed here later. */
     record PushedSince() implements Hint {}
 

@@ -3,18 +3,28 @@ package dev.quorumgate.groups;
 import dev.quorumgate.model.CodePointOrder;
 import dev.quorumgate.tree.SortedTree;
 
-/** What a view remembers of the past: when jobs have pushed, and which groups were deleted. Scrapes do not depend on it. Immutable. */
+/** The past of a view: when jobs have pushed, which groups were deleted, and which pushes were added up. Scrapes do not depend on it. Immutable. */
 public final class History {
-    static final History EMPTY = new History(SortedTree.empty(CodePointOrder.INSTANCE), 0, Trash.EMPTY);
+    static final History EMPTY = new History(
+            SortedTree.empty(CodePointOrder.INSTANCE), 0, Trash.EMPTY, IdempotencyKeys.EMPTY, AppliedBatches.EMPTY);
 
     private final SortedTree<String, PushHistory> jobs;
     private final long jobsHash;
     private final Trash trash;
+    private final IdempotencyKeys keys;
+    private final AppliedBatches batches;
 
-    private History(SortedTree<String, PushHistory> jobs, long jobsHash, Trash trash) {
+    private History(
+            SortedTree<String, PushHistory> jobs,
+            long jobsHash,
+            Trash trash,
+            IdempotencyKeys keys,
+            AppliedBatches batches) {
         this.jobs = jobs;
         this.jobsHash = jobsHash;
         this.trash = trash;
+        this.keys = keys;
+        this.batches = batches;
     }
 
     /** Returns the pushes by job. A job is forgotten when it has no groups any more, not even in the trash. */
@@ -26,6 +36,14 @@ public final class History {
         return trash;
     }
 
+    public IdempotencyKeys keys() {
+        return keys;
+    }
+
+    public AppliedBatches batches() {
+        return batches;
+    }
+
     /** Returns whether there is nothing that versions without a history would lose. */
     public boolean isEmpty() {
         return jobs.isEmpty() && trash.byKey().isEmpty();
@@ -33,19 +51,27 @@ public final class History {
 
     /** Returns the part of the history in the state hash; 0 if it is empty. */
     long hash() {
-        return jobsHash + trash.hash();
+        return jobsHash + trash.hash() + keys.hash() + batches.hash();
     }
 
     History with(Trash next) {
-        return new History(jobs, jobsHash, next);
+        return new History(jobs, jobsHash, next, keys, batches);
+    }
+
+    History with(IdempotencyKeys next) {
+        return new History(jobs, jobsHash, trash, next, batches);
+    }
+
+    History with(AppliedBatches next) {
+        return new History(jobs, jobsHash, trash, keys, next);
     }
 
     History withJob(String job, PushHistory pushes) {
-        return new History(jobs.with(job, pushes), hashWithout(job) + pushes.hash(job), trash);
+        return new History(jobs.with(job, pushes), hashWithout(job) + pushes.hash(job), trash, keys, batches);
     }
 
     History withoutJob(String job) {
-        return new History(jobs.without(job), hashWithout(job), trash);
+        return new History(jobs.without(job), hashWithout(job), trash, keys, batches);
     }
 
     private long hashWithout(String job) {

@@ -30,6 +30,7 @@ final class HistoryDelta {
         this.trashBytesMax = batch.trashBytesMax().orElse(history.trash().bytes());
         // Only a deletion applies the size. Otherwise any entry during a short alarm would empty the trash.
         trimTrash(Long.MAX_VALUE);
+        history = history.with(history.keys().trimmed(timeNanos));
     }
 
     /** Records a push that was accepted. An import says nothing about when the job runs. */
@@ -82,6 +83,27 @@ final class HistoryDelta {
 
     void removeFromTrash(GroupingKey key) {
         history = history.with(history.trash().without(key));
+    }
+
+    /** Records that a group is gone, which may not be in the trash. */
+    void removed(GroupingKey key) {
+        shrunkJobs.add(key.job());
+    }
+
+    IdempotencyKeys keys() {
+        return history.keys();
+    }
+
+    void used(IdempotencyKeys.Use use) {
+        history = history.with(history.keys().with(use).trimmed(timeNanos));
+    }
+
+    AppliedBatches batches() {
+        return history.batches();
+    }
+
+    void applied(Batch.Origin origin, List<Outcome> outcomes, long sequence) {
+        history = history.with(history.batches().with(origin, outcomes, sequence));
     }
 
     /** Returns the history after the batch. */

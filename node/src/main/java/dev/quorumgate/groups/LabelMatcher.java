@@ -8,6 +8,7 @@ import dev.quorumgate.model.Utf16;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.MatchResult;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A condition on one grouping label, as in PromQL: an absent label counts as empty, and a pattern must match the whole value.
@@ -69,6 +70,11 @@ public final class LabelMatcher {
     private final String value;
     private final Optional<Pattern> pattern;
 
+    /** Groups are sorted by job, so a pattern often meets the same value many times in a row. */
+    private volatile @Nullable Match latest;
+
+    private record Match(String value, boolean isMatch) {}
+
     private LabelMatcher(String name, Operator operator, String value, Optional<Pattern> pattern) {
         this.name = name;
         this.operator = operator;
@@ -108,9 +114,18 @@ public final class LabelMatcher {
         return switch (operator) {
             case EQUAL -> found.equals(value);
             case NOT_EQUAL -> !found.equals(value);
-            case MATCHES -> pattern.orElseThrow().matches(found);
-            case NOT_MATCHES -> !pattern.orElseThrow().matches(found);
+            case MATCHES -> matchesPattern(found);
+            case NOT_MATCHES -> !matchesPattern(found);
         };
+    }
+
+    private boolean matchesPattern(String found) {
+        Match match = latest;
+        if (match == null || !match.value.equals(found)) {
+            match = new Match(found, pattern.orElseThrow().matches(found));
+            latest = match;
+        }
+        return match.isMatch;
     }
 
     /** Returns the number of instructions of the compiled pattern; 0 without a pattern. */

@@ -19,7 +19,17 @@ public sealed interface Outcome {
         /** The command contradicts itself or stored data. */
         INCONSISTENT,
         /** A limit on stored data or on the time of a selection would be exceeded. */
-        LIMIT
+        LIMIT,
+        /** The groups of a rule would exceed its limit. */
+        RULE_LIMIT,
+        /** The group would exceed a limit by itself, so deleting others does not help. */
+        TOO_LARGE,
+        /** The pushed values cannot be added to the stored ones. */
+        NOT_ADDABLE,
+        /** The idempotency key belongs to a push with other metrics. */
+        KEY_REUSED,
+        /** The client lacks a right. */
+        DENIED
     }
 
     /**
@@ -52,4 +62,7 @@ public sealed interface Outcome {
             return new Restored(groups + later.groups, skipped + later.skipped, skipped > 0 ? reason : later.reason);
         }
     }
+
+    /** The batch was sent again so late that it is unknown whether it was applied before. It was not applied now. */
+    record Forgotten() implements Outcome {}
 }

@@ -31,19 +31,16 @@ final class PushTransaction {
         this.timeNanos = timeNanos;
     }
 
-    /** Why a push is refused. {@code reason} is the text for the client. */
-    record Refusal(Outcome.Cause cause, String reason) {}
-
     /** Applies the push. If it is refused, the delta is the same as before. */
     @Nullable
     Refusal apply() {
-        GroupsDelta.Savepoint before = delta.savepoint();
-        return check(delta, before, replaceGroup(), push.checked(), push.limits());
+        PushCheck check = new PushCheck(delta, push.checked(), push.limits());
+        return check.finish(replaceGroup());
     }
 
-    /** Stores a deleted group with its old times, and checks it like a push. Only the record of a failure may exist under its key. */
+    /** Stores a deleted group with its old times, and checks it like a push. Only a failure or an expired group may exist under its key. */
     static @Nullable Refusal restore(GroupsDelta delta, DeletedGroup deleted, Command.Restore command, long sequence) {
-        GroupsDelta.Savepoint before = delta.savepoint();
+        PushCheck check = new PushCheck(delta, command.checked(), command.limits());
         Group old = deleted.group();
         Group failed = delta.group(old.key());
         delta.putGroup(new Group(
@@ -52,13 +49,15 @@ final class PushTransaction {
                 old.pushTimeNanos(),
                 failed == null ? old.failure() : failed.failure(),
                 old.sources(),
-                old.familyNames()));
+                old.familyNames(),
+                delta.rules().renewal(),
+                old.isExpired()));
         for (GroupFamily held : deleted.families()) {
             if (!delta.isTooMuchToCompare()) {
                 delta.place(old.key(), held.family(), sequence, held.pushedAtNanos());
             }
         }
-        return check(delta, before, old.key(), command.checked(), command.limits());
+        return check.finish(old.key());
     }
 
     /** Returns the key as the instance that the view already has, so that equal keys are stored once. */
@@ -74,7 +73,15 @@ final class PushTransaction {
         List<String> oldNames = old == null ? List.of() : old.familyNames();
         List<String> names = namesAfter(oldNames);
 
-        delta.putGroup(new Group(key, since, pushedAtNanos, failure, sourcesNow, names));
+        delta.putGroup(new Group(
+                key,
+                since,
+                pushedAtNanos,
+                failure,
+                sourcesNow,
+                names,
+                delta.rules().renewal(),
+                false));
         if (names != oldNames) {
             removeOthers(key, oldNames, names);
         }
@@ -122,41 +129,6 @@ final class PushTransaction {
                 delta.remove(key, name);
             }
         }
-    }
-
-    /** Checks the changes since the savepoint, and takes them back if they are refused. */
-    private static @Nullable Refusal check(
-            GroupsDelta delta, GroupsDelta.Savepoint before, GroupingKey key, boolean checked, StoreLimits limits) {
-        Refusal refusal = refusal(delta, before, key, checked, limits);
-        if (refusal != null) {
-            delta.restore(before);
-        }
-        return refusal;
-    }
-
-    private static @Nullable Refusal refusal(
-            GroupsDelta delta, GroupsDelta.Savepoint before, GroupingKey key, boolean checked, StoreLimits limits) {
-        if (delta.isTooMuchToCompare()) {
-            return new Refusal(Outcome.Cause.INCONSISTENT, DuplicateSeries.TOO_MUCH);
-        }
-        String excess = delta.excess(before, limits);
-        if (excess != null) {
-            return new Refusal(Outcome.Cause.LIMIT, excess);
-        }
-        Reasons conflicts = checked ? conflicts(delta, before, key) : new Reasons();
-        return conflicts.isEmpty() ? null : new Refusal(Outcome.Cause.INCONSISTENT, conflicts.text());
-    }
-
-    private static Reasons conflicts(GroupsDelta delta, GroupsDelta.Savepoint before, GroupingKey key) {
-        Reasons conflicts = new Reasons();
-        ConflictMessages rules = new ConflictMessages(delta.byName(), delta.labelNameSets(), delta.untypedFits());
-        for (MetricFamily family : delta.unexposed()) {
-            conflicts.add(() -> rules.of(key, family));
-        }
-        for (GroupsDelta.FamilyId other : delta.newlyWithheld(before)) {
-            conflicts.add(() -> rules.takenFrom(key, other.key(), other.name()));
-        }
-        return conflicts;
     }
 
     /** Returns the sorted names that the group has after the push; the same list instance if nothing changes. */

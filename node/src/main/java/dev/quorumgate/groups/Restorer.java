@@ -45,6 +45,19 @@ public final class Restorer {
         history = history.with(history.trash().with(group));
     }
 
+    /** Must follow all groups and their families. */
+    public void rules(Rules document, long version, ExpiryClock clock) {
+        delta.setRules(ActiveRules.unused(document, version, clock));
+    }
+
+    public void key(IdempotencyKeys.Use use) {
+        history = history.with(history.keys().with(use));
+    }
+
+    public void sender(AppliedBatches.Sender sender) {
+        history = history.with(history.batches().with(sender));
+    }
+
     public void family(GroupingKey key, MetricFamily family, long heldSince, long pushedAtNanos) {
         latestSequence = Math.max(latestSequence, heldSince);
         latestNanos = Math.max(latestNanos, pushedAtNanos);

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -154,6 +155,15 @@ public final class SharedFamily {
             withheld += isWithheld() || !exposes(each.type) ? each.byKey.size() : each.rivalled;
         }
         return withheld;
+    }
+
+    /** Returns the families of some groups, for readers. They are exposed or withheld as in the whole view. */
+    SharedFamily filter(Predicate<GroupingKey> isKept) {
+        List<Holders> kept = holders.stream()
+                .map(each -> each.with(each.byKey.filter(isKept), null, null))
+                .toList();
+        SharedFamily part = new SharedFamily(name, help, unit, kept, twins, earlierCollisions, recentMetadata);
+        return part.exposed().stream().allMatch(each -> each.byKey.isEmpty()) ? part.withEarlierCollisions(1) : part;
     }
 
     boolean isEmpty() {

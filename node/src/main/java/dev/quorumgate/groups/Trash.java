@@ -4,6 +4,7 @@ import dev.quorumgate.model.GroupingKey;
 import dev.quorumgate.tree.SortedTree;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The groups that were deleted recently, with the latest version for each grouping key. Immutable. */
@@ -49,6 +50,11 @@ public final class Trash {
     @Nullable
     DeletedGroup oldest() {
         return oldestFirst.firstKey();
+    }
+
+    /** Returns a part for readers, with the size of the whole. */
+    Trash filter(Predicate<GroupingKey> isKept) {
+        return new Trash(byKey.filter(isKept), oldestFirst, bytes, hash);
     }
 
     Trash with(DeletedGroup group) {

@@ -8,7 +8,9 @@ import dev.quorumgate.groups.CommandLog;
 import dev.quorumgate.groups.GroupsReader;
 import dev.quorumgate.groups.PushLimits;
 import dev.quorumgate.groups.PushRules;
+import dev.quorumgate.groups.Right;
 import dev.quorumgate.groups.StoreLimits;
+import dev.quorumgate.http.auth.AccessControl;
 import dev.quorumgate.http.auth.AuthHandler;
 import dev.quorumgate.http.auth.CsrfCheck;
 import dev.quorumgate.http.pages.PageRoutes;
@@ -70,6 +72,10 @@ public record NodeApi(
         NodeConfig.Limits limits,
         NodeConfig.Scrape scrape,
         Runnable quit) {
+    /** These show or stop the node itself. */
+    private static final List<String> ADMIN_PATHS =
+            List.of(QuitRoutes.PATH, "/status", "/cluster", "/api/v1/status", "/api/v2/status", "/api/v2/cluster");
+
     /** Memory for bodies that are parsed, as a part of the heap. */
     private static final int PARSED_PART = 4;
 
@@ -104,7 +110,8 @@ public record NodeApi(
             SendingSlots scrapes,
             CommandAppender appender) {
         CsrfCheck csrf = new CsrfCheck(web);
-        PushReader pushes = new PushReader(bodies, memory, push.bodyBytesMax(), names(), pushRules());
+        AccessControl access = new AccessControl(reader);
+        PushReader pushes = new PushReader(access, bodies, memory, push.bodyBytesMax(), names(), pushRules());
         PushMonitor monitor = new PushMonitor(metrics, refusals, nodeName);
         LinearizableReads reads = new LinearizableReads(
                 reader,
@@ -145,6 +152,10 @@ public record NodeApi(
                 .resources()
                 .forEach(fixed::putIfAbsent);
 
+        ADMIN_PATHS.stream()
+                .filter(path -> !path.equals(web.telemetryPath()))
+                .forEach(path ->
+                        fixed.computeIfPresent(path, (same, resource) -> access.requireForAll(Right.ADMIN, resource)));
         Resource group = new Resource(
                 "DELETE, OPTIONS, POST, PUT",
                 Map.of(

@@ -26,7 +26,8 @@ public final class FailingGroups {
     public FailingGroups(Groups view, List<RefusedPush> refused, Instant now) {
         this.view = view;
         for (RefusedPush push : refused) {
-            if (push.isFinal() && push.key().isPresent()) {
+            // A client without rights must not make the job of another one fail.
+            if (push.isFinal() && push.status() != 403 && push.key().isPresent()) {
                 GroupingKey key = push.key().get();
                 Group.Failure failure = new Group.Failure(nanos(push.time()), push.reason(), push.source());
                 if (failure.timeNanos() > settledAt(key, now)) {

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How often a job pushes, as learned from its history. The result depends on nothing else, so it is the same on all nodes. {@code docs/jobs.md}
+ * How often a job pushes, by a rule or as learned from its history. The result depends on nothing else, so it is the same on all nodes. {@code docs/jobs.md}
  * explains the rules.
  *
  * @param interval the usual time without pushes
@@ -53,7 +53,7 @@ public record Schedule(Duration interval, boolean isRegular, Instant due) {
         boolean isRegular = 2 * alike >= pauses.size();
         // The second longest, so that a single outage does not hide the next one.
         long allowed = isRegular ? interval : IRREGULAR_FACTOR * sorted(pauses)[pauses.size() - 2];
-        long tolerance = Math.max(TOLERANCE_MIN, Math.max(Math.min(interval, QUARTER_HOUR), interval / 8));
+        long tolerance = tolerance(interval);
         long expected = history.last() + allowed;
         if (interval >= DAY / 4 && expected - WEEK < history.first() && isWeekendSomewhere(expected)) {
             expected += 2 * DAY; // it is not known yet whether the job runs at weekends
@@ -64,6 +64,15 @@ public record Schedule(Duration interval, boolean isRegular, Instant due) {
                 Duration.ofSeconds(interval),
                 isRegular,
                 Instant.ofEpochSecond(Math.max(expected, resumes) + tolerance));
+    }
+
+    /** Returns the schedule that a rule sets. */
+    static Schedule expected(Duration interval, Instant lastPush) {
+        return new Schedule(interval, true, lastPush.plus(interval).plusSeconds(tolerance(interval.toSeconds())));
+    }
+
+    private static long tolerance(long interval) {
+        return Math.max(TOLERANCE_MIN, Math.max(Math.min(interval, QUARTER_HOUR), interval / 8));
     }
 
     /** Returns whether short pauses are probably those between the hosts or steps of a run, of a job that has had few runs so far. */

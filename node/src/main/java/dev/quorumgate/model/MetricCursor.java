@@ -131,6 +131,30 @@ public final class MetricCursor {
         return Arrays.equals(bytes, labelsStart, valueStart, other.bytes, other.labelsStart, other.valueStart);
     }
 
+    /** Compares the current metrics like {@link PushedMetric#EXPOSITION_ORDER}. This moves both cursors among their labels. */
+    public int compareLabels(MetricCursor other) {
+        labelPosition = labelsStart;
+        other.labelPosition = other.labelsStart;
+        int byValue = 0;
+        int byName = 0;
+        while (nextLabel()) {
+            if (!other.nextLabel()) {
+                return 1;
+            }
+            if (byValue == 0) {
+                byValue = Arrays.compareUnsigned(
+                        bytes, labelValueStart, labelValueEnd, other.bytes, other.labelValueStart, other.labelValueEnd);
+            }
+            if (byName == 0) {
+                byName = Arrays.compareUnsigned(bytes, nameStart, nameEnd, other.bytes, other.nameStart, other.nameEnd);
+            }
+        }
+        if (other.nextLabel()) {
+            return -1;
+        }
+        return byValue != 0 ? byValue : byName;
+    }
+
     private int readVarint() {
         int value = 0;
         for (int shift = 0; ; shift += 7) {

@@ -142,6 +142,16 @@ public final class MetricFamily {
             return this;
         }
 
+        /** Adds the current metric of a cursor as it is. */
+        public Builder add(MetricCursor metric) {
+            int size = metric.metricEnd() - metric.metricStart();
+            reserve(size);
+            System.arraycopy(metric.bytes(), metric.metricStart(), bytes, length, size);
+            length += size;
+            metricCount++;
+            return this;
+        }
+
         public MetricFamily build(FamilyMetadata metadata) {
             return new MetricFamily(metadata, Arrays.copyOf(bytes, length), metricCount);
         }

@@ -1,6 +1,7 @@
 package dev.quorumgate.raft;
 
 import com.google.protobuf.ByteString;
+import dev.quorumgate.codec.OutcomeCodec;
 import dev.quorumgate.concurrent.Futures;
 import dev.quorumgate.concurrent.Inbox;
 import dev.quorumgate.concurrent.Moment;
@@ -330,7 +331,11 @@ final class Batcher implements CommandLog, AutoCloseable {
             return;
         }
         for (int i = 0; i < batch.commands.size(); i++) {
-            batch.commands.get(i).outcome.complete(outcomes.get(i));
+            if (outcomes.get(i) instanceof Outcome.Forgotten) {
+                expire(batch.commands.get(i), "the leader no longer has the result");
+            } else {
+                batch.commands.get(i).outcome.complete(outcomes.get(i));
+            }
         }
     }
 

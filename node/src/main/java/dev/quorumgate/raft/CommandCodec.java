@@ -13,13 +13,17 @@ import dev.quorumgate.proto.log.Push;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 
 /** Encodes and decodes log entries. The meaning of an entry never changes; see {@code log_entry.proto}. */
 final class CommandCodec {
     /** The highest format of the entries that this version writes. An entry with a higher format stops this node. */
-    static final int FORMAT_VERSION = 5;
+    static final int FORMAT_VERSION = 6;
 
     /** The highest format that the oldest compatible version reads. */
     static final int FIRST_PROMISED_FORMAT = 3;
@@ -101,7 +105,9 @@ final class CommandCodec {
     private static boolean stores(dev.quorumgate.proto.log.Command command) {
         return switch (command.getKindCase()) {
             case PUSH, PUSH_GROUPS, RECORD_FAILURE, RESTORE -> true;
-            case DELETE, DELETE_MATCHING, DELETE_GROUPS, WIPE, KIND_NOT_SET -> false;
+            case EXPIRE -> true; // groups must not age while their pushes are refused
+
+            case DELETE, DELETE_MATCHING, DELETE_GROUPS, WIPE, SET_RULES, KIND_NOT_SET -> false;
         };
     }
 
@@ -118,6 +124,7 @@ final class CommandCodec {
             case WIPE -> 2;
             case DELETE_MATCHING -> command.getDeleteMatching().hasStepsMax() ? 3 : 2;
             case DELETE_GROUPS, RESTORE -> 5;
+            case SET_RULES, EXPIRE -> Batch.RULES_FORMAT;
             case KIND_NOT_SET -> FORMAT_VERSION;
         };
     }
@@ -146,7 +153,16 @@ final class CommandCodec {
      *
      * @throws IOException if it is damaged or has a newer format; the message says what to do
      */
+    static Decoded decode(LogEntryProto entry) throws IOException {
+        StateMachineLogEntryProto data = entry.getStateMachineLogEntry();
+        return decode(entry.getIndex(), data.getLogData().asReadOnlyByteBuffer(), Optional.of(idOf(data)));
+    }
+
     static Decoded decode(long index, ByteBuffer bytes) throws IOException {
+        return decode(index, bytes, Optional.empty());
+    }
+
+    private static Decoded decode(long index, ByteBuffer bytes, Optional<Proposal.Id> id) throws IOException {
         LogEntry entry = parse("log entry " + index, bytes);
         List<Command> commands = commands("log entry " + index, entry);
         return new Decoded(
@@ -155,8 +171,27 @@ final class CommandCodec {
                         entry.getProposedAtNanos(),
                         commands,
                         entry.getFormatVersion(),
-                        entry.hasTrashBytesMax() ? OptionalLong.of(entry.getTrashBytesMax()) : OptionalLong.empty()),
+                        entry.hasTrashBytesMax() ? OptionalLong.of(entry.getTrashBytesMax()) : OptionalLong.empty(),
+                        origins(entry, id)),
                 entry.getOriginsList());
+    }
+
+    static Proposal.Id idOf(StateMachineLogEntryProto entry) {
+        return new Proposal.Id(ByteString.copyFrom(entry.getClientId().toByteArray()), entry.getCallId());
+    }
+
+    private static List<Batch.Origin> origins(LogEntry entry, Optional<Proposal.Id> id) {
+        if (entry.getOriginsCount() == 0) {
+            return id.map(own -> List.of(origin(own.clientId(), own.callId(), entry.getCommandsCount())))
+                    .orElse(List.of());
+        }
+        return entry.getOriginsList().stream()
+                .map(each -> origin(each.getClientId(), each.getCallId(), each.getCommands()))
+                .toList();
+    }
+
+    private static Batch.Origin origin(ByteString clientId, long callId, int commands) {
+        return new Batch.Origin(HexFormat.of().formatHex(clientId.toByteArray()), callId, commands);
     }
 
     /**

@@ -1,13 +1,14 @@
 package dev.quorumgate.raft;
 
+import dev.quorumgate.codec.RulesCodec;
+import dev.quorumgate.codec.SelectorCodec;
 import dev.quorumgate.groups.Command;
-import dev.quorumgate.groups.GroupSelector;
 import dev.quorumgate.groups.InvalidSelectorException;
-import dev.quorumgate.groups.LabelMatcher;
 import dev.quorumgate.groups.StoreLimits;
 import dev.quorumgate.model.GroupingKey;
 import dev.quorumgate.model.Label;
 import dev.quorumgate.model.MetricFamily;
+import dev.quorumgate.proto.log.Client;
 import dev.quorumgate.proto.log.DeleteMatching;
 import dev.quorumgate.proto.log.Push;
 import dev.quorumgate.proto.log.RecordFailure;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.UUID;
 
 /** Converts the messages of a log entry to commands. */
 final class CommandDecoder {
@@ -34,6 +36,19 @@ final class CommandDecoder {
      * @throws IOException if a newer version wrote it, or if it contains values that no node writes
      */
     Command decode(dev.quorumgate.proto.log.Command command) throws IOException {
+        if (!command.hasClient()) {
+            return action(command);
+        }
+        Client client = command.getClient();
+        return new Command.Request(
+                action(command),
+                client.getUserNamesList(),
+                client.hasKeyHigh()
+                        ? Optional.of(new UUID(client.getKeyHigh(), client.getKeyLow()))
+                        : Optional.empty());
+    }
+
+    private Command action(dev.quorumgate.proto.log.Command command) throws IOException {
         return switch (command.getKindCase()) {
             case PUSH -> decode(command.getPush());
             case PUSH_GROUPS -> {
@@ -61,6 +76,12 @@ final class CommandDecoder {
                         command.getRestore().getChecked(),
                         decode(command.getRestore().getLimits()));
             case WIPE -> new Command.Wipe();
+            case SET_RULES -> new Command.SetRules(RulesCodec.decode(command.getSetRules()));
+            case EXPIRE ->
+                new Command.Expire(
+                        command.getExpire().getClockNanos(),
+                        command.getExpire().getElapsedNanos(),
+                        keys(command.getExpire().getKeysList()));
             case KIND_NOT_SET -> throw unknown("a command");
         };
     }
@@ -94,22 +115,13 @@ final class CommandDecoder {
     }
 
     private Command decode(DeleteMatching delete) throws IOException {
-        List<LabelMatcher> matchers = new ArrayList<>();
         try {
-            for (dev.quorumgate.proto.log.LabelMatcher matcher : delete.getMatchersList()) {
-                LabelMatcher.Operator operator = switch (matcher.getOperator()) {
-                    case EQUAL -> LabelMatcher.Operator.EQUAL;
-                    case NOT_EQUAL -> LabelMatcher.Operator.NOT_EQUAL;
-                    case MATCHES -> LabelMatcher.Operator.MATCHES;
-                    case NOT_MATCHES -> LabelMatcher.Operator.NOT_MATCHES;
-                    default -> throw unknown("a label matcher");
-                };
-                matchers.add(LabelMatcher.of(matcher.getName(), operator, matcher.getValue()));
-            }
             return new Command.DeleteMatching(
-                    GroupSelector.of(matchers),
+                    SelectorCodec.decode(delete.getMatchersList()),
                     delete.hasExpectedCount() ? OptionalLong.of(delete.getExpectedCount()) : OptionalLong.empty(),
                     delete.hasStepsMax() ? delete.getStepsMax() : Command.DeleteMatching.UNLIMITED_STEPS);
+        } catch (IllegalArgumentException e) {
+            throw unknown("a label matcher");
         } catch (InvalidSelectorException e) {
             throw new IOException(entry + " holds a selector that no node sends: " + e.getMessage(), e);
         }

@@ -1,14 +1,17 @@
 package dev.quorumgate.raft;
 
+import dev.quorumgate.codec.RulesCodec;
+import dev.quorumgate.codec.SelectorCodec;
 import dev.quorumgate.groups.Command;
-import dev.quorumgate.groups.LabelMatcher;
 import dev.quorumgate.groups.StoreLimits;
 import dev.quorumgate.model.GroupingKey;
 import dev.quorumgate.model.Label;
 import dev.quorumgate.model.MetricFamily;
+import dev.quorumgate.proto.log.Client;
 import dev.quorumgate.proto.log.Delete;
 import dev.quorumgate.proto.log.DeleteGroups;
 import dev.quorumgate.proto.log.DeleteMatching;
+import dev.quorumgate.proto.log.Expire;
 import dev.quorumgate.proto.log.Push;
 import dev.quorumgate.proto.log.PushGroups;
 import dev.quorumgate.proto.log.RecordFailure;
@@ -54,19 +57,8 @@ final class CommandEncoder implements Command.Cases<dev.quorumgate.proto.log.Com
 
     @Override
     public dev.quorumgate.proto.log.Command deleteMatching(Command.DeleteMatching delete) {
-        DeleteMatching.Builder encoded = DeleteMatching.newBuilder();
-        for (LabelMatcher matcher : delete.selector().matchers()) {
-            encoded.addMatchersBuilder()
-                    .setName(matcher.name())
-                    .setOperator(
-                            switch (matcher.operator()) {
-                                case EQUAL -> dev.quorumgate.proto.log.LabelMatcher.Operator.EQUAL;
-                                case NOT_EQUAL -> dev.quorumgate.proto.log.LabelMatcher.Operator.NOT_EQUAL;
-                                case MATCHES -> dev.quorumgate.proto.log.LabelMatcher.Operator.MATCHES;
-                                case NOT_MATCHES -> dev.quorumgate.proto.log.LabelMatcher.Operator.NOT_MATCHES;
-                            })
-                    .setValue(matcher.value());
-        }
+        DeleteMatching.Builder encoded =
+                DeleteMatching.newBuilder().addAllMatchers(SelectorCodec.encode(delete.selector()));
         delete.expectedCount().ifPresent(encoded::setExpectedCount);
         if (delete.stepsMax() != Command.DeleteMatching.UNLIMITED_STEPS) {
             encoded.setStepsMax(delete.stepsMax());
@@ -92,6 +84,28 @@ final class CommandEncoder implements Command.Cases<dev.quorumgate.proto.log.Com
                 Restore.newBuilder().setChecked(restore.checked()).setLimits(encode(restore.limits()));
         restore.keys().forEach(key -> encoded.addKeys(encode(key)));
         return command().setRestore(encoded).build();
+    }
+
+    @Override
+    public dev.quorumgate.proto.log.Command setRules(Command.SetRules change) {
+        return command().setSetRules(RulesCodec.encode(change.rules())).build();
+    }
+
+    @Override
+    public dev.quorumgate.proto.log.Command expire(Command.Expire expire) {
+        Expire.Builder encoded =
+                Expire.newBuilder().setClockNanos(expire.clockNanos()).setElapsedNanos(expire.elapsedNanos());
+        expire.keys().forEach(key -> encoded.addKeys(encode(key)));
+        return command().setExpire(encoded).build();
+    }
+
+    @Override
+    public dev.quorumgate.proto.log.Command request(Command.Request request) {
+        Client.Builder client = Client.newBuilder().addAllUserNames(request.userNames());
+        request.idempotencyKey()
+                .ifPresent(key ->
+                        client.setKeyHigh(key.getMostSignificantBits()).setKeyLow(key.getLeastSignificantBits()));
+        return request.command().match(this).toBuilder().setClient(client).build();
     }
 
     private static dev.quorumgate.proto.log.Command.Builder command() {

@@ -21,7 +21,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
-import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -70,6 +69,7 @@ final class GroupStateMachine extends BaseStateMachine {
 
     private final AtomicLong logBytesSinceUpdate = new AtomicLong();
     private final AtomicLong logBytesSinceSnapshot = new AtomicLong();
+    private volatile long rulesOfSnapshot;
     private volatile boolean closing;
 
     /** The highest format of the entries that were applied. No voter has a version that cannot read it. */
@@ -116,6 +116,12 @@ final class GroupStateMachine extends BaseStateMachine {
         return logBytesSinceSnapshot.get();
     }
 
+    /** A node that restarts without a quorum shows its snapshot, which therefore should have the current access rules. */
+    boolean needsSnapshot() {
+        return logBytesSinceSnapshot.get() >= settings.snapshotLogBytes()
+                || view.rules().version() != rulesOfSnapshot;
+    }
+
     /** From now on, {@link #close} is expected. */
     void expectClose() {
         closing = true;
@@ -154,7 +160,10 @@ final class GroupStateMachine extends BaseStateMachine {
         checkpoints.loaded(Checkpoints.Size.of(content.groups()));
         logBytesSinceSnapshot.set(0);
         view = content.groups();
-        if (!view.history().isEmpty()) {
+        rulesOfSnapshot = view.rules().version();
+        if (rulesOfSnapshot > 0) {
+            appliedFormat.accumulateAndGet(Batch.RULES_FORMAT, Math::max);
+        } else if (!view.history().isEmpty()) {
             appliedFormat.accumulateAndGet(Batch.HISTORY_FORMAT, Math::max);
         }
         setLastAppliedTermIndex(expected);
@@ -215,14 +224,14 @@ final class GroupStateMachine extends BaseStateMachine {
         long index = entry.getIndex();
         try {
             ByteString data = entry.getStateMachineLogEntry().getLogData();
-            CommandCodec.Decoded decoded = CommandCodec.decode(index, data.asReadOnlyByteBuffer());
+            CommandCodec.Decoded decoded = CommandCodec.decode(entry);
             appliedFormat.accumulateAndGet(decoded.batch().format(), Math::max);
             Transition step = view.apply(decoded.batch());
             view = step.next(); // first, so that requests that wait for the index find it
             if (decoded.batch().commands().isEmpty()) {
                 marked.set(view);
             }
-            results.add(idOf(entry.getStateMachineLogEntry()), decoded.origins(), step.outcomes());
+            results.add(CommandCodec.idOf(entry.getStateMachineLogEntry()), decoded.origins(), step.outcomes());
             updateLastAppliedTermIndex(entry.getTerm(), index);
             applied.advance(index);
             appliedMark.entryApplied(index);
@@ -242,11 +251,6 @@ final class GroupStateMachine extends BaseStateMachine {
             // future. The index would still advance, and this replica would silently differ.
             throw new IllegalStateException("cannot apply log entry " + index, fault);
         }
-    }
-
-    private static Proposal.Id idOf(StateMachineLogEntryProto entry) {
-        return new Proposal.Id(
-                com.google.protobuf.ByteString.copyFrom(entry.getClientId().toByteArray()), entry.getCallId());
     }
 
     @Override
@@ -299,6 +303,7 @@ final class GroupStateMachine extends BaseStateMachine {
         if (at.getIndex() < 0) {
             return RaftLog.INVALID_LOG_INDEX;
         }
+        rulesOfSnapshot = view.rules().version(); // also if it fails, so that a full disk is not tried each second
         SnapshotInfo newest = checkpoints.getLatestSnapshot();
         if (newest == null || newest.getIndex() < at.getIndex()) {
             try {

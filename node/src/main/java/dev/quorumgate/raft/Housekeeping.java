@@ -92,7 +92,7 @@ final class Housekeeping implements AutoCloseable {
             stateMachine.updateStore();
         }
         stateMachine.marked().forgetOld();
-        if (stateMachine.logBytesSinceSnapshot() >= settings.snapshotLogBytes() && !snapshotUnderWay) {
+        if (stateMachine.needsSnapshot() && !snapshotUnderWay) {
             snapshotUnderWay = true;
             stateMachine.updateStore();
             requestSnapshot();

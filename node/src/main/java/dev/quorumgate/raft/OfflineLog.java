@@ -96,14 +96,7 @@ public final class OfflineLog {
     private static void pass(LogPosition at, LogEntryProto entry, Entries entries) throws IOException {
         switch (entry.getLogEntryBodyCase()) {
             case STATEMACHINELOGENTRY ->
-                entries.batch(
-                        at,
-                        CommandCodec.decode(
-                                        at.index(),
-                                        entry.getStateMachineLogEntry()
-                                                .getLogData()
-                                                .asReadOnlyByteBuffer())
-                                .batch());
+                entries.batch(at, CommandCodec.decode(entry).batch());
             case CONFIGURATIONENTRY -> entries.configuration(at, OfflineRaft.configuration(entry));
             case METADATAENTRY, LOGENTRYBODY_NOT_SET -> entries.other(at);
         }

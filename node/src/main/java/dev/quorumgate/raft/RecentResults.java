@@ -1,6 +1,7 @@
 package dev.quorumgate.raft;
 
 import com.google.protobuf.ByteString;
+import dev.quorumgate.codec.OutcomeCodec;
 import dev.quorumgate.groups.Outcome;
 import dev.quorumgate.proto.log.Origin;
 import java.time.Duration;

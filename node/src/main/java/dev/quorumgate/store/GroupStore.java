@@ -16,9 +16,9 @@ import org.rocksdb.WriteOptions;
 /** The open database of one node. For one thread at a time. */
 public final class GroupStore implements Closeable {
     /** Format of the records. A store with a higher version is not opened. */
-    public static final int FORMAT_VERSION = 2;
+    public static final int FORMAT_VERSION = 3;
 
-    /** A store without a history keeps this format, so that members of an earlier version can install its snapshots. */
+    private static final int FORMAT_WITHOUT_RULES = 2;
     private static final int FORMAT_WITHOUT_HISTORY = 1;
 
     private final Path folder;
@@ -115,12 +115,22 @@ public final class GroupStore implements Closeable {
     public void checkpoint(Groups groups, long term, Path target) throws IOException {
         write(groups);
         try (Checkpoint checkpoint = Checkpoint.create(database)) {
-            int format = groups.history().isEmpty() ? FORMAT_WITHOUT_HISTORY : FORMAT_VERSION;
-            database.put(unlogged, StoreKeys.meta(), StoreRecords.meta(format, clusterId, term, groups.position()));
+            database.put(
+                    unlogged,
+                    StoreKeys.meta(),
+                    StoreRecords.meta(formatOf(groups), clusterId, term, groups.position()));
             checkpoint.createCheckpoint(target.toString());
         } catch (RocksDBException e) {
             throw new IOException("cannot write a checkpoint to '" + target + "': " + e.getMessage(), e);
         }
+    }
+
+    /** A store has the lowest possible format, so that members of an earlier version can install its snapshots. */
+    private static int formatOf(Groups groups) {
+        if (groups.rules().version() > 0) {
+            return FORMAT_VERSION;
+        }
+        return groups.history().isEmpty() ? FORMAT_WITHOUT_HISTORY : FORMAT_WITHOUT_RULES;
     }
 
     @Override

@@ -3,9 +3,11 @@ package dev.quorumgate.store;
 import dev.quorumgate.model.GroupingKey;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.UUID;
 
 /**
- * Keys of the records. The first byte is the kind, in the order in which a start needs them: meta, names, groups, deleted groups, jobs. The families of
+ * Keys of the records. The first byte is the kind, in the order in which a start needs them: meta, names, groups, deleted groups, jobs,
+ * rules, idempotency keys, senders. The families of
  * a group follow its record: {@code 03 <grouping key> 00 00} and {@code 03 <grouping key> 00 00 <name>}. {@code 00 00} sorts
  * before anything that can follow in a longer grouping key.
  */
@@ -15,6 +17,9 @@ final class StoreKeys {
     static final byte GROUP = 3;
     static final byte DELETED = 4;
     static final byte JOB = 5;
+    static final byte RULES = 6;
+    static final byte IDEMPOTENCY_KEY = 7;
+    static final byte SENDER = 8;
 
     private StoreKeys() {}
 
@@ -42,6 +47,18 @@ final class StoreKeys {
 
     static byte[] job(String job) {
         return named(JOB, job);
+    }
+
+    static byte[] rules() {
+        return new byte[] {RULES};
+    }
+
+    static byte[] idempotencyKey(UUID id) {
+        return named(IDEMPOTENCY_KEY, id.toString());
+    }
+
+    static byte[] sender(String id) {
+        return named(SENDER, id);
     }
 
     private static byte[] named(byte kind, String name) {

@@ -55,7 +55,7 @@ public final class StoreLoader {
         Restorer restorer = new Restorer();
         restoreNames(restorer);
         restoreGroups(restorer);
-        restoreJobs(restorer);
+        restoreOthers(restorer);
         return new GroupStore.Content(restorer.finish(StoreRecords.position(meta)), meta.getAppliedTerm());
     }
 
@@ -86,7 +86,7 @@ public final class StoreLoader {
     }
 
     private void restoreGroups(Restorer restorer) throws IOException {
-        while (atRecord && records.key()[0] != StoreKeys.JOB) {
+        while (atRecord && records.key()[0] < StoreKeys.JOB) {
             byte[] groupKey = records.key();
             GroupRecord record = GroupRecord.parseFrom(records.value());
             List<GroupFamily> families = new ArrayList<>();
@@ -107,9 +107,16 @@ public final class StoreLoader {
         }
     }
 
-    private void restoreJobs(Restorer restorer) throws IOException {
+    private void restoreOthers(Restorer restorer) throws IOException {
         for (; atRecord; advance()) {
-            restorer.job(StoreKeys.nameOf(records.key()), StoreRecords.jobOf(records.value()));
+            String id = StoreKeys.nameOf(records.key());
+            switch (records.key()[0]) {
+                case StoreKeys.JOB -> restorer.job(id, StoreRecords.jobOf(records.value()));
+                case StoreKeys.RULES -> RuleRecords.restoreRules(records.value(), restorer);
+                case StoreKeys.IDEMPOTENCY_KEY -> restorer.key(RuleRecords.keyOf(id, records.value()));
+                case StoreKeys.SENDER -> restorer.sender(RuleRecords.senderOf(id, records.value()));
+                default -> throw new IllegalStateException("a record has the unknown kind " + records.key()[0]);
+            }
         }
     }
 }

@@ -144,7 +144,9 @@ final class StoreRecords {
                 .setFailureSource(group.failure().source())
                 .setLastHost(group.sources().last())
                 .setHostBefore(group.sources().before())
-                .setHostReturns(group.sources().returns());
+                .setHostReturns(group.sources().returns())
+                .setRenewedNanos(group.renewedNanos())
+                .setExpired(group.isExpired());
     }
 
     static Group groupOf(GroupingKey key, GroupRecord record, List<String> familyNames) {
@@ -154,7 +156,9 @@ final class StoreRecords {
                 record.getPushTimeNanos(),
                 new Group.Failure(record.getFailureTimeNanos(), record.getFailureReason(), record.getFailureSource()),
                 new RecentPushers(record.getLastHost(), record.getHostBefore(), record.getHostReturns()),
-                familyNames);
+                familyNames,
+                record.getRenewedNanos(),
+                record.getExpired());
     }
 
     static byte[] family(GroupFamily held) {

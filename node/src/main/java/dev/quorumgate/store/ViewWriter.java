@@ -49,6 +49,9 @@ final class ViewWriter {
             }
             writeChanges(base, after);
             writeHistory(before.history(), after.history());
+            if (!after.rules().equals(before.rules())) {
+                put(StoreKeys.rules(), RuleRecords.rules(after.rules()));
+            }
             database.write(options, batch);
         } catch (UncheckedIOException e) {
             throw e.getCause();
@@ -77,6 +80,16 @@ final class ViewWriter {
                 .visitDifferences(
                         before.jobs(),
                         (job, old, now) -> put(StoreKeys.job(job), now == null ? null : StoreRecords.job(now)));
+        after.keys()
+                .byId()
+                .visitDifferences(
+                        before.keys().byId(),
+                        (id, old, now) -> put(StoreKeys.idempotencyKey(id), now == null ? null : RuleRecords.key(now)));
+        after.batches()
+                .senders()
+                .visitDifferences(
+                        before.batches().senders(),
+                        (id, old, now) -> put(StoreKeys.sender(id), now == null ? null : RuleRecords.sender(now)));
         after.trash().byKey().visitDifferences(before.trash().byKey(), (group, old, now) -> {
             byte[] key = StoreKeys.deleted(group);
             if (old != null) {

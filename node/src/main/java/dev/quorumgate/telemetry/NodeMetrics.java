@@ -4,6 +4,7 @@ import dev.quorumgate.cluster.Alarm;
 import dev.quorumgate.cluster.NodeReport;
 import dev.quorumgate.cluster.RaftStatus;
 import dev.quorumgate.cluster.ReplicationFigures;
+import dev.quorumgate.groups.Groups;
 import dev.quorumgate.model.Label;
 import dev.quorumgate.model.MetricFamily;
 import io.prometheus.metrics.core.metrics.Counter;
@@ -27,8 +28,16 @@ import java.util.function.ToDoubleFunction;
  * instead of {@code go_*}. Calls may overlap.
  */
 public final class NodeMetrics {
-    private static final List<String> REFUSALS =
-            List.of("malformed", "inconsistent", "limit", "timeout", "unavailable", "abandoned", "unknown", "no_space");
+    private static final List<String> REFUSALS = List.of(
+            "malformed",
+            "inconsistent",
+            "limit",
+            "timeout",
+            "unavailable",
+            "abandoned",
+            "unknown",
+            "no_space",
+            "forbidden");
 
     private static final int OVERDUE_JOBS_MAX = 1000;
 
@@ -190,6 +199,10 @@ public final class NodeMetrics {
                 "Estimated size of the deleted groups that are kept to be restored.",
                 present,
                 StoreFigures::trashBytes);
+    }
+
+    public RuleMetrics showRules(Supplier<Groups> latest) {
+        return new RuleMetrics(registry, latest);
     }
 
     /** Adds the overdue jobs. Their label is not {@code job}, so that queries for the metrics of a job find nothing new. */

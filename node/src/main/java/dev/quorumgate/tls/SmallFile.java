@@ -24,21 +24,33 @@ public final class SmallFile {
      * @throws IOException if the file is unreadable or not text, with a complete message
      */
     public static String text(Path file) throws IOException {
-        byte[] bytes = bytes(file);
+        return decode("file '" + file + "'", bytes(file));
+    }
+
+    /** Like {@link #text(Path)}, for a stream with this name. */
+    public static String text(String name, InputStream in) throws IOException {
+        return decode(name, bytes(in));
+    }
+
+    private static String decode(String name, byte[] bytes) throws IOException {
         try {
             return UnicodeText.decode(bytes);
         } catch (CharacterCodingException e) {
-            throw new IOException("file '" + file + "' is not a text file: it contains bytes that are not UTF-8", e);
+            throw new IOException(name + " is not a text file: it contains bytes that are not UTF-8", e);
         }
+    }
+
+    private static byte[] bytes(InputStream in) throws IOException {
+        byte[] bytes = in.readNBytes(BYTES_MAX + 1);
+        if (bytes.length > BYTES_MAX) {
+            throw new IOException("it has more than " + BYTES_MAX + " bytes; is it the right file?");
+        }
+        return bytes;
     }
 
     private static byte[] bytes(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
-            byte[] bytes = in.readNBytes(BYTES_MAX + 1);
-            if (bytes.length > BYTES_MAX) {
-                throw new IOException("has more than " + BYTES_MAX + " bytes; is it the right file?");
-            }
-            return bytes;
+            return bytes(in);
         } catch (NoSuchFileException e) {
             throw new IOException("file '" + file + "' does not exist", e);
         } catch (AccessDeniedException e) {

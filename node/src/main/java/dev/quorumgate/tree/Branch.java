@@ -1,8 +1,11 @@
 package dev.quorumgate.tree;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** An inner node: adjacent subtrees of the same depth, with the first key of each. */
@@ -83,6 +86,23 @@ final class Branch<K, V> extends Node<K, V> {
                 ArrayEdits.concat(firstKeys, other.firstKeys),
                 ArrayEdits.concat(children, other.children),
                 size + other.size);
+    }
+
+    @Override
+    @Nullable
+    Node<K, V> filter(Predicate<? super K> isKept) {
+        List<Node<K, V>> kept = new ArrayList<>();
+        for (int i = 0; i < children.length; i++) {
+            Node<K, V> child = child(i).filter(isKept);
+            if (child != null) {
+                kept.add(child);
+            }
+        }
+        if (kept.isEmpty()) {
+            return null;
+        }
+        Branch<K, V> rest = counted(kept.stream().map(Node::firstKey).toArray(), kept.toArray());
+        return rest.size == size ? this : rest;
     }
 
     /** Joins the child at {@code position} with a neighbour if it has become sparse and both fit into one node. */

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -128,6 +129,24 @@ public final class Leaf<K, V> extends Node<K, V> {
             return null;
         }
         return new Leaf<>(ArrayEdits.concat(keys, other.keys), ArrayEdits.concat(values, other.values));
+    }
+
+    @Override
+    @Nullable
+    Node<K, V> filter(Predicate<? super K> isKept) {
+        Object[] keptKeys = new Object[keys.length];
+        Object[] keptValues = new Object[keys.length];
+        int kept = 0;
+        for (int i = 0; i < keys.length; i++) {
+            if (isKept.test(key(i))) {
+                keptKeys[kept] = keys[i];
+                keptValues[kept++] = values[i];
+            }
+        }
+        if (kept == keys.length) {
+            return this;
+        }
+        return kept == 0 ? null : new Leaf<>(Arrays.copyOf(keptKeys, kept), Arrays.copyOf(keptValues, kept));
     }
 
     private Leaf<K, V> slice(int from, int to) {

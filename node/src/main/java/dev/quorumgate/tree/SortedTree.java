@@ -7,6 +7,7 @@ import java.util.Iterator;
 import java.util.NoSuchElementException;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,6 +89,11 @@ public final class SortedTree<K, V> implements Iterable<Leaf<K, V>> {
     public SortedTree<K, V> without(K key) {
         TreePath<K, V> slot = slot(key);
         return slot.value() == null ? this : slot.without();
+    }
+
+    /** Returns the entries with these keys. Leaves that lose nothing are shared, with the data that was derived from them. */
+    public SortedTree<K, V> filter(Predicate<? super K> isKept) {
+        return new SortedTree<>(order, root == null ? null : root.filter(isKept));
     }
 
     /** Calls {@code action} with each entry in ascending order of keys. */

@@ -1,8 +1,13 @@
 package dev.quorumgate.ui;
 
+import dev.quorumgate.groups.Permissions;
+import dev.quorumgate.groups.Right;
+import dev.quorumgate.model.GroupingKey;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The frame that all pages share.
@@ -24,7 +29,8 @@ public record Frame(
         Optional<String> prometheus,
         Health health,
         Instant now,
-        List<Notice> notices) {
+        List<Notice> notices,
+        Permissions user) {
     /** The pages. */
     public enum Tab {
         JOBS("./", "Jobs"),
@@ -55,6 +61,21 @@ public record Frame(
 
     public Frame {
         notices = List.copyOf(notices);
+    }
+
+    /** The pages that the user may open. */
+    public List<Tab> tabs() {
+        return Stream.of(Tab.values())
+                .filter(each -> user.mayAll(Right.ADMIN) || (each != Tab.CLUSTER && each != Tab.STATUS))
+                .toList();
+    }
+
+    public @Nullable String clusterLink() {
+        return user.mayAll(Right.ADMIN) ? Tab.CLUSTER.href : null;
+    }
+
+    public boolean mayDelete(GroupingKey key) {
+        return user.may(Right.DELETE, key);
     }
 
     public String nowMillis() {

@@ -22,6 +22,8 @@ import java.util.Optional;
  */
 public record GroupRow(
         String id,
+        GroupingKey key,
+        boolean isExpired,
         GroupAddress address,
         List<Label> labels,
         Optional<Instant> pushed,
@@ -68,6 +70,8 @@ public record GroupRow(
     static GroupRow of(Groups view, Group group, FailingGroups failing, int previewed, NameRules names) {
         return new GroupRow(
                 Long.toHexString(group.key().hash64()),
+                group.key(),
+                group.isExpired(),
                 GroupAddress.of(group.key(), names),
                 GroupAddress.jobFirst(group.key()),
                 Format.instantOrNever(group.pushTimeNanos()),

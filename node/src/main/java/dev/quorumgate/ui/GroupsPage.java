@@ -7,6 +7,8 @@ import dev.quorumgate.api.Search;
 import dev.quorumgate.exposition.NameRules;
 import dev.quorumgate.groups.Group;
 import dev.quorumgate.groups.Groups;
+import dev.quorumgate.groups.Permissions;
+import dev.quorumgate.groups.Right;
 import dev.quorumgate.groups.TooMuchToMatchException;
 import dev.quorumgate.jobs.JobList;
 import java.util.HashSet;
@@ -23,6 +25,7 @@ import java.util.Set;
  * @param stored number of groups in the store
  * @param series number of series in the store
  * @param mayDelete whether this node allows deleting all groups found
+ * @param hasRightToDelete whether the rules allow the user that
  */
 public record GroupsPage(
         GroupFilter filter,
@@ -33,7 +36,8 @@ public record GroupsPage(
         long failing,
         long stored,
         long series,
-        boolean mayDelete) {
+        boolean mayDelete,
+        boolean hasRightToDelete) {
     /** The maximum length of a label in the list. */
     public static final int VALUE_LENGTH_MAX = 160;
 
@@ -49,7 +53,8 @@ public record GroupsPage(
      *
      * @param adminApi whether this node allows deleting everything
      */
-    public static GroupsPage of(GroupFilter filter, GroupQuery query, PageData data, boolean adminApi, NameRules names)
+    public static GroupsPage of(
+            GroupFilter filter, GroupQuery query, PageData data, boolean adminApi, Permissions user, NameRules names)
             throws TooMuchToMatchException, InvalidParameterException {
         Groups view = data.groups();
         List<Group> matching = query.groups(view);
@@ -76,7 +81,8 @@ public record GroupsPage(
                 failing.size(),
                 view.byKey().size(),
                 view.pushedSeriesCount(),
-                adminApi || !query.search().amountsToWipe(matching, view));
+                adminApi || !query.search().amountsToWipe(matching, view),
+                matching.stream().allMatch(group -> user.may(Right.DELETE, group.key())));
     }
 
     private static GroupPage page(Groups view, List<Group> listed, GroupQuery query) throws InvalidParameterException {

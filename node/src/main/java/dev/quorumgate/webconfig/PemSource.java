@@ -2,6 +2,8 @@ package dev.quorumgate.webconfig;
 
 import dev.quorumgate.tls.InvalidPemException;
 import dev.quorumgate.tls.SmallFile;
+import dev.quorumgate.yaml.Findings;
+import dev.quorumgate.yaml.Place;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;

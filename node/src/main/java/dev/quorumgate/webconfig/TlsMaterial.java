@@ -3,6 +3,7 @@ package dev.quorumgate.webconfig;
 import dev.quorumgate.tls.Credentials;
 import dev.quorumgate.tls.InvalidPemException;
 import dev.quorumgate.tls.Pem;
+import dev.quorumgate.yaml.Findings;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.List;

@@ -1,5 +1,8 @@
 package dev.quorumgate.webconfig;
 
+import dev.quorumgate.yaml.Findings;
+import dev.quorumgate.yaml.Place;
+import dev.quorumgate.yaml.Section;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;

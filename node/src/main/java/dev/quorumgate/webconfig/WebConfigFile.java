@@ -3,6 +3,8 @@ package dev.quorumgate.webconfig;
 import dev.quorumgate.concurrent.OwnerThread;
 import dev.quorumgate.tls.FileWatcher;
 import dev.quorumgate.tls.SmallFile;
+import dev.quorumgate.yaml.Findings;
+import dev.quorumgate.yaml.Place;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,6 +1,9 @@
 package dev.quorumgate.webconfig;
 
 import dev.quorumgate.config.Quantities;
+import dev.quorumgate.yaml.Findings;
+import dev.quorumgate.yaml.Section;
+import dev.quorumgate.yaml.YamlFile;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -40,7 +43,7 @@ record WebConfigReader(Findings findings) {
      * @param file that contained the text: the files that it names are relative to its folder
      */
     static WebConfig read(String text, Path file, Findings findings) {
-        return YamlFile.root(text, file, findings)
+        return YamlFile.root(text, file, "basic_auth_users", findings)
                 .map(root -> new WebConfigReader(findings).config(root))
                 .orElse(WebConfig.NONE);
     }

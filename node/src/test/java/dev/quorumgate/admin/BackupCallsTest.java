@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorumgate.cluster.BackupSource;
 import dev.quorumgate.cluster.NoQuorumException;
+import dev.quorumgate.cluster.NodeException;
 import dev.quorumgate.proto.admin.AdminServiceGrpc;
 import dev.quorumgate.proto.admin.BackupPart;
 import dev.quorumgate.proto.admin.SaveBackupRequest;
@@ -22,6 +22,7 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
@@ -46,8 +47,11 @@ class BackupCallsTest {
 
     private final AtomicLong written = new AtomicLong();
     private final CompletableFuture<Throwable> broken = new CompletableFuture<>();
-    private BackupSource source = (out, allowStale) -> {};
-    private final BackupCalls calls = new BackupCalls((out, allowStale) -> source.writeTo(out, allowStale));
+    private Source source = (out, allowStale) -> {};
+    private final BackupCalls calls = new BackupCalls((out, allowStale) -> {
+        source.writeTo(out, allowStale);
+        return 0;
+    });
     private final RpcBudget budget = new RpcBudget(new Errors(() -> "c1"));
     private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
     private Server server;
@@ -191,5 +195,9 @@ class BackupCallsTest {
             broken.complete(e);
             throw e;
         }
+    }
+
+    private interface Source {
+        void writeTo(OutputStream out, boolean allowStale) throws NodeException, IOException, InterruptedException;
     }
 }

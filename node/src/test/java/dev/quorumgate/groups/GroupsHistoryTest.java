@@ -72,7 +72,7 @@ class GroupsHistoryTest {
 
         for (int i = 0; i < log.size(); i++) {
             if (i == stop) {
-                restarted = restored(restarted);
+                restarted = Views.restored(restarted);
                 assertThat(Views.dump(restarted)).isEqualTo(Views.dump(straight));
             }
             straight = straight.apply(log.get(i)).next();
@@ -80,29 +80,6 @@ class GroupsHistoryTest {
         }
 
         assertThat(Views.dump(restarted)).isEqualTo(Views.dump(straight));
-    }
-
-    /** The same view, made from what a store keeps of it. */
-    private static Groups restored(Groups view) {
-        Restorer restorer = new Restorer();
-        view.byName()
-                .forEachEntry((name, named) -> restorer.name(
-                        name,
-                        named.help(),
-                        named.unit(),
-                        named.holders().stream()
-                                .map(each -> new Restorer.HeldType(each.type(), each.since()))
-                                .toList()));
-        view.byKey().forEachEntry((key, group) -> {
-            restorer.group(group);
-            for (String name : group.familyNames()) {
-                GroupFamily held = view.family(key, name).orElseThrow();
-                restorer.family(key, held.family(), held.heldSince(), held.pushedAtNanos());
-            }
-        });
-        view.history().jobs().forEachEntry(restorer::job);
-        view.history().trash().byKey().forEachEntry((key, group) -> restorer.deleted(group));
-        return restorer.finish(view.position());
     }
 
     private static List<String> timesOf(Groups groups) {

@@ -252,4 +252,19 @@ final class NaiveGateway implements Command.Cases<String> {
     public String restore(Command.Restore command) {
         throw new UnsupportedOperationException("TrashTest checks this command");
     }
+
+    @Override
+    public String setRules(Command.SetRules command) {
+        throw new UnsupportedOperationException("RulesModelTest checks this command");
+    }
+
+    @Override
+    public String expire(Command.Expire command) {
+        throw new UnsupportedOperationException("RulesModelTest checks this command");
+    }
+
+    @Override
+    public String request(Command.Request command) {
+        throw new UnsupportedOperationException("RulesModelTest checks this command");
+    }
 }

@@ -30,6 +30,9 @@ public final class Views {
         });
         groups.history().jobs().forEachEntry((job, pushes) -> lines.add("job " + job + " " + pushes));
         groups.history().trash().byKey().forEachEntry((key, group) -> lines.add(group + " " + group.bytes()));
+        lines.add(groups.rules().toString());
+        groups.history().keys().byId().forEachEntry((id, use) -> lines.add(use.toString()));
+        groups.history().batches().senders().forEachEntry((id, sender) -> lines.add(sender.toString()));
         return lines;
     }
 
@@ -54,5 +57,32 @@ public final class Views {
         for (MetricCursor metric = held.family().cursor(); metric.nextMetric(); ) {
             series.add(held.family().name() + " " + type + " " + Label.format(metric.labels()));
         }
+    }
+
+    /** The same view, made from the parts that a store keeps. */
+    public static Groups restored(Groups view) {
+        Restorer restorer = new Restorer();
+        view.byName()
+                .forEachEntry((name, named) -> restorer.name(
+                        name,
+                        named.help(),
+                        named.unit(),
+                        named.holders().stream()
+                                .map(each -> new Restorer.HeldType(each.type(), each.since()))
+                                .toList()));
+        view.byKey().forEachEntry((key, group) -> {
+            restorer.group(group);
+            for (String name : group.familyNames()) {
+                GroupFamily held = view.family(key, name).orElseThrow();
+                restorer.family(key, held.family(), held.heldSince(), held.pushedAtNanos());
+            }
+        });
+        view.history().jobs().forEachEntry(restorer::job);
+        view.history().trash().byKey().forEachEntry((key, group) -> restorer.deleted(group));
+        restorer.rules(
+                view.rules().document(), view.rules().version(), view.rules().clock());
+        view.history().keys().byId().forEachEntry((id, use) -> restorer.key(use));
+        view.history().batches().senders().forEachEntry((id, sender) -> restorer.sender(sender));
+        return restorer.finish(view.position());
     }
 }

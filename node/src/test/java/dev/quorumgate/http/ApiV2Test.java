@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 import ch.qos.logback.classic.Level;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.quorumgate.audit.AuditLog;
 import dev.quorumgate.cluster.RaftStatus;
 import dev.quorumgate.groups.Command;
 import dev.quorumgate.groups.TestPushes;
-import dev.quorumgate.http.query.GroupRoutesV2;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URLEncoder;
@@ -383,14 +383,14 @@ class ApiV2Test extends SharedServer {
     void logsDeletesByMatchers() throws IOException {
         server.put("/metrics/job/a/i/1", "");
         server.put("/metrics/job/a/i/2", "");
-        try (Logs logs = Logs.open(Level.INFO, GroupRoutesV2.class)) {
+        try (Logs logs = Logs.open(Level.INFO, AuditLog.class)) {
             server.delete(GROUPS + "?" + encoded("match=job=\"a\"&dry_run=true"));
             server.delete(GROUPS + "?" + encoded("match=job=\"a\""));
 
             assertThat(logs.events()).singleElement().satisfies(event -> {
-                assertThat(event.getFormattedMessage()).isEqualTo("deleted groups by matchers");
+                assertThat(event.getFormattedMessage()).isEqualTo("audit");
                 assertThat(event.getKeyValuePairs().toString())
-                        .contains("{job=\"a\"}", "groups=\"2\"", "source=\"127.0.0.1:");
+                        .contains("{job=\"a\"}", "count=\"2\"", "source=\"127.0.0.1:");
             });
         }
     }

@@ -128,7 +128,7 @@ final class MemoryLog implements CommandLog, GroupsReader, AutoCloseable {
 
     @Override
     public synchronized CompletableFuture<Outcome> append(Command command, BooleanSupplier isWanted) {
-        commands.add(command);
+        commands.add(command instanceof Command.Request request ? request.command() : command);
         CompletableFuture<Outcome> outcome = new CompletableFuture<>();
         if (holding) {
             heldWanted.add(isWanted);

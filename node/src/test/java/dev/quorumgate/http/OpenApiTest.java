@@ -17,6 +17,7 @@ import dev.quorumgate.groups.PushRules;
 import dev.quorumgate.groups.ReadUnavailableException;
 import dev.quorumgate.groups.StoreFullException;
 import dev.quorumgate.groups.TooLargeException;
+import dev.quorumgate.http.auth.AccessControl;
 import dev.quorumgate.http.auth.CsrfCheck;
 import dev.quorumgate.http.push.CommandAppender;
 import dev.quorumgate.http.push.PushMonitor;
@@ -263,6 +264,7 @@ class OpenApiTest extends SharedServer {
                 new NodeRoutesV2("n1", info, TestServer.MEMBERS, () -> server.status, server.readiness, server.log),
                 new MultiPushHandler(
                         new PushReader(
+                                new AccessControl(server.log),
                                 new RequestBodies(1, 1, RequestBodies.Pace.DEFAULT),
                                 new MemoryBudget(1),
                                 1,

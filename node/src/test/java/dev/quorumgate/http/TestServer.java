@@ -10,6 +10,7 @@ import dev.quorumgate.cluster.SampleReport;
 import dev.quorumgate.concurrent.PauseWatch;
 import dev.quorumgate.config.ListenAddress;
 import dev.quorumgate.config.NodeConfig;
+import dev.quorumgate.groups.TestRules;
 import dev.quorumgate.http.auth.AuthHandler;
 import dev.quorumgate.http.push.CommandAppender;
 import dev.quorumgate.http.server.HttpServer;
@@ -371,5 +372,10 @@ final class TestServer implements AutoCloseable {
         stop();
         webConfig.close();
         log.close();
+    }
+
+    TestServer rules(String yaml) {
+        log.append(TestRules.set(yaml)).join();
+        return this;
     }
 }

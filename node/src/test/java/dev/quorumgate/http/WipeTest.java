@@ -51,10 +51,10 @@ class WipeTest {
             server.put(WIPE, "");
 
             assertThat(logs.events()).singleElement().satisfies(event -> {
-                assertThat(event.getFormattedMessage()).isEqualTo("wiped: all groups are deleted");
+                assertThat(event.getFormattedMessage()).isEqualTo("audit");
                 assertThat(event.getKeyValuePairs())
                         .anyMatch(pair -> pair.key.equals("source"))
-                        .anyMatch(pair -> pair.key.equals("groups") && pair.value.equals(1L));
+                        .anyMatch(pair -> pair.key.equals("count") && pair.value.equals(1L));
             });
         }
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import dev.quorumgate.codec.OutcomeCodec;
 import dev.quorumgate.groups.Batch;
 import dev.quorumgate.groups.Group;
 import dev.quorumgate.groups.GroupSelector;
@@ -13,8 +14,10 @@ import dev.quorumgate.groups.Outcome;
 import dev.quorumgate.groups.PushLimits;
 import dev.quorumgate.groups.PushRules;
 import dev.quorumgate.groups.RandomLog;
+import dev.quorumgate.groups.RandomRuleLog;
 import dev.quorumgate.groups.StoreLimits;
 import dev.quorumgate.groups.TestPushes;
+import dev.quorumgate.groups.TestRules;
 import dev.quorumgate.groups.Transition;
 import dev.quorumgate.model.GroupingKey;
 import dev.quorumgate.proto.log.Command;
@@ -29,6 +32,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -119,6 +123,25 @@ class CommandCodecTest {
     }
 
     @Test
+    void readsRulesAndClients() throws IOException {
+        for (Batch batch : new RandomRuleLog(1, Groups.EMPTY).batches(1000)) {
+            byte[] entry = CommandCodec.encode(
+                    batch.commands().stream().map(CommandCodec::encode).toList());
+
+            assertThat(CommandCodec.decode(1, ByteBuffer.wrap(entry)).batch().commands())
+                    .isEqualTo(batch.commands());
+        }
+    }
+
+    @Test
+    void onlyRulesNeedFormat6() throws IOException {
+        assertThat(formatOf(TestRules.set("rules: []"))).isEqualTo(6);
+        assertThat(formatOf(new dev.quorumgate.groups.Command.Request(
+                        TestPushes.put(TestPushes.key("a")), List.of("ann"), Optional.of(new UUID(1, 2)))))
+                .isEqualTo(1);
+    }
+
+    @Test
     void encodesResults() throws IOException {
         List<Outcome> outcomes = List.of(
                 new Outcome.UnexpectedCount(7),
@@ -128,17 +151,19 @@ class CommandCodecTest {
                 new Outcome.Accepted(0, Optional.of(new Hint.AlternatingSources("10.0.0.1"))),
                 new Outcome.Accepted(0, Optional.of(new Hint.PushedSince())),
                 Outcome.ACCEPTED,
+                new Outcome.Forgotten(),
+                new Outcome.Accepted(0, Optional.of(new Hint.Repeated())),
                 new Outcome.Rejected(Outcome.Cause.LIMIT, "because", 3),
                 new Outcome.Rejected(Outcome.Cause.INCONSISTENT, "", 0));
         ByteString encoded = OutcomeCodec.encode(outcomes);
 
-        assertThat(OutcomeCodec.decode(encoded, 9)).isEqualTo(outcomes);
-        assertThatThrownBy(() -> OutcomeCodec.decode(encoded, 2)).hasMessage("9 outcomes for 2 commands");
+        assertThat(OutcomeCodec.decode(encoded, 11)).isEqualTo(outcomes);
+        assertThatThrownBy(() -> OutcomeCodec.decode(encoded, 2)).hasMessage("11 outcomes for 2 commands");
     }
 
     @Test
     void detectsEntriesThatNoNodeCanApply() {
-        byte[] newer = LogEntry.newBuilder().setFormatVersion(6).build().toByteArray();
+        byte[] newer = LogEntry.newBuilder().setFormatVersion(99).build().toByteArray();
         byte[] damaged = LogEntry.newBuilder()
                 .setFormatVersion(1)
                 .addCommands(Command.newBuilder()
@@ -154,17 +179,17 @@ class CommandCodecTest {
                 .build()
                 .toByteArray();
 
-        assertThatThrownBy(() -> CommandCodec.check(newer)).hasMessageContaining("has format 6");
+        assertThatThrownBy(() -> CommandCodec.check(newer)).hasMessageContaining("has format 99");
         assertThatThrownBy(() -> CommandCodec.check(new byte[] {1, 2, 3})).isInstanceOf(IOException.class);
         assertThatThrownBy(() -> CommandCodec.check(damaged)).hasMessageContaining("a metric of -1 bytes");
     }
 
     @Test
     void refusesEntriesOfANewerFormat() {
-        byte[] entry = LogEntry.newBuilder().setFormatVersion(6).build().toByteArray();
+        byte[] entry = LogEntry.newBuilder().setFormatVersion(99).build().toByteArray();
 
         assertThatThrownBy(() -> CommandCodec.decode(4711, ByteBuffer.wrap(entry)))
-                .hasMessage("log entry 4711 has format 6, this node reads up to 5; upgrade it, its data is intact");
+                .hasMessage("log entry 4711 has format 99, this node reads up to 6; upgrade it, its data is intact");
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorumgate.codec.OutcomeCodec;
 import dev.quorumgate.groups.Command;
 import dev.quorumgate.groups.Outcome;
 import java.io.IOException;

@@ -2,6 +2,7 @@ package dev.quorumgate.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.codec.OutcomeCodec;
 import dev.quorumgate.groups.Batch;
 import dev.quorumgate.groups.Groups;
 import dev.quorumgate.groups.Transition;

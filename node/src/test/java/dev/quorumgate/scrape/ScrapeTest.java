@@ -9,6 +9,7 @@ import dev.quorumgate.groups.Command;
 import dev.quorumgate.groups.Groups;
 import dev.quorumgate.groups.PushRules;
 import dev.quorumgate.groups.TestPushes;
+import dev.quorumgate.groups.Views;
 import dev.quorumgate.model.FamilyMetadata;
 import dev.quorumgate.model.GroupingKey;
 import dev.quorumgate.model.Label;
@@ -227,7 +228,7 @@ class ScrapeTest {
                         gauge("family" + random.nextInt(30), random.nextInt()));
             }
             List<MetricFamily> own = List.of(own("family15", "x"), own("zzz", "y"));
-            Groups renderedAnew = TestRestore.copy(groups);
+            Groups renderedAnew = Views.restored(groups);
 
             byte[] plain = written(new Scrape(groups, own, TEXT), Compression.IDENTITY);
 

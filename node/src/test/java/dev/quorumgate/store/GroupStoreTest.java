@@ -7,6 +7,7 @@ import dev.quorumgate.groups.Batch;
 import dev.quorumgate.groups.Command;
 import dev.quorumgate.groups.Groups;
 import dev.quorumgate.groups.RandomLog;
+import dev.quorumgate.groups.RandomRuleLog;
 import dev.quorumgate.groups.TestPushes;
 import dev.quorumgate.groups.Views;
 import dev.quorumgate.proto.store.MetaRecord;
@@ -53,7 +54,9 @@ class GroupStoreTest {
     @MethodSource("seeds")
     void loadsTheViewOfACheckpoint(int seed) throws IOException {
         Random random = new Random(seed);
-        List<Batch> log = new RandomLog(seed, 30).batchesWithHistory(80);
+        List<Batch> log = seed % 2 == 0
+                ? new RandomLog(seed, 30).batchesWithHistory(80)
+                : new RandomRuleLog(seed, Groups.EMPTY).batches(200);
         Groups atCheckpoint = Groups.EMPTY;
         try (GroupStore store = GroupStore.open(folder.resolve("live"), CLUSTER)) {
             Groups groups = store.load().groups();
@@ -93,6 +96,14 @@ class GroupStoreTest {
 
         assertThat(MetaRecord.parseFrom(meta(Optional.empty())).getFormatVersion())
                 .isEqualTo(2);
+    }
+
+    @Test
+    void aStoreWithRulesHasTheThirdFormat() throws Exception {
+        fill(folder.resolve("live"), new RandomRuleLog(1, Groups.EMPTY).batches(200), folder.resolve("checkpoint"));
+
+        assertThat(MetaRecord.parseFrom(meta(Optional.empty())).getFormatVersion())
+                .isEqualTo(3);
     }
 
     @Test
@@ -179,7 +190,7 @@ class GroupStoreTest {
             assertThatThrownBy(store::load)
                     .isInstanceOf(NewerFormatException.class)
                     .hasMessage("the store in '" + folder.resolve("checkpoint")
-                            + "' has format 99, this program reads up to 2; upgrade it, the data is intact");
+                            + "' has format 99, this program reads up to 3; upgrade it, the data is intact");
         }
     }
 

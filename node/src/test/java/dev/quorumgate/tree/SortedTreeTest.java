@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -192,5 +193,20 @@ class SortedTreeTest {
         leaf.derived(Integer.class, any -> 1);
 
         assertThat(leaf.derived(String.class, any -> "second")).isEqualTo("first");
+    }
+
+    @Test
+    void aFilterSharesTheLeavesThatItKeeps() {
+        SortedTree<Integer, Integer> tree = SortedTree.empty(Comparator.naturalOrder());
+        for (int i = 0; i < 10_000; i++) {
+            tree = tree.with(i, i);
+        }
+        Predicate<Integer> isKept = key -> key < 100 || (key > 5000 && key % 97 == 0);
+
+        SortedTree<Integer, Integer> part = tree.filter(isKept);
+
+        assertThat(IntStream.range(0, 10_000)).allMatch(key -> (part.get(key) != null) == isKept.test(key));
+        assertThat(part.size()).isEqualTo(152);
+        assertThat(part.iterator().next()).isSameAs(tree.iterator().next());
     }
 }

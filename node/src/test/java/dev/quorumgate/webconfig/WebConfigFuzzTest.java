@@ -3,6 +3,7 @@ package dev.quorumgate.webconfig;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import dev.quorumgate.tls.InvalidPemException;
 import dev.quorumgate.tls.Pem;
+import dev.quorumgate.yaml.Findings;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import dev.quorumgate.yaml.Findings;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -75,7 +75,7 @@ public final class GroupListVerb extends OnlineVerb {
                 Texts.group(group.getLabelsList()),
                 Texts.time(group.getPushNanos()),
                 Texts.time(group.getFailureNanos()),
-                Cell.of(group.getFamilies()),
+                group.getExpired() ? Cell.of(0L, "expired") : Cell.of(group.getFamilies()),
                 Cell.of(group.getSeries()),
                 Cell.bytes(group.getBytes()));
     }

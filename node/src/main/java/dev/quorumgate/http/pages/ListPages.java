@@ -72,7 +72,7 @@ final class ListPages {
         GroupQuery query = groupQuery(exchange);
         GroupFilter filter = new GroupFilter(
                 search(exchange), parameters(exchange, "failing").isOn("failing"), query.order());
-        GroupsPage page = GroupsPage.of(filter, query, data, web.adminApi(), names);
+        GroupsPage page = GroupsPage.of(filter, query, data, web.adminApi(), frame.user(), names);
         if (!PageAnswer.isKnown(exchange, frame, data, page.jobs())) {
             PageAnswer.send(exchange, 200, Pages.groups(frame, page, web.telemetryPath()));
         }
@@ -95,7 +95,8 @@ final class ListPages {
             throws IOException, InvalidParameterException, TooMuchToMatchException {
         String search = search(exchange);
         TrashQuery query = new TrashQuery(Search.of(search), OptionalLong.empty(), OptionalLong.empty());
-        TrashPage page = TrashPage.of(search, query.find(data.groups(), data.now()), offset(exchange));
+        TrashPage page =
+                TrashPage.of(search, query.find(data.groups(), data.now()), offset(exchange), frame::mayDelete);
         if (!PageAnswer.isKnown(exchange, frame, data, List.of(page.groups()))) {
             PageAnswer.send(exchange, 200, Pages.trash(frame, page));
         }

@@ -88,11 +88,11 @@ public final class PageRoutes {
     }
 
     private CompletableFuture<Void> seen(Exchange exchange, Use use) {
-        return views.see(exchange.pool())
+        return views.see(exchange)
                 .thenComposeAsync(
                         seen -> turns.run(
                                 () -> {
-                                    Answer.unchecked(() -> use.of(seen));
+                                    Answer.unchecked(() -> use.of(seen.get()));
                                     return null;
                                 },
                                 exchange.pool()),

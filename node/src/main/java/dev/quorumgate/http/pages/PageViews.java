@@ -8,7 +8,9 @@ import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.groups.Groups;
 import dev.quorumgate.groups.GroupsReader;
 import dev.quorumgate.groups.ReadUnavailableException;
+import dev.quorumgate.groups.Right;
 import dev.quorumgate.http.ClusterInfo;
+import dev.quorumgate.http.auth.AccessControl;
 import dev.quorumgate.http.server.Exchange;
 import dev.quorumgate.telemetry.Readiness;
 import dev.quorumgate.ui.Format;
@@ -24,9 +26,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -79,12 +81,17 @@ public final class PageViews {
 
     private record Read(Groups groups, Optional<Doubt> doubt) {}
 
-    /** The best view that is available soon, with the reports of the members. Does not fail; any thread may complete it. */
-    CompletableFuture<Seen> see(Executor pool) {
-        return read().thenCombineAsync(
-                        cluster.survey().get(),
-                        (read, members) -> new Seen(PageData.of(read.groups, members, Instant.now()), read.doubt),
-                        pool);
+    /** The best view that is available soon, with the reports of the members. The supplier narrows both to the rights of the client, which takes time. */
+    CompletableFuture<Supplier<Seen>> see(Exchange exchange) {
+        return read().thenCombine(cluster.survey().get(), (read, members) -> () -> {
+            Groups groups = AccessControl.permitted(exchange, read.groups, Right.SCRAPE);
+            return new Seen(
+                    PageData.of(
+                            groups,
+                            AccessControl.permitted(AccessControl.permissions(exchange, groups), members),
+                            Instant.now()),
+                    read.doubt);
+        });
     }
 
     private CompletableFuture<Read> read() {
@@ -147,7 +154,8 @@ public final class PageViews {
                 web.prometheusUrl(),
                 Health.of(seen.data.members(), seen.isCurrent()),
                 seen.data.now(),
-                notices);
+                notices,
+                AccessControl.permissions(exchange, seen.groups()));
     }
 
     /** Says whether the page is current. */

@@ -1,5 +1,7 @@
 package dev.quorumgate.http.push;
 
+import dev.quorumgate.audit.Actor;
+import dev.quorumgate.audit.AuditLog;
 import dev.quorumgate.concurrent.Futures;
 import dev.quorumgate.concurrent.Moment;
 import dev.quorumgate.concurrent.PauseWatch;
@@ -44,9 +46,21 @@ public record CommandAppender(CommandLog log, PauseWatch pauses, Duration held) 
 
     /** Appends a command. The future completes on any thread, and fails with {@link RequestException}. */
     public CompletableFuture<Outcome> append(Exchange exchange, Command command) {
-        return appended(exchange, command).exceptionally(failure -> {
-            throw refusal(Futures.cause(failure));
-        });
+        Command request = new Command.Request(command, exchange.userNames(), IdempotencyKeyHeader.of(exchange));
+        return AuditLog.watch(
+                        Actor.of(exchange.userNames(), exchange.source()),
+                        command,
+                        appended(exchange, request),
+                        exchange.pool())
+                .handle((outcome, failure) -> {
+                    if (failure != null) {
+                        throw refusal(Futures.cause(failure));
+                    }
+                    if (outcome instanceof Outcome.Rejected rejected && rejected.cause() == Outcome.Cause.DENIED) {
+                        throw PushReader.refusal(rejected);
+                    }
+                    return outcome;
+                });
     }
 
     private CompletableFuture<Outcome> appended(Exchange exchange, Command command) {

@@ -30,6 +30,9 @@ final class HintHeader {
         if (hint instanceof Hint.NotRestorable) {
             return "the group cannot be restored, because the trash has no room for it";
         }
+        if (hint instanceof Hint.Repeated) {
+            return "a push with this Idempotency-Key was added before, so this one changed nothing";
+        }
         if (hint instanceof Hint.PushedSince) {
             return "the group was pushed here after the imported time, and was not changed";
         }

@@ -53,9 +53,9 @@ public final class PushHandler implements Route {
     private void answer(Exchange exchange, GroupingKey key, Outcome outcome) {
         if (outcome instanceof Outcome.Rejected rejected) {
             RequestException refusal = PushReader.refusal(rejected).with("group", key.asMap());
-            // An unchecked push is answered with 202 whatever happens to it, as the Pushgateway does. Limits are ours,
-            // and a full store must not go unnoticed.
-            if (reader.rules().checked() || rejected.cause() == Outcome.Cause.LIMIT) {
+            // Without the check, the Pushgateway answers an inconsistent push with 202.
+            // It knows no other refusals, and they must not go unnoticed.
+            if (reader.rules().checked() || rejected.cause() != Outcome.Cause.INCONSISTENT) {
                 throw refusal;
             }
             monitor.count(exchange, refusal);

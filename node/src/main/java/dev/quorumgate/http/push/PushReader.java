@@ -2,6 +2,7 @@ package dev.quorumgate.http.push;
 
 import dev.quorumgate.api.InvalidParameterException;
 import dev.quorumgate.api.PushRequest;
+import dev.quorumgate.api.Rejections;
 import dev.quorumgate.exposition.BodyTooLargeException;
 import dev.quorumgate.exposition.ByteBuilder;
 import dev.quorumgate.exposition.MalformedPushException;
@@ -10,8 +11,11 @@ import dev.quorumgate.exposition.push.PushBody;
 import dev.quorumgate.groups.Command;
 import dev.quorumgate.groups.LimitExceededException;
 import dev.quorumgate.groups.Outcome;
+import dev.quorumgate.groups.Permissions;
 import dev.quorumgate.groups.PushCommands;
 import dev.quorumgate.groups.PushRules;
+import dev.quorumgate.groups.Right;
+import dev.quorumgate.http.auth.AccessControl;
 import dev.quorumgate.http.server.Exchange;
 import dev.quorumgate.http.server.MemoryBudget;
 import dev.quorumgate.http.server.RequestBodies;
@@ -40,6 +44,7 @@ public final class PushReader {
     private static final int WAITING_MAX = 1000;
 
     private final Turns turns = new Turns(PARSED_AT_ONCE_MAX, WAITING_MAX, "pushes");
+    private final AccessControl access;
     private final RequestBodies bodies;
     private final MemoryBudget memory;
     private final int bodyBytesMax;
@@ -51,7 +56,14 @@ public final class PushReader {
      * @param bodyBytesMax how large a body may be, before and after decompression
      * @param rules what pushes are checked against; they travel with each push
      */
-    public PushReader(RequestBodies bodies, MemoryBudget memory, int bodyBytesMax, NameRules names, PushRules rules) {
+    public PushReader(
+            AccessControl access,
+            RequestBodies bodies,
+            MemoryBudget memory,
+            int bodyBytesMax,
+            NameRules names,
+            PushRules rules) {
+        this.access = access;
         this.bodies = bodies;
         this.memory = memory;
         this.bodyBytesMax = bodyBytesMax;
@@ -69,7 +81,11 @@ public final class PushReader {
 
     /** The command for the push of one group; fails with {@link RequestException}. */
     CompletableFuture<Command> command(Exchange exchange, GroupingKey key, Command.Scope scope) {
-        return parse(exchange, parsing -> parsing.command(key, parsing.body(), exchange.header("Content-Type"), scope));
+        return access.current(exchange, client -> client.may(Right.PUSH, key)).thenCompose(client -> {
+            AccessControl.refuse(client.denial(Right.PUSH, key));
+            return parse(
+                    exchange, parsing -> parsing.command(key, parsing.body(), exchange.header("Content-Type"), scope));
+        });
     }
 
     /**
@@ -77,7 +93,10 @@ public final class PushReader {
      * Command.RecordFailure}, if it contradicts itself. Fails with {@link RequestException}, which names the push.
      */
     public CompletableFuture<List<Command>> commands(Exchange exchange) {
-        return parse(exchange, Parsing::commands);
+        return access.current(exchange, client -> client.mayAll(Right.PUSH)).thenCompose(client -> {
+            AccessControl.refuse(client.denialForAny(Right.PUSH));
+            return parse(exchange, parsing -> parsing.commands(client));
+        });
     }
 
     private <T> CompletableFuture<T> parse(Exchange exchange, Function<Parsing, T> parser) {
@@ -130,7 +149,7 @@ public final class PushReader {
             }
         }
 
-        List<Command> commands() {
+        List<Command> commands(Permissions client) {
             List<PushRequest.Push> pushes;
             try {
                 pushes = PushRequest.parse(body().stream(), bodyBytesMax);
@@ -139,7 +158,7 @@ public final class PushReader {
             }
             List<Command> commands = new ArrayList<>();
             for (PushRequest.Push push : pushes) {
-                Command command = command(push, commands.size());
+                Command command = command(push, commands.size(), client);
                 commands.add(command);
                 if (command instanceof Command.RecordFailure) {
                     break;
@@ -148,11 +167,13 @@ public final class PushReader {
             return commands;
         }
 
-        private Command command(PushRequest.Push push, int position) {
+        private Command command(PushRequest.Push push, int position, Permissions client) {
             try {
+                GroupingKey key = GroupingKeyPath.key(push.labels(), names);
+                AccessControl.refuse(client.denial(Right.PUSH, key));
                 used.take((long) BYTES_PER_BODY_BYTE * push.body().length);
                 return command(
-                        GroupingKeyPath.key(push.labels(), names),
+                        key,
                         PushBody.of(push.body()),
                         push.contentType(),
                         push.replacesGroup() ? Command.Scope.GROUP : Command.Scope.NAMED_FAMILIES);
@@ -190,10 +211,12 @@ public final class PushReader {
 
     /** The refusal of a push that the cluster has rejected. */
     public static RequestException refusal(Outcome.Rejected rejected) {
-        return new RequestException(400, Outcome.Rejected.WORDS + ": " + rejected.reason())
+        return new RequestException(Rejections.status(rejected), Rejections.text(rejected))
                 .because(
-                        rejected.cause() == Outcome.Cause.LIMIT
-                                ? RequestException.Reason.STORE_LIMIT
-                                : RequestException.Reason.INCONSISTENT);
+                        switch (rejected.cause()) {
+                            case LIMIT, RULE_LIMIT, TOO_LARGE -> RequestException.Reason.STORE_LIMIT;
+                            case INCONSISTENT, NOT_ADDABLE, KEY_REUSED -> RequestException.Reason.INCONSISTENT;
+                            case DENIED -> RequestException.Reason.FORBIDDEN;
+                        });
     }
 }

@@ -14,8 +14,10 @@ import dev.quorumgate.groups.GroupSelector;
 import dev.quorumgate.groups.Groups;
 import dev.quorumgate.groups.Hint;
 import dev.quorumgate.groups.Outcome;
+import dev.quorumgate.groups.Right;
 import dev.quorumgate.groups.Selection;
 import dev.quorumgate.groups.TooMuchToMatchException;
+import dev.quorumgate.http.auth.AccessControl;
 import dev.quorumgate.http.push.CommandAppender;
 import dev.quorumgate.http.push.GroupingKeyPath;
 import dev.quorumgate.http.server.Answer;
@@ -30,14 +32,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Shows and deletes groups: one by its path, or all that match. */
 public final class GroupRoutesV2 {
-    private static final Logger logger = LoggerFactory.getLogger(GroupRoutesV2.class);
 
     /** Followed by the path of a group as behind {@code /metrics}. */
     static final String BASE = "/api/v2/groups";
@@ -91,6 +89,7 @@ public final class GroupRoutesV2 {
         }
         GroupingKey key = GroupingKeyPath.parse(pushPath(path), names);
         return reads.answer(exchange, (groups, out) -> {
+            AccessControl.refuse(AccessControl.permissions(exchange, groups).denial(Right.SCRAPE, key));
             Optional<Group> group = key.readings().stream()
                     .flatMap(reading -> GroupsV2.find(groups, reading).stream())
                     .findFirst();
@@ -103,7 +102,7 @@ public final class GroupRoutesV2 {
 
     CompletableFuture<Void> deleteOne(Exchange exchange, RequestPath path) {
         QueryParameters.of(exchange);
-        return deleted(exchange, log.delete(exchange, GroupingKeyPath.parse(pushPath(path), names)), any -> {});
+        return deleted(exchange, log.delete(exchange, GroupingKeyPath.parse(pushPath(path), names)));
     }
 
     CompletableFuture<Void> deleteMatching(Exchange exchange, RequestPath path) throws IOException {
@@ -127,6 +126,7 @@ public final class GroupRoutesV2 {
         if (dryRun) {
             return reads.answer(
                     exchange,
+                    Right.DELETE,
                     (groups, out) -> JsonAnswer.stream(
                             exchange, GroupsV2.wouldDelete(groups, found(groups, search, expected), names), out));
         }
@@ -134,13 +134,7 @@ public final class GroupRoutesV2 {
                 exchange,
                 search.words().isEmpty()
                         ? deleteSelected(exchange, search, expected)
-                        : deleteFound(exchange, search, expected),
-                groups -> logger.atInfo()
-                        .addKeyValue("selector", search.selector())
-                        .addKeyValue("words", String.join(" ", search.words()))
-                        .addKeyValue("groups", groups)
-                        .addKeyValue("source", exchange.source())
-                        .log("deleted groups by matchers"));
+                        : deleteFound(exchange, search, expected));
     }
 
     private static Search search(Parameters parameters) throws InvalidParameterException {
@@ -212,13 +206,11 @@ public final class GroupRoutesV2 {
         }
     }
 
-    /** @param done gets the number of deleted groups */
-    private static CompletableFuture<Void> deleted(
-            Exchange exchange, CompletableFuture<Outcome> deletion, LongConsumer done) {
+    private static CompletableFuture<Void> deleted(Exchange exchange, CompletableFuture<Outcome> deletion) {
         return deletion.thenAcceptAsync(
                 outcome -> {
                     long groups = deletedBy(outcome);
-                    done.accept(groups);
+
                     Answer.unchecked(
                             () -> JsonAnswer.send(exchange, GroupsV2.deleted(groups, Hint.NotRestorable.in(outcome))));
                 },

@@ -4,6 +4,9 @@ import dev.quorumgate.api.InvalidParameterException;
 import dev.quorumgate.api.JobQuery;
 import dev.quorumgate.api.JobsV2;
 import dev.quorumgate.cluster.ClusterView;
+import dev.quorumgate.groups.Permissions;
+import dev.quorumgate.groups.Right;
+import dev.quorumgate.http.auth.AccessControl;
 import dev.quorumgate.http.server.Answer;
 import dev.quorumgate.http.server.Exchange;
 import dev.quorumgate.http.server.JsonAnswer;
@@ -31,7 +34,14 @@ public final class JobRoutesV2 {
                     .thenCompose(members -> reads.answer(
                             exchange,
                             (groups, out) -> JsonAnswer.stream(
-                                    exchange, JobsV2.jobs(groups, members, query, Instant.now()), out)));
+                                    exchange,
+                                    JobsV2.jobs(
+                                            groups,
+                                            AccessControl.permitted(
+                                                    AccessControl.permissions(exchange, groups), members),
+                                            query,
+                                            Instant.now()),
+                                    out)));
         } catch (InvalidParameterException e) {
             throw RequestException.of(e);
         }
@@ -41,10 +51,12 @@ public final class JobRoutesV2 {
     CompletableFuture<Void> refusedPushes(Exchange exchange, RequestPath path) {
         try {
             String job = QueryParameters.of(exchange, "job").one("job").orElse("");
+            Permissions client = reads.permissions(exchange);
+            AccessControl.refuse(client.denialForAny(Right.SCRAPE));
             return survey.get()
                     .thenAcceptAsync(
-                            members -> Answer.unchecked(
-                                    () -> JsonAnswer.send(exchange, JobsV2.refusedPushes(members, job))),
+                            members -> Answer.unchecked(() -> JsonAnswer.send(
+                                    exchange, JobsV2.refusedPushes(AccessControl.permitted(client, members), job))),
                             exchange.pool());
         } catch (InvalidParameterException e) {
             throw RequestException.of(e);

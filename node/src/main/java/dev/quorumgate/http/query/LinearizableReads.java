@@ -3,7 +3,10 @@ package dev.quorumgate.http.query;
 import dev.quorumgate.concurrent.Futures;
 import dev.quorumgate.groups.Groups;
 import dev.quorumgate.groups.GroupsReader;
+import dev.quorumgate.groups.Permissions;
 import dev.quorumgate.groups.ReadUnavailableException;
+import dev.quorumgate.groups.Right;
+import dev.quorumgate.http.auth.AccessControl;
 import dev.quorumgate.http.server.Answer;
 import dev.quorumgate.http.server.Exchange;
 import dev.quorumgate.http.server.JsonAnswer;
@@ -30,8 +33,18 @@ public final class LinearizableReads {
         void of(Groups groups, OutputStream out) throws IOException;
     }
 
-    /** Answers from a view, on a thread of the pool; fails with {@link RequestException} if there is no view, or no slot. */
+    /** Answers from the groups that the client may scrape. */
     public CompletableFuture<Void> answer(Exchange exchange, Use use) {
+        return answer(exchange, Right.SCRAPE, use);
+    }
+
+    /** Answers from the groups for which the client has a right. */
+    CompletableFuture<Void> answer(Exchange exchange, Right right, Use use) {
+        return answerFromAll(exchange, (groups, out) -> use.of(AccessControl.permitted(exchange, groups, right), out));
+    }
+
+    /** Answers from the whole view, on a thread of the pool; fails with {@link RequestException} if there is no view, or no slot. */
+    CompletableFuture<Void> answerFromAll(Exchange exchange, Use use) {
         return reader.linearizable()
                 .exceptionally(failure -> {
                     throw unavailable(Futures.cause(failure));
@@ -39,16 +52,21 @@ public final class LinearizableReads {
                 .thenAcceptAsync(groups -> Answer.unchecked(() -> withSlot(exchange, groups, use)), exchange.pool());
     }
 
-    /** Like {@link #answer}, for a request that changes what it finds in the view. */
+    /** Like {@link #answer}, for a request that deletes or restores the groups that it finds. */
     <T> CompletableFuture<T> find(Exchange exchange, Function<Groups, T> search) {
         CompletableFuture<T> found = new CompletableFuture<>();
-        return answer(exchange, (groups, out) -> found.complete(search.apply(groups)))
+        return answer(exchange, Right.DELETE, (groups, out) -> found.complete(search.apply(groups)))
                 .thenCompose(done -> found);
     }
 
-    /** Uses the view of this node, which may be behind, on the thread of the caller. */
+    /** Uses the deletable groups in the view of this node, which may be behind, on the thread of the caller. */
     void look(Exchange exchange, Use use) throws IOException {
-        withSlot(exchange, reader.latest(), use);
+        withSlot(exchange, reader.latest().permitted(permissions(exchange), Right.DELETE), use);
+    }
+
+    /** Returns the rights of the client by the view of this node. */
+    Permissions permissions(Exchange exchange) {
+        return AccessControl.permissions(exchange, reader.latest());
     }
 
     private void withSlot(Exchange exchange, Groups groups, Use use) throws IOException {

@@ -4,6 +4,9 @@ import dev.quorumgate.api.InvalidParameterException;
 import dev.quorumgate.api.PushReport;
 import dev.quorumgate.groups.Command;
 import dev.quorumgate.groups.Outcome;
+import dev.quorumgate.groups.Permissions;
+import dev.quorumgate.groups.Right;
+import dev.quorumgate.http.auth.AccessControl;
 import dev.quorumgate.http.push.CommandAppender;
 import dev.quorumgate.http.push.PushMonitor;
 import dev.quorumgate.http.push.PushReader;
@@ -44,10 +47,11 @@ public final class MultiPushHandler implements Route {
         return commands(exchange).thenCompose(commands -> {
             requireConsistent(commands);
             List<Command.Push> pushes = pushes(commands);
-            return reads.answer(
-                    exchange,
-                    (groups, out) ->
-                            JsonAnswer.stream(exchange, PushReport.tried(groups, pushes, reader.names()), out));
+            return reads.answerFromAll(exchange, (groups, out) -> {
+                Permissions client = AccessControl.permissions(exchange, groups);
+                pushes.forEach(push -> AccessControl.refuse(client.denial(Right.PUSH, push.key())));
+                JsonAnswer.stream(exchange, PushReport.tried(groups, pushes, reader.names()), out);
+            });
         });
     }
 

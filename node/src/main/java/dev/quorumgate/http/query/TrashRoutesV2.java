@@ -19,12 +19,10 @@ import dev.quorumgate.http.server.RequestException;
 import dev.quorumgate.http.server.RequestPath;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Lists and restores deleted groups. */
 public final class TrashRoutesV2 {
-    private static final Logger logger = LoggerFactory.getLogger(TrashRoutesV2.class);
+
     private static final String ALL = "all";
 
     private final LinearizableReads reads;
@@ -73,11 +71,6 @@ public final class TrashRoutesV2 {
     }
 
     private static void answer(Exchange exchange, Outcome.Restored result, int pushedAgain) {
-        logger.atInfo()
-                .addKeyValue("groups", result.groups())
-                .addKeyValue("skipped", result.skipped())
-                .addKeyValue("source", exchange.source())
-                .log("restored groups");
         Answer.unchecked(() -> JsonAnswer.send(exchange, TrashV2.restored(result, pushedAgain)));
     }
 

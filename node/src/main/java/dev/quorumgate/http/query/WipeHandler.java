@@ -1,7 +1,6 @@
 package dev.quorumgate.http.query;
 
 import dev.quorumgate.groups.Command;
-import dev.quorumgate.groups.Outcome;
 import dev.quorumgate.http.auth.CsrfCheck;
 import dev.quorumgate.http.push.CommandAppender;
 import dev.quorumgate.http.server.Answer;
@@ -11,15 +10,12 @@ import dev.quorumgate.http.server.Resource;
 import dev.quorumgate.http.server.Route;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Deletes all groups, as one log entry. No scrape that begins after the response shows any of them. The Pushgateway queues one deletion for each
  * group, and applies pushes in between.
  */
 public final class WipeHandler implements Route {
-    private static final Logger logger = LoggerFactory.getLogger(WipeHandler.class);
 
     public static final String PATH = ApiV1Routes.BASE + "admin/wipe";
 
@@ -38,16 +34,6 @@ public final class WipeHandler implements Route {
     @Override
     public CompletableFuture<Void> handle(Exchange exchange, RequestPath path) {
         return log.append(exchange, new Command.Wipe())
-                .thenAcceptAsync(
-                        outcome -> {
-                            if (outcome instanceof Outcome.Accepted accepted) {
-                                logger.atWarn()
-                                        .addKeyValue("groups", accepted.deletedGroups())
-                                        .addKeyValue("source", exchange.source())
-                                        .log("wiped: all groups are deleted");
-                            }
-                            Answer.empty(exchange.response(), 202);
-                        },
-                        exchange.pool());
+                .thenAcceptAsync(outcome -> Answer.empty(exchange.response(), 202), exchange.pool());
     }
 }

@@ -4,7 +4,10 @@ import dev.quorumgate.concurrent.Futures;
 import dev.quorumgate.exposition.write.ExpositionFormat;
 import dev.quorumgate.groups.Groups;
 import dev.quorumgate.groups.GroupsReader;
+import dev.quorumgate.groups.Permissions;
 import dev.quorumgate.groups.ReadUnavailableException;
+import dev.quorumgate.groups.Right;
+import dev.quorumgate.http.auth.AccessControl;
 import dev.quorumgate.http.server.Answer;
 import dev.quorumgate.http.server.Exchange;
 import dev.quorumgate.http.server.Query;
@@ -108,9 +111,18 @@ public final class ScrapeHandler implements Route {
         }
     }
 
+    /** The metrics of the node name jobs and count all groups, so they need the right to scrape everything. */
     private void write(Exchange exchange, Set<String> sections, Groups groups, boolean stale) throws IOException {
+        Permissions client = AccessControl.permissions(exchange, groups);
+        AccessControl.refuse(
+                sections.contains(PUSHED) ? client.denialForAny(Right.SCRAPE) : client.denialForAll(Right.SCRAPE));
         try (SendingSlots.Slot slot = (sections.contains(PUSHED) ? slots : nodeSlots).take(exchange)) {
-            send(exchange, sections, groups, stale, new BufferedOutputStream(slot.out(), BUFFER_BYTES));
+            send(
+                    exchange,
+                    client.mayAll(Right.SCRAPE) ? sections : Set.of(PUSHED),
+                    groups.permitted(client, Right.SCRAPE),
+                    stale,
+                    new BufferedOutputStream(slot.out(), BUFFER_BYTES));
         }
     }
 

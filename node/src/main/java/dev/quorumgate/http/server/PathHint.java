@@ -39,6 +39,13 @@ final class PathHint {
         if (!PUSHING.contains(method)) {
             return "";
         }
+        List<String> labels = components.subList(components.indexOf(METRICS) + 1, components.size());
+        if (components.contains(METRICS)
+                && !labels.isEmpty()
+                && labels.size() % 2 == 0
+                && exchange.rawPath().length() <= SHOWN_MAX) { // Aggregation gateways take labels without a job.
+            return "\na push needs a job: " + prefix + "/" + METRICS + "/job/JOB/" + String.join("/", labels);
+        }
         boolean isOther = !components.isEmpty() && OF_OTHER_PROTOCOLS.contains(components.get(components.size() - 1));
         return (isOther ? "\nremote write is not supported; text" : "\na push") + " goes to " + prefix + "/" + METRICS
                 + "/job/JOB, then /NAME/VALUE for each further label";

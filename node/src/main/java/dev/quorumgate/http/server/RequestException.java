@@ -22,6 +22,7 @@ public final class RequestException extends RuntimeException {
         UNAVAILABLE,
         ABANDONED,
         NO_SPACE,
+        FORBIDDEN,
         UNKNOWN;
 
         /** Whether the cluster has refused the push, rather than this node alone. */
@@ -36,6 +37,7 @@ public final class RequestException extends RuntimeException {
 
         private static Reason of(int status) {
             return switch (status) {
+                case 403 -> FORBIDDEN;
                 case 408 -> TIMEOUT;
                 case 413 -> LIMIT;
                 case 503 -> UNAVAILABLE;

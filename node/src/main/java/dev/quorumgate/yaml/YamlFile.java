@@ -1,4 +1,4 @@
-package dev.quorumgate.webconfig;
+package dev.quorumgate.yaml;
 
 import java.io.StringReader;
 import java.nio.file.Path;
@@ -18,13 +18,13 @@ import org.yaml.snakeyaml.reader.ReaderException;
  * <p>Jackson's YAML module cannot replace it. It stops at the first mistake and quotes the value, which may be a password.
  * It reads YAML 1.2, in which {@code http2: off} is a text, and it takes an alias for the text of its name.
  */
-final class YamlFile {
+public final class YamlFile {
     private static final int NESTING_MAX = 20;
 
     private YamlFile() {}
 
     /** The mapping at the top of the file. Empty if the file is empty, or if it has something else, which is a mistake. */
-    static Optional<Section> root(String text, Path file, Findings findings) {
+    public static Optional<Section> root(String text, Path file, String exampleKey, Findings findings) {
         LoaderOptions options = new LoaderOptions();
         options.setNestingDepthLimit(NESTING_MAX);
         try {
@@ -36,7 +36,7 @@ final class YamlFile {
                 return Optional.of(new Section(file, mapping, findings));
             }
             findings.problem(
-                    Place.of(file, node.getStartMark()), "expected keys with values, such as 'basic_auth_users:'");
+                    Place.of(file, node.getStartMark()), "expected keys with values, such as '" + exampleKey + ":'");
         } catch (MarkedYAMLException e) {
             findings.problem(
                     e.getProblemMark() == null ? Place.beginOf(file) : Place.of(file, e.getProblemMark()),

@@ -1,4 +1,4 @@
-package dev.quorumgate.webconfig;
+package dev.quorumgate.yaml;
 
 import dev.quorumgate.config.Spelling;
 import java.util.ArrayList;
@@ -10,31 +10,31 @@ import java.util.List;
  * The mistakes in a file, and warnings, in the order of the file. All mistakes are reported together, so that they can be
  * corrected at once. The findings of {@code quorumgate doctor} are unrelated: rows of a table, including good results.
  */
-final class Findings {
+public final class Findings {
     private static final int SHOWN_MAX = 40;
 
     private final List<Finding> all = new ArrayList<>();
 
     private record Finding(Place place, String text, boolean isProblem) {}
 
-    void problem(Place place, String text) {
+    public void problem(Place place, String text) {
         all.add(new Finding(place, text, true));
     }
 
     /** A warning; the file can be used. */
-    void warning(Place place, String text) {
+    public void warning(Place place, String text) {
         all.add(new Finding(place, text, false));
     }
 
-    boolean hasProblems() {
+    public boolean hasProblems() {
         return all.stream().anyMatch(Finding::isProblem);
     }
 
-    List<String> problems() {
+    public List<String> problems() {
         return lines(true);
     }
 
-    List<String> warnings() {
+    public List<String> warnings() {
         return lines(false);
     }
 
@@ -45,12 +45,12 @@ final class Findings {
     }
 
     /** A value for a message. If it is not a simple word it is left out, because it may be part of a misplaced secret. */
-    static String shown(String written) {
+    public static String shown(String written) {
         return written.matches("[A-Za-z0-9_. -]{1," + SHOWN_MAX + "}") ? "'" + written + "'" : "something else";
     }
 
     /** A suggestion for a misspelled word. */
-    static String guess(String written, Collection<String> known) {
+    public static String guess(String written, Collection<String> known) {
         String compared = written.substring(0, Math.min(written.length(), SHOWN_MAX));
         return "did you mean '" + Spelling.nearest(compared, List.copyOf(known)) + "'?";
     }

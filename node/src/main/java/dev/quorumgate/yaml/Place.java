@@ -1,15 +1,15 @@
-package dev.quorumgate.webconfig;
+package dev.quorumgate.yaml;
 
 import java.nio.file.Path;
 import org.yaml.snakeyaml.error.Mark;
 
 /** A position in a file; lines and columns count from 1. */
-record Place(Path file, int line, int column) {
-    static Place of(Path file, Mark mark) {
+public record Place(Path file, int line, int column) {
+    public static Place of(Path file, Mark mark) {
         return new Place(file, mark.getLine() + 1, mark.getColumn() + 1);
     }
 
-    static Place beginOf(Path file) {
+    public static Place beginOf(Path file) {
         return new Place(file, 1, 1);
     }
 

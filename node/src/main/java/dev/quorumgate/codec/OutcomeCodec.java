@@ -1,20 +1,20 @@
-package dev.quorumgate.raft;
+package dev.quorumgate.codec;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import dev.quorumgate.groups.Hint;
 import dev.quorumgate.groups.Outcome;
 import dev.quorumgate.proto.log.Outcomes;
 import dev.quorumgate.proto.log.Restored;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /** Encodes and decodes the results of the commands of an entry. They are kept for a while, so they are small. */
-final class OutcomeCodec {
+public final class OutcomeCodec {
     private OutcomeCodec() {}
 
-    static ByteString encode(List<Outcome> outcomes) {
+    public static ByteString encode(List<Outcome> outcomes) {
         Outcomes.Builder encoded = Outcomes.newBuilder();
         outcomes.forEach(outcome -> encoded.addOutcomes(encode(outcome)));
         return encoded.build().toByteString();
@@ -25,27 +25,26 @@ final class OutcomeCodec {
      *
      * @throws IOException if these are not the results of this number of commands
      */
-    static List<Outcome> decode(ByteString bytes, int commands) throws IOException {
-        Outcomes encoded = Outcomes.parseFrom(bytes);
-        if (encoded.getOutcomesCount() != commands) {
-            throw new IOException(encoded.getOutcomesCount() + " outcomes for " + commands + " commands");
-        }
-        List<Outcome> outcomes = new ArrayList<>();
-        for (dev.quorumgate.proto.log.Outcome one : encoded.getOutcomesList()) {
-            outcomes.add(decode(one));
+    public static List<Outcome> decode(ByteString bytes, int commands) throws IOException {
+        List<Outcome> outcomes = decode(bytes);
+        if (outcomes.size() != commands) {
+            throw new IOException(outcomes.size() + " outcomes for " + commands + " commands");
         }
         return outcomes;
+    }
+
+    public static List<Outcome> decode(ByteString bytes) throws InvalidProtocolBufferException {
+        return Outcomes.parseFrom(bytes).getOutcomesList().stream()
+                .map(one -> decode(one))
+                .toList();
     }
 
     private static dev.quorumgate.proto.log.Outcome encode(Outcome outcome) {
         dev.quorumgate.proto.log.Outcome.Builder encoded = dev.quorumgate.proto.log.Outcome.newBuilder();
         if (outcome instanceof Outcome.Rejected rejected) {
             encoded.setRejectedBecause(rejected.reason())
-                    .setRejectedCause(
-                            switch (rejected.cause()) {
-                                case INCONSISTENT -> dev.quorumgate.proto.log.Outcome.Cause.INCONSISTENT;
-                                case LIMIT -> dev.quorumgate.proto.log.Outcome.Cause.LIMIT;
-                            })
+                    .setRejectedCause(dev.quorumgate.proto.log.Outcome.Cause.valueOf(
+                            rejected.cause().name()))
                     .setRejectedPosition(rejected.position());
         } else if (outcome instanceof Outcome.UnexpectedCount unexpected) {
             encoded.setUnexpectedCount(unexpected.matching());
@@ -54,6 +53,8 @@ final class OutcomeCodec {
                     .setGroups(restored.groups())
                     .setSkipped(restored.skipped())
                     .setReason(restored.reason());
+        } else if (outcome instanceof Outcome.Forgotten) {
+            encoded.setForgotten(true);
         } else if (outcome instanceof Outcome.Accepted accepted) {
             encoded.setDeletedGroups(accepted.deletedGroups());
             accepted.hint().ifPresent(hint -> encode(hint, encoded));
@@ -68,6 +69,8 @@ final class OutcomeCodec {
             encoded.setAlternatingHost(alternating.otherHost());
         } else if (hint instanceof Hint.NotRestorable lost) {
             encoded.setNotRestorable(lost.groups());
+        } else if (hint instanceof Hint.Repeated) {
+            encoded.setRepeatedKey(true);
         } else if (hint instanceof Hint.PushedSince) {
             encoded.setPushedSince(true);
         }
@@ -75,10 +78,13 @@ final class OutcomeCodec {
 
     private static Outcome decode(dev.quorumgate.proto.log.Outcome one) {
         if (one.hasRejectedBecause()) {
-            Outcome.Cause cause = one.getRejectedCause() == dev.quorumgate.proto.log.Outcome.Cause.LIMIT
-                    ? Outcome.Cause.LIMIT
-                    : Outcome.Cause.INCONSISTENT;
+            Outcome.Cause cause = one.getRejectedCause() == dev.quorumgate.proto.log.Outcome.Cause.UNRECOGNIZED
+                    ? Outcome.Cause.INCONSISTENT
+                    : Outcome.Cause.valueOf(one.getRejectedCause().name());
             return new Outcome.Rejected(cause, one.getRejectedBecause(), one.getRejectedPosition());
+        }
+        if (one.getForgotten()) {
+            return new Outcome.Forgotten();
         }
         if (one.hasRestored()) {
             Restored restored = one.getRestored();
@@ -94,6 +100,7 @@ final class OutcomeCodec {
                     case ALTERNATING_HOST -> Optional.of(new Hint.AlternatingSources(one.getAlternatingHost()));
                     case PUSHED_SINCE -> Optional.of(new Hint.PushedSince());
                     case NOT_RESTORABLE -> Optional.of(new Hint.NotRestorable(one.getNotRestorable()));
+                    case REPEATED_KEY -> Optional.of(new Hint.Repeated());
                     case HINT_NOT_SET -> Optional.empty();
                 });
     }

@@ -1,4 +1,4 @@
-package dev.quorumgate.webconfig;
+package dev.quorumgate.yaml;
 
 import java.nio.file.Path;
 import java.util.Collection;
@@ -21,7 +21,7 @@ import org.yaml.snakeyaml.nodes.Tag;
  * A mapping in a YAML file. The reader asks for each key by name and type; all other keys are unknown. Mistakes are added to
  * the findings, and a key with a mistake counts as missing.
  */
-final class Section {
+public final class Section {
     private final Path file;
     private final Findings findings;
     private final Place place;
@@ -31,13 +31,13 @@ final class Section {
     private record Entry(Place key, Node value) {}
 
     /** A value as written, with its position. */
-    record Text(String key, String value, Place place, Findings findings) {
-        void refuse(String problem) {
+    public record Text(String key, String value, Place place, Findings findings) {
+        public void refuse(String problem) {
             findings.problem(place, key + ": " + problem);
         }
 
         /** Parses a value. If the parser returns nothing, the value is refused. */
-        <T> Optional<T> parsed(Function<String, Optional<T>> parser, String expected) {
+        public <T> Optional<T> parsed(Function<String, Optional<T>> parser, String expected) {
             Optional<T> parsed = parser.apply(value);
             if (parsed.isEmpty()) {
                 refuse("expected " + expected + ", got " + Findings.shown(value));
@@ -46,7 +46,7 @@ final class Section {
         }
 
         /** Whether the value is one of {@code words}. If not, it is refused. */
-        boolean isOneOf(Collection<String> words) {
+        public boolean isOneOf(Collection<String> words) {
             if (!words.contains(value)) {
                 refuse(Findings.shown(value) + " is not known; " + Findings.guess(value, words) + " Expected one of "
                         + words);
@@ -77,30 +77,70 @@ final class Section {
     }
 
     /** The position of the mapping. */
-    Place place() {
+    public Place place() {
         return place;
     }
 
     /** The position of a key, or of the mapping if the key is missing. */
-    Place placeOf(String key) {
+    public Place placeOf(String key) {
         return Optional.ofNullable(entries.get(key)).map(Entry::key).orElse(place);
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return entries.isEmpty();
     }
 
-    Optional<Section> section(String key) {
+    public Optional<Section> section(String key) {
         return value(key, MappingNode.class, "keys with values below it")
                 .map(node -> new Section(file, node, findings));
     }
 
+    /** A list of mappings. */
+    public List<Section> sections(String key) {
+        return value(key, SequenceNode.class, "a list, each entry behind '- '").stream()
+                .flatMap(list -> list.getValue().stream())
+                .filter(node -> is(node instanceof MappingNode, key, node, "keys with values in each entry"))
+                .map(node -> new Section(file, (MappingNode) node, findings))
+                .toList();
+    }
+
+    public boolean has(String key) {
+        return entries.containsKey(key);
+    }
+
+    public boolean hasMapping(String key) {
+        return value(key).filter(MappingNode.class::isInstance).isPresent();
+    }
+
+    public boolean hasList(String key) {
+        return value(key).filter(SequenceNode.class::isInstance).isPresent();
+    }
+
+    /** Refuses other keys than these, and keys without a value. Returns whether there are none of them. */
+    public boolean allowOnly(List<String> keys) {
+        boolean isValid = true;
+        for (Map.Entry<String, Entry> entry : entries.entrySet()) {
+            String key = entry.getKey();
+            if (!keys.contains(key)) {
+                findings.problem(
+                        entry.getValue().key,
+                        Findings.shown(key) + " is unknown; " + Findings.guess(key, keys) + " Expected one of " + keys);
+                isValid = false;
+            } else if (entry.getValue().value instanceof ScalarNode value
+                    && (value.getTag().equals(Tag.NULL) || value.getValue().isEmpty())) {
+                refuse(key, "the value is missing");
+                isValid = false;
+            }
+        }
+        return isValid;
+    }
+
     /** A text. Numbers and the like are accepted as written. */
-    Optional<Text> text(String key) {
+    public Optional<Text> text(String key) {
         return value(key).flatMap(node -> text(key, node)).filter(text -> !text.value.isEmpty());
     }
 
-    boolean bool(String key, boolean otherwise) {
+    public boolean bool(String key, boolean otherwise) {
         return value(key)
                 .filter(node -> is(node.getTag().equals(Tag.BOOL), key, node, "true or false"))
                 .flatMap(node -> text(key, node))
@@ -108,7 +148,7 @@ final class Section {
                 .orElse(otherwise);
     }
 
-    List<Text> list(String key) {
+    public List<Text> list(String key) {
         return value(key, SequenceNode.class, "a list, each value behind '- '").stream()
                 .flatMap(list -> list.getValue().stream())
                 .flatMap(node -> text(key, node).stream())
@@ -116,7 +156,7 @@ final class Section {
     }
 
     /** All keys with their values as text. */
-    Map<String, Text> texts() {
+    public Map<String, Text> texts() {
         Map<String, Text> texts = new LinkedHashMap<>();
         known.addAll(entries.keySet());
         entries.forEach((key, entry) -> text("the value of each key", entry.value())
@@ -125,12 +165,12 @@ final class Section {
     }
 
     /** Refuses a key whose value is valid only by itself. */
-    void refuse(String key, String problem) {
+    public void refuse(String key, String problem) {
         findings.problem(placeOf(key), key + ": " + problem);
     }
 
     /** Refuses all other keys. Call it last. */
-    void refuseOthers() {
+    public void refuseOthers() {
         entries.forEach((key, entry) -> {
             if (!known.contains(key)) {
                 findings.problem(entry.key(), Findings.shown(key) + " is unknown; " + Findings.guess(key, known));

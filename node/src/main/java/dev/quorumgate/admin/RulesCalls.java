@@ -1,0 +1,103 @@
+package dev.quorumgate.admin;
+
+import dev.quorumgate.groups.ActiveRules;
+import dev.quorumgate.groups.Command;
+import dev.quorumgate.groups.Grant;
+import dev.quorumgate.groups.Groups;
+import dev.quorumgate.groups.Right;
+import dev.quorumgate.groups.Rules;
+import dev.quorumgate.groups.StoreLimits;
+import dev.quorumgate.model.Utf16;
+import dev.quorumgate.proto.admin.ApplyRulesReply;
+import dev.quorumgate.proto.admin.ApplyRulesRequest;
+import dev.quorumgate.proto.admin.GetRulesReply;
+import dev.quorumgate.rules.InvalidRulesException;
+import dev.quorumgate.rules.RulesParser;
+import dev.quorumgate.rules.RulesPreview;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.TimeoutException;
+
+/** Shows and replaces the rules. */
+final class RulesCalls {
+    private static final int NAMED_MAX = 1000;
+    private static final int KEY_LENGTH_MAX = 250;
+
+    private final GroupAccess groups;
+
+    RulesCalls(GroupAccess groups) {
+        this.groups = groups;
+    }
+
+    GetRulesReply get(CallDeadline deadline) throws Exception {
+        ActiveRules rules = deadline.await(groups.reader().linearizable()).rules();
+        return GetRulesReply.newBuilder()
+                .setText(rules.document().text())
+                .setVersion(rules.version())
+                .build();
+    }
+
+    ApplyRulesReply apply(ApplyRulesRequest request, CallDeadline deadline) throws Exception {
+        ApplyRulesReply.Builder reply = ApplyRulesReply.newBuilder();
+        Rules rules;
+        try {
+            rules = RulesParser.parse(request.getText());
+        } catch (InvalidRulesException e) {
+            return reply.addAllMistakes(String.valueOf(e.getMessage()).lines().toList())
+                    .build();
+        }
+        Groups view = deadline.await(groups.reader().linearizable());
+        describe(RulesPreview.of(view, rules, Instant.now()), reply);
+        if (!request.getDryRun() && !rules.equals(view.rules().document())) {
+            if (deadline.isOver()) {
+                throw new TimeoutException(
+                        "checking the rules took too long, and nothing was changed; raise --timeout");
+            }
+            deadline.await(groups.append(Operators.current(), new Command.SetRules(rules)));
+        }
+        return reply.setPreviousText(view.rules().document().text())
+                .addAllWarnings(warnings(rules))
+                .build();
+    }
+
+    private static void describe(RulesPreview preview, ApplyRulesReply.Builder reply) {
+        for (RulesPreview.Match match : preview.rules()) {
+            ApplyRulesReply.Match.Builder rule = reply.addRulesBuilder()
+                    .setSelector(match.rule().selector().toString())
+                    .setGroups(match.groups())
+                    .setSeries(match.series());
+            StoreLimits limits = match.rule().limits();
+            if (limits.groups() != StoreLimits.NONE) {
+                rule.setMaxGroups(limits.groups());
+            }
+            if (limits.series() != StoreLimits.NONE) {
+                rule.setMaxSeries(limits.series());
+            }
+        }
+        preview.affected()
+                .forEach((effect, keys) -> reply.addEffectsBuilder()
+                        .setKind(effect.name().toLowerCase(Locale.ROOT))
+                        .setGroups(keys.size())
+                        .addAllFirstGroups(keys.stream()
+                                .limit(NAMED_MAX)
+                                .map(key -> Utf16.cut(key.toString(), KEY_LENGTH_MAX))
+                                .toList()));
+    }
+
+    private List<String> warnings(Rules rules) {
+        List<String> warnings = new ArrayList<>();
+        rules.access().stream()
+                .map(Grant::user)
+                .distinct()
+                .filter(user ->
+                        !user.equals(Grant.EVERYONE) && !groups.canLogIn().test(user))
+                .forEach(user -> warnings.add(
+                        "user \"" + user + "\" cannot log in: the --web.config.file of this node has no such user"));
+        if (!rules.access().isEmpty() && rules.access().stream().noneMatch(grant -> grant.gives(Right.SCRAPE))) {
+            warnings.add("no user may scrape, so Prometheus gets 403");
+        }
+        return warnings;
+    }
+}

@@ -1,0 +1,68 @@
+package dev.quorumgate.aggregate;
+
+import dev.quorumgate.model.MetricFamily;
+import dev.quorumgate.model.MetricType;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/**
+ * How the pushes to a group are combined.
+ *
+ * @param isOn false if they replace each other
+ * @param gauges by metric name, or by {@link #OTHER_GAUGES}
+ */
+public record Aggregation(boolean isOn, Map<String, GaugeMode> gauges) {
+    public static final String OTHER_GAUGES = "*";
+
+    private static final String CREATED = "_created";
+    private static final String TOTAL = "_total";
+
+    public Aggregation {
+        gauges = Collections.unmodifiableMap(new TreeMap<>(gauges));
+    }
+
+    /**
+     * Returns the new totals of the pushed families.
+     *
+     * @param stored finds a family of the group by name
+     * @param timeNanos becomes the creation time of new series
+     */
+    public List<MetricFamily> add(
+            List<MetricFamily> pushed, Function<String, Optional<MetricFamily>> stored, long timeNanos)
+            throws NotAddableException {
+        Set<String> creationTimes = new HashSet<>();
+        for (MetricFamily family : pushed) {
+            if (family.type() == MetricType.COUNTER || family.type().hasSumAndCount()) {
+                String name = family.name();
+                creationTimes.add(
+                        (name.endsWith(TOTAL) ? name.substring(0, name.length() - TOTAL.length()) : name) + CREATED);
+            }
+        }
+        List<MetricFamily> totals = new ArrayList<>(pushed.size());
+        for (MetricFamily family : pushed) {
+            // In the text format, clients send the start of their own counters as gauges. It says nothing about a
+            // total.
+            if (family.metricCount() > 0
+                    && !(family.type() == MetricType.GAUGE && creationTimes.contains(family.name()))) {
+                totals.add(FamilySum.of(stored.apply(family.name()), family, this, timeNanos));
+            }
+        }
+        return totals;
+    }
+
+    /** Without a stated type, the naming convention decides whether a metric is a counter. */
+    GaugeMode modeOf(String name, MetricType type) {
+        return gauges.getOrDefault(
+                name,
+                type == MetricType.UNTYPED && name.endsWith(TOTAL)
+                        ? GaugeMode.SUM
+                        : gauges.getOrDefault(OTHER_GAUGES, GaugeMode.LAST));
+    }
+}

@@ -1,0 +1,103 @@
+package dev.quorumgate.audit;
+
+import dev.quorumgate.concurrent.Futures;
+import dev.quorumgate.groups.Command;
+import dev.quorumgate.groups.Outcome;
+import dev.quorumgate.groups.OutcomeUnknownException;
+import dev.quorumgate.model.GroupingKey;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/** Writes one line for each action, on the node that carries it out. {@code docs/security.md} lists the fields. */
+public final class AuditLog {
+    public static final String DONE = "done";
+    public static final String UNKNOWN = "unknown";
+
+    private static final Logger logger = LoggerFactory.getLogger(AuditLog.class);
+    private static final int NAMED_MAX = 3;
+
+    private AuditLog() {}
+
+    /** The name of an action, and its object. */
+    public record Action(String name, String detail) {}
+
+    /** @param count number of groups, rules or members */
+    public static void write(Actor actor, Action action, String result, long count) {
+        logger.atLevel(action.name.equals("wipe") || !result.equals(DONE) ? Level.WARN : Level.INFO)
+                .addKeyValue("action", action.name)
+                .addKeyValue("user", actor.user())
+                .addKeyValue("source", actor.source())
+                .addKeyValue("result", result)
+                .addKeyValue("count", count)
+                .addKeyValue("detail", action.detail)
+                .log("audit");
+    }
+
+    /**
+     * Returns the outcome of a command after it was logged. Pushes are not logged.
+     *
+     * @param writer runs the logger, which may block
+     */
+    public static CompletableFuture<Outcome> watch(
+            Actor actor, Command command, CompletableFuture<Outcome> outcome, Executor writer) {
+        return actionOf(command)
+                .map(action -> outcome.whenCompleteAsync(
+                        (known, failure) -> {
+                            if (failure == null) {
+                                completed(actor, action, command, known);
+                            } else if (Futures.cause(failure) instanceof OutcomeUnknownException) {
+                                write(actor, action, UNKNOWN, 0);
+                            }
+                        },
+                        writer))
+                .orElse(outcome);
+    }
+
+    private static void completed(Actor actor, Action action, Command command, Outcome outcome) {
+        if (outcome instanceof Outcome.Rejected rejected && rejected.cause() == Outcome.Cause.DENIED) {
+            write(actor, action, "denied", 0);
+        } else if (command instanceof Command.SetRules change) {
+            write(actor, action, DONE, change.rules().selectors().count());
+        } else if (outcome instanceof Outcome.Restored restored) {
+            write(actor, action, DONE, restored.groups());
+        } else if (outcome instanceof Outcome.Accepted accepted
+                && (accepted.deletedGroups() > 0 || command instanceof Command.Wipe)) {
+            write(actor, action, DONE, accepted.deletedGroups());
+        }
+    }
+
+    private static Optional<Action> actionOf(Command command) {
+        if (command instanceof Command.Delete delete) {
+            return action("delete", List.of(delete.key()));
+        }
+        if (command instanceof Command.DeleteMatching delete) {
+            return Optional.of(new Action("delete", "matching " + delete.selector()));
+        }
+        if (command instanceof Command.DeleteGroups delete) {
+            return action("delete", delete.keys());
+        }
+        if (command instanceof Command.Restore restore) {
+            return action("restore", restore.keys());
+        }
+        if (command instanceof Command.Expire expire) {
+            return action("expire", expire.keys());
+        }
+        if (command instanceof Command.SetRules change) {
+            return Optional.of(new Action("rules", change.rules().text()));
+        }
+        return command instanceof Command.Wipe ? Optional.of(new Action("wipe", "all groups")) : Optional.empty();
+    }
+
+    private static Optional<Action> action(String name, List<GroupingKey> keys) {
+        String named = keys.stream().limit(NAMED_MAX).map(GroupingKey::toString).collect(Collectors.joining(" "));
+        return keys.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Action(name, named + (keys.size() > NAMED_MAX ? " and others" : "")));
+    }
+}

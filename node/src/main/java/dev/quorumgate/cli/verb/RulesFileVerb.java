@@ -1,0 +1,102 @@
+package dev.quorumgate.cli.verb;
+
+import dev.quorumgate.cli.CliException;
+import dev.quorumgate.cli.Endpoints;
+import dev.quorumgate.cli.ExitCode;
+import dev.quorumgate.cli.OnlineVerb;
+import dev.quorumgate.cli.output.Cell;
+import dev.quorumgate.cli.output.Report;
+import dev.quorumgate.proto.admin.ApplyRulesReply;
+import dev.quorumgate.proto.admin.ApplyRulesRequest;
+import dev.quorumgate.tls.SmallFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** A command that sends a rules file to the cluster, and shows its effects. */
+abstract class RulesFileVerb extends OnlineVerb {
+    @Parameters(paramLabel = "FILE", description = "The rules in YAML, or - for standard input. See docs/rules.md.")
+    private String file = "";
+
+    @Option(
+            names = "--limit",
+            paramLabel = "N",
+            defaultValue = "20",
+            description = "Number of groups to name for each effect, at most 1000. Default: ${DEFAULT-VALUE}.")
+    private int limit;
+
+    final String file() {
+        return file;
+    }
+
+    /** Returns the text with the same line ends from every editor. */
+    final String text() throws IOException {
+        return (file.equals("-") ? SmallFile.text("the standard input", System.in) : SmallFile.text(Path.of(file)))
+                .replaceAll("\r\n?", "\n");
+    }
+
+    final ApplyRulesReply send(Endpoints endpoints, String text, boolean isDryRun) {
+        ApplyRulesReply reply = endpoints
+                .stub()
+                .applyRules(ApplyRulesRequest.newBuilder()
+                        .setText(text)
+                        .setDryRun(isDryRun)
+                        .build());
+        reply.getMistakesList().forEach(mistake -> say(file + ":" + mistake));
+        if (reply.getMistakesCount() > 0) {
+            throw new CliException(ExitCode.USAGE, "the rules are invalid; nothing was changed");
+        }
+        reply.getWarningsList().forEach(warning -> say("warning: " + warning));
+        return reply;
+    }
+
+    final Report report(ApplyRulesReply reply, String text, boolean isDryRun) {
+        boolean differs = !reply.getPreviousText().equals(text);
+        Report report = new Report().fact("differs", yesOrNo(differs)).fact("applied", yesOrNo(differs && !isDryRun));
+        Report.Section rules = report.section("rules")
+                .number("rule")
+                .column("match")
+                .number("groups")
+                .number("max_groups")
+                .number("series")
+                .number("max_series");
+        for (int i = 0; i < reply.getRulesCount(); i++) {
+            ApplyRulesReply.Match rule = reply.getRules(i);
+            rules.row(
+                    Cell.of(i + 1),
+                    Cell.of(rule.getSelector()),
+                    Cell.of(rule.getGroups()),
+                    Cell.count(rule.hasMaxGroups() ? rule.getMaxGroups() : -1),
+                    Cell.of(rule.getSeries()),
+                    Cell.count(rule.hasMaxSeries() ? rule.getMaxSeries() : -1));
+        }
+        Report.Section effects =
+                report.section("effects").column("effect").number("groups").column("meaning");
+        Report.Section groups = report.section("groups").column("effect").column("group");
+        for (ApplyRulesReply.Effect effect : reply.getEffectsList()) {
+            if (effect.getGroups() > 0) {
+                effects.row(Cell.of(effect.getKind()), Cell.of(effect.getGroups()), Cell.of(meaning(effect.getKind())));
+            }
+            effect.getFirstGroupsList().stream()
+                    .limit(Math.max(0, limit))
+                    .forEach(group -> groups.row(Cell.of(effect.getKind()), Cell.of(group)));
+        }
+        return report;
+    }
+
+    private static String meaning(String effect) {
+        return switch (effect) {
+            case "expires" -> "the metrics go to the trash at once";
+            case "denied" -> "no user may push to the group";
+            case "at_limit" -> "the group stays, but its rule refuses more groups or series";
+            case "starts_adding" -> "pushes are added to the stored values";
+            case "stops_adding" -> "the next push replaces the totals";
+            default -> "";
+        };
+    }
+
+    private static Cell yesOrNo(boolean value) {
+        return Cell.of(value, value ? "yes" : "no");
+    }
+}

@@ -1,0 +1,110 @@
+package dev.quorumgate.groups;
+
+import dev.quorumgate.model.CodePointOrder;
+import dev.quorumgate.model.Hash64;
+import dev.quorumgate.model.Utf16;
+import dev.quorumgate.tree.SortedTree;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The outcomes of the latest batches of each node, while a rule adds pushes up. A node sends a batch again if it gets no answer. The leader
+ * usually recognizes that from its memory, but not after a restart or a snapshot. Immutable. The limits belong to the format of the log.
+ */
+public final class AppliedBatches {
+    static final AppliedBatches EMPTY = new AppliedBatches(SortedTree.empty(CodePointOrder.INSTANCE), 0);
+
+    static final int CALLS_MAX = 64;
+    static final int SENDERS_MAX = 32;
+    private static final int REASON_LENGTH_MAX = 200;
+
+    /** One batch of a sender. */
+    public record Call(long id, List<Outcome> outcomes) {}
+
+    /**
+     * One run of a node.
+     *
+     * @param sequence sequence number of its latest command
+     * @param calls those with the highest ids, in ascending order
+     */
+    public record Sender(String id, long sequence, List<Call> calls) {
+        /** Leaves out the outcomes, whose texts depend on the version. */
+        long hash() {
+            long hash = Hash64.mix(Hash64.of(id), sequence);
+            for (Call call : calls) {
+                hash = Hash64.mix(hash, call.id);
+            }
+            return hash;
+        }
+    }
+
+    private final SortedTree<String, Sender> senders;
+    private final long hash;
+
+    private AppliedBatches(SortedTree<String, Sender> senders, long hash) {
+        this.senders = senders;
+        this.hash = hash;
+    }
+
+    public SortedTree<String, Sender> senders() {
+        return senders;
+    }
+
+    /** Returns the outcomes for a batch that must not be applied now; empty if it is new. */
+    Optional<List<Outcome>> outcomesOf(Batch.Origin origin) {
+        List<Call> calls = callsOf(origin);
+        for (Call call : calls) {
+            if (call.id == origin.callId() && call.outcomes.size() == origin.commands()) {
+                return Optional.of(call.outcomes);
+            }
+        }
+        return calls.size() == CALLS_MAX && origin.callId() < calls.get(0).id
+                ? Optional.of(Collections.nCopies(origin.commands(), new Outcome.Forgotten()))
+                : Optional.empty();
+    }
+
+    AppliedBatches with(Batch.Origin origin, List<Outcome> outcomes, long sequence) {
+        List<Call> calls = new ArrayList<>(callsOf(origin));
+        calls.add(new Call(
+                origin.callId(),
+                outcomes.stream().map(AppliedBatches::shortened).toList()));
+        calls.sort(Comparator.comparingLong(Call::id));
+        if (calls.size() > CALLS_MAX) {
+            calls.remove(0);
+        }
+        AppliedBatches next = with(new Sender(origin.sender(), sequence, List.copyOf(calls)));
+        return next.senders.size() > SENDERS_MAX ? next.withoutOldest() : next;
+    }
+
+    AppliedBatches with(Sender sender) {
+        Sender old = senders.get(sender.id);
+        return new AppliedBatches(
+                senders.with(sender.id, sender), hash + sender.hash() - (old == null ? 0 : old.hash()));
+    }
+
+    long hash() {
+        return hash;
+    }
+
+    private List<Call> callsOf(Batch.Origin origin) {
+        Sender sender = senders.get(origin.sender());
+        return sender == null ? List.of() : sender.calls;
+    }
+
+    private AppliedBatches withoutOldest() {
+        List<Sender> all = new ArrayList<>();
+        senders.forEachEntry((id, sender) -> all.add(sender));
+        Sender oldest = Collections.min(all, Comparator.comparingLong(Sender::sequence));
+        return new AppliedBatches(senders.without(oldest.id), hash - oldest.hash());
+    }
+
+    private static Outcome shortened(Outcome outcome) {
+        return outcome instanceof Outcome.Rejected rejected
+                ? new Outcome.Rejected(
+                        rejected.cause(), Utf16.cut(rejected.reason(), REASON_LENGTH_MAX), rejected.position())
+                : outcome;
+    }
+}

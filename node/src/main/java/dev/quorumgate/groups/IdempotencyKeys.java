@@ -1,0 +1,85 @@
+package dev.quorumgate.groups;
+
+import dev.quorumgate.model.Hash64;
+import dev.quorumgate.model.MetricFamily;
+import dev.quorumgate.tree.SortedTree;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.UUID;
+
+/** The idempotency keys of the latest pushes that were added up. Immutable. Both limits belong to the format of the log. */
+public final class IdempotencyKeys {
+    static final Duration RETENTION = Duration.ofDays(1);
+    static final int KEYS_MAX = 200_000;
+
+    static final IdempotencyKeys EMPTY = new IdempotencyKeys(
+            SortedTree.empty(Comparator.naturalOrder()), SortedTree.empty(Comparator.comparingLong(Use::sequence)), 0);
+
+    /** The accepted request with a key. {@code fingerprint} is a hash of its metrics. */
+    public record Use(UUID id, long fingerprint, long sequence, long timeNanos) {
+        long hash() {
+            long hash = Hash64.mix(Hash64.mix(fingerprint, id.getMostSignificantBits()), id.getLeastSignificantBits());
+            return Hash64.mix(Hash64.mix(hash, sequence), timeNanos);
+        }
+    }
+
+    private final SortedTree<UUID, Use> byId;
+    private final SortedTree<Use, Boolean> oldestFirst;
+    private final long hash;
+
+    private IdempotencyKeys(SortedTree<UUID, Use> byId, SortedTree<Use, Boolean> oldestFirst, long hash) {
+        this.byId = byId;
+        this.oldestFirst = oldestFirst;
+        this.hash = hash;
+    }
+
+    /** A key belongs to the groups of its request, so a client may use the id of its run for each group that it pushes. */
+    static UUID idOf(UUID key, List<Command.Push> pushes) {
+        long high = key.getMostSignificantBits();
+        for (Command.Push push : pushes) {
+            high = Hash64.mix(high, push.key().hash64());
+        }
+        return new UUID(high, key.getLeastSignificantBits());
+    }
+
+    static long fingerprint(List<Command.Push> pushes) {
+        long hash = 0;
+        for (Command.Push push : pushes) {
+            for (MetricFamily family : push.families()) {
+                hash = Hash64.mix(Hash64.mix(hash, Hash64.of(family.name())), Hash64.of(family.metrics()));
+            }
+        }
+        return hash;
+    }
+
+    public SortedTree<UUID, Use> byId() {
+        return byId;
+    }
+
+    /** Returns for how long a retry is recognized. At a high rate of pushes, that is less than a day. */
+    public Duration window(long nowNanos) {
+        Use oldest = oldestFirst.firstKey();
+        return oldest == null || byId.size() < KEYS_MAX ? RETENTION : Duration.ofNanos(nowNanos - oldest.timeNanos);
+    }
+
+    IdempotencyKeys with(Use use) {
+        return new IdempotencyKeys(byId.with(use.id, use), oldestFirst.with(use, true), hash + use.hash());
+    }
+
+    /** Returns the keys within both limits. */
+    IdempotencyKeys trimmed(long nowNanos) {
+        IdempotencyKeys rest = this;
+        Use oldest = oldestFirst.firstKey();
+        while (oldest != null && (rest.byId.size() > KEYS_MAX || nowNanos - oldest.timeNanos > RETENTION.toNanos())) {
+            rest = new IdempotencyKeys(
+                    rest.byId.without(oldest.id), rest.oldestFirst.without(oldest), rest.hash - oldest.hash());
+            oldest = rest.oldestFirst.firstKey();
+        }
+        return rest;
+    }
+
+    long hash() {
+        return hash;
+    }
+}

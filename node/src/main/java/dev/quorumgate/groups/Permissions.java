@@ -1,0 +1,87 @@
+package dev.quorumgate.groups;
+
+import dev.quorumgate.model.GroupingKey;
+import dev.quorumgate.model.Utf16;
+import java.util.List;
+import java.util.Optional;
+
+/** The rights of one client under the rules. Immutable. */
+public final class Permissions {
+    /** The rights of all clients without an access section, and always those of the admin port. */
+    public static final Permissions ALL = new Permissions(
+            Rules.NONE, List.of(), List.of(new Grant(Grant.EVERYONE, GroupSelector.ALL, List.of(Right.ADMIN))));
+
+    private static final int SHOWN_MAX = 300;
+
+    private final Rules rules;
+    private final List<String> userNames;
+    private final List<Grant> grants;
+
+    private Permissions(Rules rules, List<String> userNames, List<Grant> grants) {
+        this.rules = rules;
+        this.userNames = userNames;
+        this.grants = grants;
+    }
+
+    /** @param userNames the names of the client; none if it is anonymous */
+    public static Permissions of(Rules rules, List<String> userNames) {
+        return rules.access().isEmpty()
+                ? ALL
+                : new Permissions(
+                        rules,
+                        userNames,
+                        rules.access().stream()
+                                .filter(grant ->
+                                        grant.user().equals(Grant.EVERYONE) || userNames.contains(grant.user()))
+                                .toList());
+    }
+
+    public boolean may(Right right, GroupingKey key) {
+        boolean isTooLong = rules.tooLong(key).isPresent();
+        for (Grant grant : grants) {
+            if (grant.gives(right)
+                    && !(isTooLong && grant.selector().programSize() > 0)
+                    && grant.selector().matches(key)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns whether the client has a right without any matcher. */
+    public boolean mayAll(Right right) {
+        return grants.stream()
+                .anyMatch(grant ->
+                        grant.gives(right) && grant.selector().matchers().isEmpty());
+    }
+
+    /** Returns the text of the refusal; empty if the client has the right for this group. */
+    public Optional<String> denial(Right right, GroupingKey key) {
+        return may(right, key)
+                ? Optional.empty()
+                : lacks(
+                        right,
+                        " for group " + Utf16.cut(key.toString(), SHOWN_MAX)
+                                + rules.tooLong(key)
+                                        .map(why -> " (" + why + ")")
+                                        .orElse(""));
+    }
+
+    /** Like {@link #denial}, for a request that concerns all groups or the node. */
+    public Optional<String> denialForAll(Right right) {
+        return mayAll(right) ? Optional.empty() : lacks(right, " for all groups");
+    }
+
+    /** Like {@link #denial}, for a request that is narrowed to the permitted groups. */
+    public Optional<String> denialForAny(Right right) {
+        return grants.stream().anyMatch(grant -> grant.gives(right)) ? Optional.empty() : lacks(right, "");
+    }
+
+    private Optional<String> lacks(Right right, String where) {
+        return Optional.of((userNames.isEmpty()
+                        ? "a client without a password or certificate"
+                        : "user \"" + userNames.get(0) + "\"")
+                + " lacks the right \"" + right.word() + "\"" + where
+                + "; an operator can grant it in the access section of the rules");
+    }
+}

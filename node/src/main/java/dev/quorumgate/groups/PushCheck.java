@@ -1,0 +1,58 @@
+package dev.quorumgate.groups;
+
+import dev.quorumgate.model.GroupingKey;
+import dev.quorumgate.model.MetricFamily;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Checks the changes to one group against the limits and the other groups. It is created before the changes, for one use. */
+final class PushCheck {
+    private final GroupsDelta delta;
+    private final GroupsDelta.Savepoint before;
+    private final boolean checksConsistency;
+    private final StoreLimits limits;
+
+    PushCheck(GroupsDelta delta, boolean checksConsistency, StoreLimits limits) {
+        this.delta = delta;
+        this.before = delta.savepoint();
+        this.checksConsistency = checksConsistency;
+        this.limits = limits;
+    }
+
+    /** Returns null if the changes are accepted. Otherwise it takes them back. */
+    @Nullable
+    Refusal finish(GroupingKey key) {
+        Refusal refusal = refusal(key);
+        if (refusal != null) {
+            delta.restore(before);
+        }
+        return refusal;
+    }
+
+    private @Nullable Refusal refusal(GroupingKey key) {
+        if (delta.isTooMuchToCompare()) {
+            return new Refusal(Outcome.Cause.INCONSISTENT, DuplicateSeries.TOO_MUCH);
+        }
+        String excess = delta.excess(before, limits);
+        if (excess != null) {
+            return new Refusal(Outcome.Cause.LIMIT, excess);
+        }
+        Refusal byRule = delta.rules()
+                .excess(
+                        before.rules(),
+                        () -> Groups.seriesOf(delta.familiesOf(Objects.requireNonNull(delta.group(key)))));
+        return byRule == null && checksConsistency ? conflicts(key) : byRule;
+    }
+
+    private @Nullable Refusal conflicts(GroupingKey key) {
+        Reasons conflicts = new Reasons();
+        ConflictMessages messages = new ConflictMessages(delta.byName(), delta.labelNameSets(), delta.untypedFits());
+        for (MetricFamily family : delta.unexposed()) {
+            conflicts.add(() -> messages.of(key, family));
+        }
+        for (GroupsDelta.FamilyId other : delta.newlyWithheld(before)) {
+            conflicts.add(() -> messages.takenFrom(key, other.key(), other.name()));
+        }
+        return conflicts.isEmpty() ? null : new Refusal(Outcome.Cause.INCONSISTENT, conflicts.text());
+    }
+}

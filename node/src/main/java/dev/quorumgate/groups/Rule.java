@@ -1,0 +1,30 @@
+package dev.quorumgate.groups;
+
+import dev.quorumgate.aggregate.Aggregation;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Settings for the groups that a selector matches. An empty setting is left to later rules.
+ *
+ * @param expectedEvery replaces the learned interval of their jobs
+ * @param limits for all matching groups together; expired groups and the two times of a group do not count
+ */
+public record Rule(
+        GroupSelector selector,
+        Optional<Expiry> expiry,
+        Optional<Duration> expectedEvery,
+        StoreLimits limits,
+        Optional<Aggregation> aggregation) {
+    /**
+     * When a group expires.
+     *
+     * @param after time without a push until the metrics are removed; zero for never
+     * @param keepPushTime further time until {@code push_time_seconds} is removed
+     */
+    public record Expiry(Duration after, Duration keepPushTime) {}
+
+    public boolean hasLimits() {
+        return !limits.equals(StoreLimits.UNLIMITED);
+    }
+}

@@ -1,0 +1,29 @@
+package dev.quorumgate.http.push;
+
+import dev.quorumgate.http.server.Exchange;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Optional;
+import java.util.UUID;
+
+/** The header by which a client marks the retries of a push. */
+final class IdempotencyKeyHeader {
+    private IdempotencyKeyHeader() {}
+
+    /** Returns a hash, so that keys of any length take the same room. */
+    static Optional<UUID> of(Exchange exchange) {
+        String key = exchange.header("Idempotency-Key");
+        if (key.isEmpty()) {
+            return Optional.empty();
+        }
+        try {
+            ByteBuffer hash =
+                    ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(key.getBytes(StandardCharsets.UTF_8)));
+            return Optional.of(new UUID(hash.getLong(), hash.getLong()));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java has SHA-256", e);
+        }
+    }
+}
