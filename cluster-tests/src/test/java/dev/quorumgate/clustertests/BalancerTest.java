@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -77,6 +78,12 @@ class BalancerTest {
         assertThat(nodes.get(0).requests()).isNotEmpty();
         assertThat(nodes.get(1).requests()).isNotEmpty();
         assertThat(nodes.get(2).requests()).hasSize(4 * OF_EACH);
+        balancer.pushWithKey("/job/x", "", "own", Duration.ofMinutes(1));
+        assertThat(nodes.get(2).idempotencyKeys())
+                .hasSize(4 * OF_EACH + 1)
+                .doesNotHaveDuplicates()
+                .containsAll(nodes.get(0).idempotencyKeys())
+                .endsWith("own");
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.quorumgate.clustertests.harness.Answer;
 import dev.quorumgate.clustertests.harness.Build;
+import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.ComposedCluster;
@@ -163,6 +164,7 @@ class UpgradeTest {
         Gateway balancer = compose.startHaProxy();
         Scenario scenario = Scenario.beginBehind(run, cluster, balancer);
         PushLoad load = scenario.load(balancer);
+        int oldNodes = cluster.all().size();
 
         for (ClusterNode node : cluster.all()) {
             load.awaitMore(PUSHES_EACH_PHASE);
@@ -173,7 +175,13 @@ class UpgradeTest {
             upgraded.start();
             TestCluster.awaitReady(upgraded);
             cluster.cli().require("health", "--wait=60s");
+            // Rules need a format that the remaining old nodes cannot read.
+            Cli.Result rules = Cli.of(run, List.of(upgraded.address().admin()))
+                    .runWith(
+                            "rules: [{match: 'job=\"none\"', max_groups: 0, expire_after: 1h}]", "rules", "apply", "-");
+            assertThat(rules.exitCode() == 0).as("%s", rules).isEqualTo(--oldNodes == 0);
         }
+        assertThat(balancer.push("/job/none", "").status()).isEqualTo(429);
         load.awaitMore(PUSHES_EACH_PHASE);
         // What the older version refuses is taken once all members know better.
         assertThat(balancer.push("/job/one", "stated 1\n").status()).isEqualTo(200);

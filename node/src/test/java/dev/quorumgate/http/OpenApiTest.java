@@ -11,11 +11,13 @@ import com.networknt.schema.SpecVersion;
 import dev.quorumgate.concurrent.PauseWatch;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.exposition.NameRules;
+import dev.quorumgate.groups.Command;
 import dev.quorumgate.groups.NotAppendedException;
 import dev.quorumgate.groups.OutcomeUnknownException;
 import dev.quorumgate.groups.PushRules;
 import dev.quorumgate.groups.ReadUnavailableException;
 import dev.quorumgate.groups.StoreFullException;
+import dev.quorumgate.groups.TestPushes;
 import dev.quorumgate.groups.TooLargeException;
 import dev.quorumgate.http.auth.AccessControl;
 import dev.quorumgate.http.auth.CsrfCheck;
@@ -95,6 +97,7 @@ class OpenApiTest extends SharedServer {
         askAboutJobs();
         askAboutTheTrash();
         askTheNode();
+        askUnderRules();
 
         assertThat(asked).isEqualTo(promised());
     }
@@ -250,6 +253,31 @@ class OpenApiTest extends SharedServer {
         }
         server.status = Optional.empty();
         ask("GET", "/cluster", "", "", 200);
+    }
+
+    private void askUnderRules() throws IOException {
+        server.log.clear();
+        server.put("/metrics/job/old", "m 1\n");
+        server.rules("rules: [{match: '{}', aggregate: true, max_groups: 1, expire_after: 1s}]");
+        server.log
+                .append(new Command.Expire(0, 0, List.of(TestPushes.key("old"))))
+                .join();
+        assertThat(ask("GET", "/groups", "", "", 200).at("/groups/0/expired").asBoolean())
+                .isTrue();
+        String push = "{\"pushes\":[{\"labels\":{\"job\":\"a\"},\"method\":\"PUT\",\"body\":\"m 1\\n\"}]}";
+        check("POST", "/push", server.post(BASE + "/push", push, JSON, "Idempotency-Key: k"), 200);
+        check(
+                "POST",
+                "/push",
+                server.post(BASE + "/push", push.replace("m 1", "m 2"), JSON, "Idempotency-Key: k"),
+                422);
+        asked.add("post /push Idempotency-Key");
+        ask("POST", "/push", "", push.replace("\"a\"", "\"b\""), 429);
+        server.rules("access: [{user: ops, may: admin}]");
+        ask("GET", "/groups/job/{job}", "a", "", 403);
+        for (String path : List.of("/groups", "/jobs", "/refused-pushes", "/trash", "/cluster", "/status")) {
+            ask("GET", path, "", "", 403);
+        }
     }
 
     private static ApiV2Routes routes() {

@@ -6,13 +6,16 @@ import dev.quorumgate.exposition.push.PushBody;
 import dev.quorumgate.groups.Batch;
 import dev.quorumgate.groups.Command;
 import dev.quorumgate.groups.GroupSelector;
+import dev.quorumgate.groups.Groups;
 import dev.quorumgate.groups.InvalidSelectorException;
 import dev.quorumgate.groups.LabelMatcher;
 import dev.quorumgate.groups.PushLimits;
 import dev.quorumgate.groups.PushRules;
 import dev.quorumgate.groups.RandomLog;
+import dev.quorumgate.groups.RandomRuleLog;
 import dev.quorumgate.groups.StoreLimits;
 import dev.quorumgate.groups.TestPushes;
+import dev.quorumgate.groups.TestRules;
 import dev.quorumgate.model.GroupingKey;
 import dev.quorumgate.model.PushedFamily;
 import dev.quorumgate.proto.client.MetricFamily;
@@ -22,6 +25,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.OptionalLong;
 
@@ -54,7 +58,25 @@ final class FormatsHistory {
         history.firstFormat();
         history.secondFormat();
         history.fifthFormat();
+        history.sixthFormat();
         return history.batches;
+    }
+
+    private void sixthFormat() throws Exception {
+        Command all = push(TestPushes.key("all"), Command.Scope.GROUP, StoreLimits.UNLIMITED, DELIMITED, allTypes());
+        List<Command> sums = new ArrayList<>(List.of(
+                new Command.Wipe(), TestRules.set("rules: [{match: '{}', aggregate: true, gauges: sum}]"), all));
+        for (PushedFamily family : families(DELIMITED, allTypes())) {
+            sums.addAll(Collections.nCopies(2, TestPushes.put(TestPushes.key("all"), family)));
+        }
+        Batch last = batches.get(batches.size() - 1);
+        batches.add(
+                new Batch(last.index() + 1, last.proposedAtNanos(), sums, Batch.RULES_FORMAT, last.trashBytesMax()));
+        Groups view = Groups.EMPTY;
+        for (Batch batch : batches) {
+            view = view.apply(batch).next();
+        }
+        batches.addAll(new RandomRuleLog(14, view).batches(400));
     }
 
     private void fifthFormat() {

@@ -39,7 +39,13 @@ class RecordFormats {
                         batch.proposedAtNanos(),
                         batch.format(),
                         batch.trashBytesMax().orElse(0)));
-                LogEntry.parseFrom(commands.concat(time)).writeDelimitedTo(entries);
+                LogEntry.Builder entry = LogEntry.newBuilder().mergeFrom(commands.concat(time));
+                batch.origins()
+                        .forEach(origin -> entry.addOriginsBuilder()
+                                .setClientId(ByteString.fromHex(origin.sender()))
+                                .setCallId(origin.callId())
+                                .setCommands(origin.commands()));
+                entry.build().writeDelimitedTo(entries);
                 Transition step = groups.apply(batch);
                 groups = step.next();
                 states.append(PreviousFormatsTest.state(step)).append('\n');

@@ -66,6 +66,11 @@ public final class TestNode implements Closeable {
         }
     }
 
+    ProposeResult propose(Proposal proposal) throws Exception {
+        read(); // waits for the election
+        return node.propose(proposal, Duration.ZERO).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    }
+
     public Groups read() throws Exception {
         return node.linearizable().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }

@@ -91,4 +91,13 @@ public final class Cli {
         }
         return result;
     }
+
+    /** Applies a rules document, which must succeed. */
+    public Result applyRules(String yaml) throws IOException, InterruptedException {
+        Result result = runWith(yaml, "rules", "apply", "-");
+        if (result.exitCode() != 0) {
+            throw new IOException("quorumgate rules apply ended with " + result);
+        }
+        return result;
+    }
 }

@@ -57,6 +57,12 @@ public final class Gateway {
                 request("/metrics" + group).header("Content-Type", contentType).PUT(BodyPublishers.ofByteArray(body)));
     }
 
+    /** PUT with an idempotency key, by a client that gives up after this time. */
+    public Answer pushWithKey(String group, String body, String key, Duration timeout)
+            throws IOException, InterruptedException {
+        return send(pushRequest(group, body).header("Idempotency-Key", key).timeout(timeout));
+    }
+
     /** POST of any body to any path. */
     public Answer post(String path, String contentType, String body) throws IOException, InterruptedException {
         return send(request(path).header("Content-Type", contentType).POST(BodyPublishers.ofString(body)));

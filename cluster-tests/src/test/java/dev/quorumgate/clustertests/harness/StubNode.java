@@ -13,6 +13,7 @@ public final class StubNode {
     private final LocalServer server;
     private final int status;
     private final List<String> requests = new CopyOnWriteArrayList<>();
+    private final List<String> keys = new CopyOnWriteArrayList<>();
     private volatile boolean ready = true;
 
     private StubNode(LocalServer server, int status) {
@@ -38,6 +39,10 @@ public final class StubNode {
         return List.copyOf(requests);
     }
 
+    public List<String> idempotencyKeys() {
+        return List.copyOf(keys);
+    }
+
     /** From now on, {@code /-/ready} returns 503, and {@code /-/healthy} still returns 200. */
     public void unready() {
         ready = false;
@@ -52,6 +57,7 @@ public final class StubNode {
                 return;
             }
             requests.add(exchange.getRequestMethod() + " " + path);
+            keys.addAll(exchange.getRequestHeaders().getOrDefault("Idempotency-Key", List.of()));
             if (status != DIES) {
                 exchange.sendResponseHeaders(status, -1);
             }

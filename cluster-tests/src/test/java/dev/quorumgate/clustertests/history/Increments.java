@@ -1,0 +1,91 @@
+package dev.quorumgate.clustertests.history;
+
+import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Gateway;
+import dev.quorumgate.clustertests.harness.Waiting;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.UUID;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.awaitility.Awaitility;
+
+/** Clients that add 1 to a counter, and repeat each push with its key on any node until it is acknowledged. */
+public final class Increments implements AutoCloseable {
+    public static final String SERIES = "calls_total{instance=\"\",job=\"functions\"}";
+
+    private static final int CLIENTS = 16;
+
+    private final Supplier<List<Gateway>> gateways;
+    private final ExecutorService threads = Executors.newFixedThreadPool(CLIENTS);
+    private final List<Future<?>> clients = new ArrayList<>();
+    private final AtomicLong acknowledged = new AtomicLong();
+    private final AtomicLong recognized = new AtomicLong();
+    private volatile boolean isEnding;
+
+    public Increments(Supplier<List<Gateway>> gateways) {
+        this.gateways = gateways;
+        for (int i = 0; i < CLIENTS; i++) {
+            Random random = new Random(i);
+            clients.add(threads.submit(() -> {
+                while (!isEnding) {
+                    String key = UUID.randomUUID().toString();
+                    Awaitility.await("a push is acknowledged")
+                            .atMost(Duration.ofMinutes(2))
+                            .pollInSameThread()
+                            .dontCatchUncaughtExceptions()
+                            .pollDelay(Duration.ZERO)
+                            .pollInterval(Duration.ofMillis(100))
+                            .until(() -> push(key, random));
+                    acknowledged.incrementAndGet();
+                }
+            }));
+        }
+    }
+
+    /** Some attempts give up so early that their push is still under way. */
+    private boolean push(String key, Random random) throws InterruptedException {
+        List<Gateway> all = gateways.get();
+        Duration timeout = Duration.ofMillis(random.nextInt(8) == 0 ? 10 : 3000);
+        try {
+            Answer answer = all.get(random.nextInt(all.size()))
+                    .pushWithKey("/job/functions", "# TYPE calls_total counter\ncalls_total 1\n", key, timeout);
+            answer.headers().firstValue("Quorumgate-Hint").ifPresent(hint -> recognized.incrementAndGet());
+            return answer.status() == 200;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    public void awaitMore(int pushes) {
+        long goal = acknowledged.get() + pushes;
+        Waiting.until(goal + " increments are acknowledged", () -> acknowledged.get() >= goal);
+    }
+
+    /** Lets each client finish its push, and returns the number of all increments. */
+    public long finish() throws InterruptedException, ExecutionException {
+        isEnding = true;
+        for (Future<?> client : clients) {
+            client.get();
+        }
+        return acknowledged.get();
+    }
+
+    /** Returns how many retries would have counted twice without their key. */
+    public long recognizedRetries() {
+        return recognized.get();
+    }
+
+    @Override
+    public void close() {
+        isEnding = true;
+        threads.shutdownNow();
+    }
+}
