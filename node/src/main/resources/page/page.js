@@ -279,8 +279,8 @@ const refreshOpened = (hasChanged) =>
 
 /** Sends a change, shows its effect, and returns the answer. `done` is "deleted" or "restored". */
 async function change(method, address, done) {
-  // Without a leader, the node would hold the request until it times out. A page shows that at once.
-  const { page } = await fetched("status").catch((failure) => {
+  // Without a leader, the node would hold the request until it times out. Any page shows that at once, and this one needs no admin right.
+  const { page } = await fetched("docs").catch((failure) => {
     throw new Error(`Not ${done}. ${words(failure)}`);
   });
   if (page.getElementById("health")?.dataset.leader === "no") {

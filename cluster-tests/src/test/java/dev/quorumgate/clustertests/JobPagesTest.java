@@ -61,8 +61,9 @@ class JobPagesTest {
 
     @Test
     void findsDeletesAndRestoresThreeHundredGroups(TestRun run) throws Exception {
-        Gateway gateway =
-                SampleJobs.start(run, run.cluster().nodes(1), 600).leader().gateway();
+        TestCluster cluster = SampleJobs.start(run, run.cluster().nodes(1), 600);
+        cluster.cli().applyRules("access: [{user: '*', may: [scrape, delete]}]");
+        Gateway gateway = cluster.leader().gateway();
         String before = gateway.scrapePushed().text();
         Browser browser = open(run, gateway, "/");
 

@@ -65,7 +65,10 @@ class ScriptsTest {
 
         assertThat(host.shell(SCRAPE.formatted(9091), Map.of()).output().lines())
                 .contains(SAMPLE);
-        assertThat(folder.resolve("data")).isDirectory();
+        assertThat(Shell.run(List.of("find", folder.resolve("data").toString(), "-perm", "/077"))
+                        .output())
+                .as("files that other users may open")
+                .isEmpty();
         assertThat(node.log().lines()).anyMatch(line -> line.contains("curl --data-binary @- http://localhost:9091"));
         assertThat(node.stop()).isZero();
     }

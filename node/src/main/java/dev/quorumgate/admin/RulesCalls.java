@@ -2,9 +2,7 @@ package dev.quorumgate.admin;
 
 import dev.quorumgate.groups.ActiveRules;
 import dev.quorumgate.groups.Command;
-import dev.quorumgate.groups.Grant;
 import dev.quorumgate.groups.Groups;
-import dev.quorumgate.groups.Right;
 import dev.quorumgate.groups.Rules;
 import dev.quorumgate.groups.StoreLimits;
 import dev.quorumgate.model.Utf16;
@@ -12,11 +10,10 @@ import dev.quorumgate.proto.admin.ApplyRulesReply;
 import dev.quorumgate.proto.admin.ApplyRulesRequest;
 import dev.quorumgate.proto.admin.GetRulesReply;
 import dev.quorumgate.rules.InvalidRulesException;
+import dev.quorumgate.rules.RuleWarnings;
 import dev.quorumgate.rules.RulesParser;
 import dev.quorumgate.rules.RulesPreview;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeoutException;
 
@@ -58,7 +55,7 @@ final class RulesCalls {
             deadline.await(groups.append(Operators.current(), new Command.SetRules(rules)));
         }
         return reply.setPreviousText(view.rules().document().text())
-                .addAllWarnings(warnings(rules))
+                .addAllWarnings(RuleWarnings.of(view.rules().document(), rules, groups.canLogIn()))
                 .build();
     }
 
@@ -84,20 +81,5 @@ final class RulesCalls {
                                 .limit(NAMED_MAX)
                                 .map(key -> Utf16.cut(key.toString(), KEY_LENGTH_MAX))
                                 .toList()));
-    }
-
-    private List<String> warnings(Rules rules) {
-        List<String> warnings = new ArrayList<>();
-        rules.access().stream()
-                .map(Grant::user)
-                .distinct()
-                .filter(user ->
-                        !user.equals(Grant.EVERYONE) && !groups.canLogIn().test(user))
-                .forEach(user -> warnings.add(
-                        "user \"" + user + "\" cannot log in: the --web.config.file of this node has no such user"));
-        if (!rules.access().isEmpty() && rules.access().stream().noneMatch(grant -> grant.gives(Right.SCRAPE))) {
-            warnings.add("no user may scrape, so Prometheus gets 403");
-        }
-        return warnings;
     }
 }

@@ -57,12 +57,15 @@ public record Aggregation(boolean isOn, Map<String, GaugeMode> gauges) {
         return totals;
     }
 
-    /** Without a stated type, the naming convention decides whether a metric is a counter. */
-    GaugeMode modeOf(String name, MetricType type) {
-        return gauges.getOrDefault(
-                name,
-                type == MetricType.UNTYPED && name.endsWith(TOTAL)
-                        ? GaugeMode.SUM
-                        : gauges.getOrDefault(OTHER_GAUGES, GaugeMode.LAST));
+    /** Without a stated type, the naming convention decides. */
+    boolean isCounter(MetricFamily family) {
+        return family.type() == MetricType.COUNTER
+                || (family.type() == MetricType.UNTYPED
+                        && family.name().endsWith(TOTAL)
+                        && !gauges.containsKey(family.name()));
+    }
+
+    GaugeMode modeOf(String name) {
+        return gauges.getOrDefault(name, gauges.getOrDefault(OTHER_GAUGES, GaugeMode.LAST));
     }
 }

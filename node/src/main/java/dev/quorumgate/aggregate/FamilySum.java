@@ -22,16 +22,15 @@ final class FamilySum {
     static MetricFamily of(Optional<MetricFamily> before, MetricFamily pushed, Aggregation aggregation, long timeNanos)
             throws NotAddableException {
         MetricFamily stored = before.orElseGet(() -> new MetricFamily.Builder().build(pushed.metadata()));
-        if (!stored.type().fits(pushed.type())) {
+        MetricType storedType = aggregation.isCounter(stored) ? MetricType.COUNTER : stored.type();
+        if (!storedType.fits(pushed.type())) {
             throw new NotAddableException(
                     subject(pushed.name()) + "it is pushed as " + pushed.type().word() + " and stored as "
-                            + stored.type().word() + "; use another name, or delete the group to start again");
+                            + storedType.word() + "; use another name, or delete the group to start again");
         }
-        MetricType type = pushed.type() == MetricType.UNTYPED ? stored.type() : pushed.type();
+        MetricType type = pushed.type() == MetricType.UNTYPED ? storedType : pushed.type();
         MetricFamily total = merge(
-                stored.as(type),
-                pushed.as(type),
-                new SeriesSum(type, aggregation.modeOf(pushed.name(), type), timeNanos));
+                stored.as(type), pushed.as(type), new SeriesSum(type, aggregation.modeOf(pushed.name()), timeNanos));
         int limit = total.metricCount() > stored.metricCount() ? BYTES_MAX : 2 * BYTES_MAX;
         if (total.metrics().length > limit) {
             throw new NotAddableException(

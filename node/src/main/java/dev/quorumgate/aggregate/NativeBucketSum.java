@@ -41,7 +41,7 @@ final class NativeBucketSum {
             index += span.getOffset();
             for (int i = 0; i < span.getLength() && next.hasNext(); i++, index++) {
                 if (Math.abs(index) > INDEX_MAX) {
-                    throw new NotAddableException("native bucket " + index + " is beyond all numbers");
+                    throw new NotAddableException("native bucket " + index + " is out of range");
                 }
                 add((((int) index - 1) >> (theirSchema - schema)) + 1, next.next());
             }

@@ -17,6 +17,7 @@ import org.slf4j.event.Level;
 /** Writes one line for each action, on the node that carries it out. {@code docs/security.md} lists the fields. */
 public final class AuditLog {
     public static final String DONE = "done";
+    public static final String DENIED = "denied";
     public static final String UNKNOWN = "unknown";
 
     private static final Logger logger = LoggerFactory.getLogger(AuditLog.class);
@@ -27,7 +28,7 @@ public final class AuditLog {
     /** The name of an action, and its object. */
     public record Action(String name, String detail) {}
 
-    /** @param count number of groups, rules or members */
+    /** Writes a line, with the number of groups, rules or members. */
     public static void write(Actor actor, Action action, String result, long count) {
         logger.atLevel(action.name.equals("wipe") || !result.equals(DONE) ? Level.WARN : Level.INFO)
                 .addKeyValue("action", action.name)
@@ -61,7 +62,7 @@ public final class AuditLog {
 
     private static void completed(Actor actor, Action action, Command command, Outcome outcome) {
         if (outcome instanceof Outcome.Rejected rejected && rejected.cause() == Outcome.Cause.DENIED) {
-            write(actor, action, "denied", 0);
+            write(actor, action, DENIED, 0);
         } else if (command instanceof Command.SetRules change) {
             write(actor, action, DONE, change.rules().selectors().count());
         } else if (outcome instanceof Outcome.Restored restored) {

@@ -32,7 +32,7 @@ final class ServerErrors {
                 new CliException(
                         ExitCode.UNKNOWN,
                         "no answer in time; it is unknown whether the command had an effect. Check, or repeat "
-                                + "it with a longer --timeout");
+                                + "it with a longer --timeout. A repeated push to an aggregated group can count twice");
             case FAILED_PRECONDITION ->
                 refusal.map(each -> new CliException(ExitCode.REFUSED, words(text, each)))
                         .orElseGet(() -> new CliException(ExitCode.FAILED, text));

@@ -84,7 +84,7 @@ public record ActiveRules(Rules document, long version, ExpiryClock clock, List<
                                 : Outcome.Cause.RULE_LIMIT,
                         name(i) + " has max_series: " + limits.series() + "; its groups have " + old.series
                                 + " and would have " + now.series
-                                + ". Push fewer series, delete groups, or raise the limit");
+                                + ". Store fewer series, or raise the limit");
             }
             if (now.groups > limits.groups() && now.groups > old.groups) {
                 return new Refusal(

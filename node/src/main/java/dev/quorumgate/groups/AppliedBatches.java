@@ -20,6 +20,7 @@ public final class AppliedBatches {
     static final int CALLS_MAX = 64;
     static final int SENDERS_MAX = 32;
     private static final int REASON_LENGTH_MAX = 200;
+    private static final int REASONS_MAX = 4;
 
     /** One batch of a sender. */
     public record Call(long id, List<Outcome> outcomes) {}
@@ -68,9 +69,7 @@ public final class AppliedBatches {
 
     AppliedBatches with(Batch.Origin origin, List<Outcome> outcomes, long sequence) {
         List<Call> calls = new ArrayList<>(callsOf(origin));
-        calls.add(new Call(
-                origin.callId(),
-                outcomes.stream().map(AppliedBatches::shortened).toList()));
+        calls.add(new Call(origin.callId(), shortened(outcomes)));
         calls.sort(Comparator.comparingLong(Call::id));
         if (calls.size() > CALLS_MAX) {
             calls.remove(0);
@@ -101,10 +100,18 @@ public final class AppliedBatches {
         return new AppliedBatches(senders.without(oldest.id), hash - oldest.hash());
     }
 
-    private static Outcome shortened(Outcome outcome) {
-        return outcome instanceof Outcome.Rejected rejected
-                ? new Outcome.Rejected(
-                        rejected.cause(), Utf16.cut(rejected.reason(), REASON_LENGTH_MAX), rejected.position())
-                : outcome;
+    /** A batch may have hundreds of long reasons, and they are rarely needed again. */
+    private static List<Outcome> shortened(List<Outcome> outcomes) {
+        List<Outcome> kept = new ArrayList<>(outcomes);
+        int reasons = 0;
+        for (int i = 0; i < kept.size(); i++) {
+            if (kept.get(i) instanceof Outcome.Rejected rejected) {
+                String reason = reasons++ < REASONS_MAX
+                        ? Utf16.cut(rejected.reason(), REASON_LENGTH_MAX)
+                        : "the reason was lost with the leader; send the request again to see it";
+                kept.set(i, new Outcome.Rejected(rejected.cause(), reason, rejected.position()));
+            }
+        }
+        return List.copyOf(kept);
     }
 }

@@ -122,10 +122,9 @@ final class CommandExecutor implements Command.Cases<Outcome> {
         List<Group> matching;
         try {
             matching = new Selection(delete.selector(), delete.stepsMax())
-                    .from(
-                            client.mayAll(Right.DELETE)
-                                    ? delta.byKey()
-                                    : delta.byKey().filter(key -> client.may(Right.DELETE, key)));
+                    .from(delta.byKey()).stream()
+                            .filter(group -> client.may(Right.DELETE, group.key()))
+                            .toList();
         } catch (TooMuchToMatchException e) {
             return new Outcome.Rejected(Outcome.Cause.LIMIT, String.valueOf(e.getMessage()), 0);
         }
@@ -200,13 +199,15 @@ final class CommandExecutor implements Command.Cases<Outcome> {
     }
 
     private int groupsOfJobOf(GroupingKey key) {
-        int[] count = {0};
-        delta.byKey().visitFrom(GroupingKey.ofJob(key.job()), (each, group) -> {
-            boolean counts = each.job().equals(key.job()) && count[0] < Hint.NoSuchGroup.GROUPS_OF_JOB_MAX;
-            count[0] += counts ? 1 : 0;
-            return counts;
-        });
-        return count[0];
+        List<GroupingKey> keys = new ArrayList<>();
+        delta.byKey()
+                .visitFrom(
+                        GroupingKey.ofJob(key.job()),
+                        (each, group) -> each.job().equals(key.job())
+                                && keys.size() < Hint.NoSuchGroup.GROUPS_OF_JOB_MAX
+                                && keys.add(each));
+        return (int)
+                keys.stream().filter(each -> client.may(Right.DELETE, each)).count();
     }
 
     @Override
@@ -241,6 +242,6 @@ final class CommandExecutor implements Command.Cases<Outcome> {
                 history.removed(group.key());
             }
         }
-        return deleted(expiring.size(), lost);
+        return deleted(due.size(), lost);
     }
 }

@@ -23,7 +23,7 @@ public final class Permissions {
         this.grants = grants;
     }
 
-    /** @param userNames the names of the client; none if it is anonymous */
+    /** Returns the rights of the client with these names. An anonymous client has no name. */
     public static Permissions of(Rules rules, List<String> userNames) {
         return rules.access().isEmpty()
                 ? ALL
@@ -79,7 +79,7 @@ public final class Permissions {
 
     private Optional<String> lacks(Right right, String where) {
         return Optional.of((userNames.isEmpty()
-                        ? "a client without a password or certificate"
+                        ? "an anonymous client (the node has checked no password or certificate)"
                         : "user \"" + userNames.get(0) + "\"")
                 + " lacks the right \"" + right.word() + "\"" + where
                 + "; an operator can grant it in the access section of the rules");

@@ -11,6 +11,7 @@ import dev.quorumgate.proto.log.LogEntry;
 import dev.quorumgate.proto.log.Origin;
 import dev.quorumgate.proto.log.Push;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -97,6 +98,27 @@ final class CommandCodec {
         }
     }
 
+    /**
+     * The format that the leader gives an entry. Formats above 5 do not change older commands. They are used only when needed, so that a cluster
+     * without rules can return to the version before.
+     */
+    static int formatToStamp(InputStream entry, int formatForAll) {
+        int needed = Batch.HISTORY_FORMAT;
+        try {
+            CodedInputStream in = CodedInputStream.newInstance(entry);
+            for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+                if (tag >>> 3 == LogEntry.FORMAT_VERSION_FIELD_NUMBER) {
+                    needed = Math.max(needed, in.readUInt32()); // joined batches have one each
+                } else {
+                    in.skipField(tag);
+                }
+            }
+        } catch (IOException e) {
+            throw new IllegalStateException("an entry that was checked cannot be read", e);
+        }
+        return needed > Batch.HISTORY_FORMAT ? needed : Math.min(needed, formatForAll);
+    }
+
     /** Whether a readable entry stores something. */
     static boolean stores(byte[] entry) throws IOException {
         return parse("it", ByteBuffer.wrap(entry)).getCommandsList().stream().anyMatch(CommandCodec::stores);
@@ -134,8 +156,8 @@ final class CommandCodec {
     }
 
     /**
-     * The bytes that the leader appends to an entry: its time, the highest format that all members read, whose rules then apply to the entry, and the
-     * size of the trash. If a protobuf field occurs twice, the last one counts.
+     * The bytes that the leader appends to an entry: its time, the format whose rules apply to it, and the size of the trash.
+     * If a protobuf field occurs twice, the last one counts.
      */
     static byte[] encodeStamp(long proposedAtNanos, int formatForAll, long trashBytesMax) {
         LogEntry.Builder stamp = LogEntry.newBuilder().setProposedAtNanos(proposedAtNanos);

@@ -185,7 +185,7 @@ final class GroupStateMachine extends BaseStateMachine {
         }
     }
 
-    /** The highest format of entries that all members read. The leader makes its rules apply to new entries. */
+    /** The highest format of entries that all members read.  */
     int formatForAll() {
         return Math.max(appliedFormat.get(), Math.min(others.commonFormat(), CommandCodec.FORMAT_VERSION));
     }
@@ -213,7 +213,8 @@ final class GroupStateMachine extends BaseStateMachine {
         }
         Instant now = clock.instant();
         long nanos = TimeUnit.SECONDS.toNanos(now.getEpochSecond()) + now.getNano();
-        byte[] stamp = CommandCodec.encodeStamp(nanos, formatForAll(), others.trashBytesMax());
+        byte[] stamp = CommandCodec.encodeStamp(
+                nanos, CommandCodec.formatToStamp(entry.newInput(), formatForAll()), others.trashBytesMax());
         return context.setLogData(entry.concat(UnsafeByteOperations.unsafeWrap(stamp)))
                 .build();
     }

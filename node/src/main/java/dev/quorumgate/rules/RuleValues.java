@@ -73,9 +73,11 @@ final class RuleValues {
     }
 
     static <E extends Enum<E>> Optional<E> choice(Section.Text text, Class<E> type) {
-        return text.isOneOf(words(type))
-                ? Optional.of(Enum.valueOf(type, text.value().toUpperCase(Locale.ROOT)))
-                : Optional.empty();
+        return text.parsed(
+                value -> Optional.of(value)
+                        .filter(words(type)::contains)
+                        .map(word -> Enum.valueOf(type, word.toUpperCase(Locale.ROOT))),
+                "one of " + words(type));
     }
 
     static List<String> words(Class<? extends Enum<?>> type) {

@@ -1,6 +1,7 @@
 package dev.quorumgate.rules;
 
 import dev.quorumgate.api.GroupSize;
+import dev.quorumgate.api.Search;
 import dev.quorumgate.groups.ActiveRules;
 import dev.quorumgate.groups.Batch;
 import dev.quorumgate.groups.Command;
@@ -34,6 +35,8 @@ public record RulesPreview(List<Match> rules, Map<Effect, List<GroupingKey>> aff
     /** An effect on a stored group. */
     public enum Effect {
         EXPIRES,
+        /** It has expired before, and now loses its push time. */
+        LOSES_PUSH_TIME,
         /** No user may push to it. */
         DENIED,
         /** One of its rules has reached a limit, so new groups or series are refused. */
@@ -80,11 +83,11 @@ public record RulesPreview(List<Match> rules, Map<Effect, List<GroupingKey>> aff
                 .next()
                 .rules();
         Rules before = view.rules().document();
-        List<Group> all = matching(view, GroupSelector.ALL);
+        List<Group> all = Search.ALL.groups(view);
         Map<Effect, List<GroupingKey>> affected = new EnumMap<>(Effect.class);
         for (Effect effect : Effect.values()) {
             Predicate<Group> applies = switch (effect) {
-                case EXPIRES -> after::isDue;
+                case EXPIRES, LOSES_PUSH_TIME -> after::isDue;
                 case DENIED ->
                     group -> next.tooLong(group.key()).isPresent()
                             || !(next.access().isEmpty() || pushable.contains(group.key()));
@@ -92,7 +95,13 @@ public record RulesPreview(List<Match> rules, Map<Effect, List<GroupingKey>> aff
                 case STARTS_ADDING -> group -> addsUp(next, group) && !addsUp(before, group);
                 case STOPS_ADDING -> group -> addsUp(before, group) && !addsUp(next, group);
             };
-            affected.put(effect, all.stream().filter(applies).map(Group::key).toList());
+            affected.put(
+                    effect,
+                    all.stream()
+                            .filter(group -> group.isExpired() == (effect == Effect.LOSES_PUSH_TIME))
+                            .filter(applies)
+                            .map(Group::key)
+                            .toList());
         }
         return new RulesPreview(matches, affected);
     }
@@ -100,8 +109,9 @@ public record RulesPreview(List<Match> rules, Map<Effect, List<GroupingKey>> aff
     private static Set<GroupingKey> pushable(Groups view, Rules rules) throws TooMuchToMatchException {
         Set<GroupingKey> keys = new HashSet<>();
         for (Grant grant : rules.access()) {
+            List<Group> groups = matching(view, grant.selector()); // for each grant, to refuse slow patterns
             if (grant.gives(Right.PUSH)) {
-                matching(view, grant.selector()).forEach(group -> keys.add(group.key()));
+                groups.forEach(group -> keys.add(group.key()));
             }
         }
         return keys;

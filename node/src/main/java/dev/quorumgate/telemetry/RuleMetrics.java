@@ -17,7 +17,7 @@ public final class RuleMetrics {
     RuleMetrics(PrometheusRegistry registry, Supplier<Groups> latest) {
         expired = Counter.builder()
                 .name("quorumgate_groups_expired_total")
-                .help("Groups that expired while this node was the leader.")
+                .help("Groups whose metrics or push times expired while this node was the leader.")
                 .register(registry);
         GaugeWithCallback.builder()
                 .name("quorumgate_rule_limit_usage_ratio")

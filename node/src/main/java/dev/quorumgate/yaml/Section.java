@@ -97,7 +97,7 @@ public final class Section {
 
     /** A list of mappings. */
     public List<Section> sections(String key) {
-        return value(key, SequenceNode.class, "a list, each entry behind '- '").stream()
+        return value(key, SequenceNode.class, "a list, each entry starting with '- '").stream()
                 .flatMap(list -> list.getValue().stream())
                 .filter(node -> is(node instanceof MappingNode, key, node, "keys with values in each entry"))
                 .map(node -> new Section(file, (MappingNode) node, findings))
@@ -122,9 +122,7 @@ public final class Section {
         for (Map.Entry<String, Entry> entry : entries.entrySet()) {
             String key = entry.getKey();
             if (!keys.contains(key)) {
-                findings.problem(
-                        entry.getValue().key,
-                        Findings.shown(key) + " is unknown; " + Findings.guess(key, keys) + " Expected one of " + keys);
+                findings.problem(entry.getValue().key, Findings.shown(key) + " is unknown; expected one of " + keys);
                 isValid = false;
             } else if (entry.getValue().value instanceof ScalarNode value
                     && (value.getTag().equals(Tag.NULL) || value.getValue().isEmpty())) {

@@ -57,7 +57,10 @@ public final class YamlFile {
      */
     private static String reason(MarkedYAMLException e) {
         String problem = String.valueOf(e.getProblem());
-        return problem.startsWith("found undefined alias")
+        if (problem.equals("but found another document")) {
+            return "expected one document, and '---' begins a second one";
+        }
+        return problem.startsWith("found undefined alias") || "while scanning an alias".equals(e.getContext())
                 ? "a value that begins with * refers to an anchor that does not exist; put it in quotes"
                 : problem.replaceAll("[\\p{Cntrl}\\x{85}\\x{2028}\\x{2029}]", "?"); // it may quote one character
     }

@@ -54,7 +54,7 @@ class HistogramSumTest {
         "zero_threshold: 2, zero threshold",
         "sample_count: 1, only the stored histogram has native",
         "zero_threshold: 1 sample_count: 9007199254740992, 2^53",
-        "zero_threshold: 1 positive_span {offset: 2000000000 length: 1} positive_delta: 1, beyond all numbers"
+        "zero_threshold: 1 positive_span {offset: 2000000000 length: 1} positive_delta: 1, out of range"
     })
     void refusesHistogramsThatDoNotFit(String pushed, String reason) {
         assertThatThrownBy(() -> HistogramSum.of(Optional.of(parse("zero_threshold: 1")), parse(pushed)))

@@ -119,6 +119,7 @@ class AccessTest {
                     .contains("\"matching\":2");
             server.delete("/api/v2/groups?all=true", as("etl"));
             server.delete("/metrics/job/payroll", as("etl"));
+            server.post("/api/v2/trash/restore?all=true", "", as("guest"));
 
             assertThat(logs.events().stream()
                             .map(event ->
@@ -126,7 +127,8 @@ class AccessTest {
                     .containsExactly(
                             "[action=restore, user=etl, result=done, count=1",
                             "[action=delete, user=etl, result=done, count=2",
-                            "[action=delete, user=etl, result=denied, count=0");
+                            "[action=delete, user=etl, result=denied, count=0",
+                            "[action=restore, user=guest, result=denied, count=0");
             assertThat(server.log.latest().byKey().size()).isEqualTo(1);
         }
     }

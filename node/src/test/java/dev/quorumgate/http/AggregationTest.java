@@ -42,13 +42,15 @@ class AggregationTest extends SharedServer {
             value = {
                 "# TYPE c gauge;c 1 | pushed as gauge and stored as counter",
                 "c -1 | a counter cannot go down",
+                "b_total -1 | a counter cannot go down",
+                "# TYPE b_total gauge;b_total 1 | stored as counter",
                 "c NaN | would be NaN",
                 "all +Inf | would be Infinity",
                 "c{clearmode=\"replace\"} 1 | clearmode is not supported",
                 "# TYPE h histogram;h_bucket{le=\"2\"} 1 | the buckets [2.0] and stored with [1.0]"
             })
     void refusesAWholePushWithTheReason(String body, String reason) throws IOException {
-        push("a_total 1;# TYPE c counter;c 1;# TYPE h histogram;h_bucket{le=\"1\"} 1;h_count 1");
+        push("a_total 1;b_total 1;# TYPE c counter;c 1;# TYPE h histogram;h_bucket{le=\"1\"} 1;h_count 1");
         String before = totals();
 
         Reply refused = push("a_total 1;" + body);

@@ -102,7 +102,17 @@ class AnswersTest {
                 assertThat(reply.text()).isEqualTo(text);
             }
         }
-        assertThat(logs.events()).isEmpty();
+        assertThat(logs.events())
+                .as("audit lines of deletions")
+                .hasSize(status == 504 ? 2 : 0)
+                .allMatch(event -> event.getKeyValuePairs().toString().contains("result=\"unknown\""));
+    }
+
+    @Test
+    void aKeyMayHaveBeenStoredByAnEarlierAttempt() throws IOException {
+        server.log.failAppends(new NotAppendedException("no leader"));
+
+        assertThat(server.put(GROUP, "m 1\n", "Idempotency-Key: k").text()).startsWith("not stored by this attempt");
     }
 
     @Test
@@ -143,6 +153,7 @@ class AnswersTest {
                         "quorumgate_pushes_refused_total{reason=\"limit\"} 0",
                         "quorumgate_pushes_refused_total{reason=\"timeout\"} 0",
                         "quorumgate_pushes_refused_total{reason=\"unknown\"} 0",
+                        "quorumgate_pushes_refused_total{reason=\"forbidden\"} 0",
                         "quorumgate_pushes_refused_total{reason=\"abandoned\"} 0",
                         "quorumgate_pushes_refused_total{reason=\"no_space\"} 0"));
     }

@@ -271,6 +271,8 @@ class OpenApiTest extends SharedServer {
                 "/push",
                 server.post(BASE + "/push", push.replace("m 1", "m 2"), JSON, "Idempotency-Key: k"),
                 422);
+        assertThat(server.post(BASE + "/push", push, JSON, "Idempotency-Key: k").header("Quorumgate-Hint"))
+                .contains("added before");
         asked.add("post /push Idempotency-Key");
         ask("POST", "/push", "", push.replace("\"a\"", "\"b\""), 429);
         server.rules("access: [{user: ops, may: admin}]");

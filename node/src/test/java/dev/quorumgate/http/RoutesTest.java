@@ -257,7 +257,7 @@ class RoutesTest extends SharedServer {
     @CsvSource(delimiter = '|', textBlock = """
             /metrics                      | 405 | a push goes to /metrics/job/JOB, then /NAME/VALUE for each further label
             /                             | 405 | a push goes to /metrics/job/JOB, then /NAME/VALUE for each further label
-            /metrics/instance/a           | 404 | a push goes to /metrics/job/JOB, then /NAME/VALUE for each further label
+            /metrics/instance/a           | 404 | a push needs a job: /metrics/job/JOB/instance/a
             /metrics/metrics/job/a        | 404 | did you mean /metrics/job/a?
             /metrics/team/x/job/a         | 404 | did you mean /metrics/job/a/team/x?
             /job/a%2Fb/instance/c         | 404 | did you mean /metrics/job/a%2Fb/instance/c?

@@ -39,7 +39,7 @@ class RuleLimitsTest extends SharedServer {
 
     @Test
     void theExampleWithoutPasswordsForbidsDeletions() throws IOException {
-        server.rules(TestRules.example("rules.md", "Forbid deletions without passwords"));
+        server.rules(TestRules.example("rules.md", "Forbid deletions over HTTP"));
 
         assertThat(server.put("/metrics/job/a", "m 1\n").status()).isEqualTo(200);
         assertThat(server.delete("/metrics/job/a").status()).isEqualTo(403);

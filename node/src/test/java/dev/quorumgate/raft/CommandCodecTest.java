@@ -24,6 +24,7 @@ import dev.quorumgate.proto.log.Command;
 import dev.quorumgate.proto.log.Family;
 import dev.quorumgate.proto.log.LogEntry;
 import dev.quorumgate.proto.log.Push;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -34,6 +35,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -131,6 +133,21 @@ class CommandCodecTest {
             assertThat(CommandCodec.decode(1, ByteBuffer.wrap(entry)).batch().commands())
                     .isEqualTo(batch.commands());
         }
+    }
+
+    @Test
+    void theLeaderStampsFormat6OnlyOnEntriesThatNeedIt() {
+        List<Proposal> batches = Stream.of(TestPushes.put(TestPushes.key("a")), TestRules.set("rules: []"))
+                .map(command -> new Proposal(
+                        new Proposal.Id(Proposal.newClientId(), 1),
+                        CommandCodec.encode(List.of(CommandCodec.encode(command)))))
+                .toList();
+
+        assertThat(CommandCodec.formatToStamp(
+                        new ByteArrayInputStream(batches.get(0).entry()), 6))
+                .isEqualTo(5);
+        assertThat(CommandCodec.formatToStamp(new ByteArrayInputStream(CommandCodec.merge(batches)), 6))
+                .isEqualTo(6);
     }
 
     @Test

@@ -118,6 +118,11 @@ class ExpiryTest {
         apply(change);
         run(Duration.ofSeconds(20));
         assertThat(view.pushedSeriesCount()).isEqualTo(1);
+        run(Duration.ofMinutes(1));
+        Rules shorter = TestRules.set("rules: [{match: '{}', expire_after: 1h, keep_push_time: 1s}]")
+                .rules();
+        assertThat(RulesPreview.of(view, shorter, wallClock).affected().get(RulesPreview.Effect.LOSES_PUSH_TIME))
+                .hasSize(1200);
     }
 
     @Test

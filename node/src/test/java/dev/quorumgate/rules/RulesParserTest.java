@@ -13,7 +13,7 @@ class RulesParserTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             ``                                             | 1:1: the file is empty
-            rule: []                                       | 1:1: 'rule' is unknown; did you mean 'rules'? Expected one of [rules, access]
+            rule: []                                       | 1:1: 'rule' is unknown; expected one of [rules, access]
             access:                                        | 1:1: access: the value is missing
             access: []                                     | 1:1: access: expected at least one user
             rules: [x]                                     | 1:9: rules: expected keys with values
@@ -27,7 +27,8 @@ class RulesParserTest {
             rules: [{match: '{}', keep_push_time: 1h}]     | 1:23: keep_push_time: this key needs expire_after
             rules: [{match: '{}', gauges: sum}]            | 1:23: gauges: this key needs 'aggregate: true'
             access: [{user: a, match: '', may: push}]      | 1:20: match: the value is missing
-            access: [{user: a, may: [psh]}]                | 1:26: may: 'psh' is not known; did you mean 'push'? Expected one of [push, delete, scrape, admin]
+            access: [{user: a, may: [psh]}]                | 1:26: may: expected one of [push, delete, scrape, admin], got 'psh'
+            access: [{user: *}]                            | 1:18: this is not YAML: a value that begins with *
             access: [{user: a}]                            | 1:10: may: expected at least one of
             """)
     void reportsAMistakeAtItsPlace(String yaml, String message) {

@@ -87,7 +87,8 @@ abstract class RulesFileVerb extends OnlineVerb {
 
     private static String meaning(String effect) {
         return switch (effect) {
-            case "expires" -> "the metrics go to the trash at once";
+            case "expires" -> "the metrics are removed at once; the trash keeps as many as fit";
+            case "loses_push_time" -> "push_time_seconds is removed at once, which ends alerts on it";
             case "denied" -> "no user may push to the group";
             case "at_limit" -> "the group stays, but its rule refuses more groups or series";
             case "starts_adding" -> "pushes are added to the stored values";

@@ -46,7 +46,7 @@ public record CommandAppender(CommandLog log, PauseWatch pauses, Duration held) 
 
     /** Appends a command. The future completes on any thread, and fails with {@link RequestException}. */
     public CompletableFuture<Outcome> append(Exchange exchange, Command command) {
-        Command request = new Command.Request(command, exchange.userNames(), IdempotencyKeyHeader.of(exchange));
+        Command.Request request = new Command.Request(command, exchange.userNames(), IdempotencyKeyHeader.of(exchange));
         return AuditLog.watch(
                         Actor.of(exchange.userNames(), exchange.source()),
                         command,
@@ -54,7 +54,8 @@ public record CommandAppender(CommandLog log, PauseWatch pauses, Duration held) 
                         exchange.pool())
                 .handle((outcome, failure) -> {
                     if (failure != null) {
-                        throw refusal(Futures.cause(failure));
+                        throw refusal(
+                                Futures.cause(failure), request.idempotencyKey().isPresent());
                     }
                     if (outcome instanceof Outcome.Rejected rejected && rejected.cause() == Outcome.Cause.DENIED) {
                         throw PushReader.refusal(rejected);
@@ -86,10 +87,14 @@ public record CommandAppender(CommandLog log, PauseWatch pauses, Duration held) 
                         : CompletableFuture.completedFuture(outcome));
     }
 
-    private static RequestException refusal(Throwable cause) {
+    private static RequestException refusal(Throwable cause, boolean hasKey) {
         String reason = String.valueOf(cause.getMessage());
         if (cause instanceof NotAppendedException) {
-            RequestException refusal = new RequestException(503, "not stored, it is safe to send it again: " + reason);
+            // An earlier attempt with this key, such as that of a load balancer, may have been stored.
+            String advice = hasKey
+                    ? "not stored by this attempt; for an aggregated group, repeat it only with the same Idempotency-Key: "
+                    : "not stored, it is safe to send it again: ";
+            RequestException refusal = new RequestException(503, advice + reason);
             return cause instanceof AbandonedException ? refusal.because(RequestException.Reason.ABANDONED) : refusal;
         }
         if (cause instanceof StoreFullException) {

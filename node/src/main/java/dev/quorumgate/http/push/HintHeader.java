@@ -8,7 +8,7 @@ import jakarta.servlet.http.HttpServletResponse;
 /**
  * Warns about probable mistakes in a header, which clients ignore: they rely on the status and the body.
  */
-final class HintHeader {
+public final class HintHeader {
     static final String NAME = "Quorumgate-Hint";
 
     private static final int SHOWN_CHARACTERS_MAX = 200;
@@ -16,7 +16,7 @@ final class HintHeader {
     private HintHeader() {}
 
     /** Adds the hint of an outcome, if it has one. */
-    static void add(HttpServletResponse response, GroupingKey key, Outcome outcome) {
+    public static void add(HttpServletResponse response, GroupingKey key, Outcome outcome) {
         if (outcome instanceof Outcome.Accepted accepted) {
             accepted.hint().ifPresent(hint -> response.setHeader(NAME, text(key, hint)));
         }

@@ -84,7 +84,7 @@ public final class PushMonitor {
                 .addKeyValue("path", exchange.rawPath())
                 .addKeyValue("source", exchange.source())
                 .addKeyValue("err", isRejected ? cause : reason)
-                .log(isRejected ? Outcome.Rejected.WORDS : "refused a push");
+                .log(isRejected && refusal.status() == 400 ? Outcome.Rejected.WORDS : "refused a push");
     }
 
     private static Optional<GroupingKey> keyOf(RequestException refusal) {

@@ -160,7 +160,7 @@ public final class GroupRoutesV2 {
                             400, "words can match more than you think, so set expected_count; dry_run=true shows it")
                     .with("parameter", EXPECTED_COUNT);
         }
-        return reads.find(exchange, groups -> keysToDelete(groups, search, expected))
+        return reads.find(exchange, "delete", groups -> keysToDelete(groups, search, expected))
                 .thenCompose(keys -> log.append(exchange, new Command.DeleteGroups(keys)));
     }
 

@@ -1,5 +1,7 @@
 package dev.quorumgate.http.query;
 
+import dev.quorumgate.audit.Actor;
+import dev.quorumgate.audit.AuditLog;
 import dev.quorumgate.concurrent.Futures;
 import dev.quorumgate.groups.Groups;
 import dev.quorumgate.groups.GroupsReader;
@@ -53,9 +55,22 @@ public final class LinearizableReads {
     }
 
     /** Like {@link #answer}, for a request that deletes or restores the groups that it finds. */
-    <T> CompletableFuture<T> find(Exchange exchange, Function<Groups, T> search) {
+    <T> CompletableFuture<T> find(Exchange exchange, String action, Function<Groups, T> search) {
         CompletableFuture<T> found = new CompletableFuture<>();
-        return answer(exchange, Right.DELETE, (groups, out) -> found.complete(search.apply(groups)))
+        return answerFromAll(exchange, (groups, out) -> {
+                    if (AccessControl.permissions(exchange, groups)
+                            .denialForAny(Right.DELETE)
+                            .isPresent()) {
+                        AuditLog.write(
+                                Actor.of(exchange.userNames(), exchange.source()),
+                                new AuditLog.Action(
+                                        action,
+                                        String.valueOf(exchange.request().getQueryString())),
+                                AuditLog.DENIED,
+                                0);
+                    }
+                    found.complete(search.apply(AccessControl.permitted(exchange, groups, Right.DELETE)));
+                })
                 .thenCompose(done -> found);
     }
 

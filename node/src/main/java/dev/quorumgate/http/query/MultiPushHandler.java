@@ -8,6 +8,7 @@ import dev.quorumgate.groups.Permissions;
 import dev.quorumgate.groups.Right;
 import dev.quorumgate.http.auth.AccessControl;
 import dev.quorumgate.http.push.CommandAppender;
+import dev.quorumgate.http.push.HintHeader;
 import dev.quorumgate.http.push.PushMonitor;
 import dev.quorumgate.http.push.PushReader;
 import dev.quorumgate.http.server.Answer;
@@ -72,6 +73,7 @@ public final class MultiPushHandler implements Route {
         if (outcome instanceof Outcome.Rejected rejected) {
             throw refusal(pushes.get(rejected.position()).key(), rejected);
         }
+        HintHeader.add(exchange.response(), pushes.get(0).key(), outcome);
         Answer.unchecked(() -> JsonAnswer.send(exchange, PushReport.stored(pushes, reader.names())));
     }
 
