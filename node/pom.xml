@@ -214,6 +214,8 @@
         <configuration>
           <!-- Many of these tests wait for elections and time-outs of nodes in their own JVM. -->
           <forkCount>3</forkCount>
+          <!-- The tests are too short for the optimizing compiler to pay off. -->
+          <argLine>${test.jvm.args} -XX:TieredStopAtLevel=1</argLine>
         </configuration>
       </plugin>
       <plugin>
