@@ -4,13 +4,13 @@ import dev.quorumgate.model.MetricFamily;
 import dev.quorumgate.model.MetricType;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * How the pushes to a group are combined.
@@ -37,24 +37,27 @@ public record Aggregation(boolean isOn, Map<String, GaugeMode> gauges) {
     public List<MetricFamily> add(
             List<MetricFamily> pushed, Function<String, Optional<MetricFamily>> stored, long timeNanos)
             throws NotAddableException {
-        Set<String> creationTimes = new HashSet<>();
-        for (MetricFamily family : pushed) {
-            if (family.type() == MetricType.COUNTER || family.type().hasSumAndCount()) {
-                String name = family.name();
-                creationTimes.add(
-                        (name.endsWith(TOTAL) ? name.substring(0, name.length() - TOTAL.length()) : name) + CREATED);
-            }
-        }
+        Set<String> creationTimes =
+                pushed.stream().anyMatch(family -> family.name().endsWith(CREATED)) ? creationTimes(pushed) : Set.of();
         List<MetricFamily> totals = new ArrayList<>(pushed.size());
         for (MetricFamily family : pushed) {
-            // In the text format, clients send the start of their own counters as gauges. It says nothing about a
-            // total.
             if (family.metricCount() > 0
                     && !(family.type() == MetricType.GAUGE && creationTimes.contains(family.name()))) {
                 totals.add(FamilySum.of(stored.apply(family.name()), family, this, timeNanos));
             }
         }
         return totals;
+    }
+
+    /** In the text format, clients send the start of their own counters as gauges with these names. It says nothing about a total. */
+    private static Set<String> creationTimes(List<MetricFamily> pushed) {
+        return pushed.stream()
+                .filter(family ->
+                        family.type() == MetricType.COUNTER || family.type().hasSumAndCount())
+                .map(MetricFamily::name)
+                .map(name ->
+                        (name.endsWith(TOTAL) ? name.substring(0, name.length() - TOTAL.length()) : name) + CREATED)
+                .collect(Collectors.toSet());
     }
 
     /** Without a stated type, the naming convention decides. */

@@ -29,8 +29,13 @@ final class FamilySum {
                             + storedType.word() + "; use another name, or delete the group to start again");
         }
         MetricType type = pushed.type() == MetricType.UNTYPED ? storedType : pushed.type();
-        MetricFamily total = merge(
-                stored.as(type), pushed.as(type), new SeriesSum(type, aggregation.modeOf(pushed.name()), timeNanos));
+        MetricFamily total = type == MetricType.COUNTER ? KnownCounters.add(stored, pushed.as(type)) : null;
+        if (total == null) {
+            total = merge(
+                    stored.as(type),
+                    pushed.as(type),
+                    new SeriesSum(type, aggregation.modeOf(pushed.name()), timeNanos));
+        }
         int limit = total.metricCount() > stored.metricCount() ? BYTES_MAX : 2 * BYTES_MAX;
         if (total.metrics().length > limit) {
             throw new NotAddableException(

@@ -84,7 +84,7 @@ public final class Rules {
     }
 
     public Optional<Aggregation> aggregationOf(GroupingKey key) {
-        return first(key, Rule::aggregation).filter(Aggregation::isOn);
+        return aggregates ? first(key, Rule::aggregation).filter(Aggregation::isOn) : Optional.empty();
     }
 
     /** Returns the position of the rule that decides a setting for a group; -1 if there is none. */

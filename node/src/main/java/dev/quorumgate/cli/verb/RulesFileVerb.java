@@ -11,11 +11,15 @@ import dev.quorumgate.proto.admin.ApplyRulesRequest;
 import dev.quorumgate.tls.SmallFile;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** A command that sends a rules file to the cluster, and shows its effects. */
 abstract class RulesFileVerb extends OnlineVerb {
+    /** The node tries the rules on all groups. */
+    private static final Duration MATCHING = Duration.ofSeconds(30);
+
     @Parameters(paramLabel = "FILE", description = "The rules in YAML, or - for standard input. See docs/rules.md.")
     private String file = "";
 
@@ -25,6 +29,11 @@ abstract class RulesFileVerb extends OnlineVerb {
             defaultValue = "20",
             description = "Number of groups to name for each effect, at most 1000. Default: ${DEFAULT-VALUE}.")
     private int limit;
+
+    @Override
+    protected final Duration patience() {
+        return timeout().plus(MATCHING);
+    }
 
     final String file() {
         return file;
