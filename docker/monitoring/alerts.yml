@@ -162,7 +162,7 @@ groups:
         labels: {severity: info}
         annotations:
           summary: Quorumgate rejects pushes ({{ $labels.reason }}).
-          description: "{{ $value | humanize }} pushes of the last 15 minutes were malformed, inconsistent, too large or too slow. Their metrics are missing from Prometheus."
+          description: "{{ $value | humanize }} pushes of the last 15 minutes were malformed, inconsistent, forbidden, above a limit or too slow. Their metrics are missing from Prometheus."
           runbook_url: docker/runbooks/QuorumgatePushesRefused.md
       - alert: QuorumgateScrapesFail
         expr: sum by (job, result) (increase(quorumgate_scrapes_total{result=~"refused|stale"}[5m])) > 0

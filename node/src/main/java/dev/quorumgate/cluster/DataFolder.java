@@ -255,7 +255,7 @@ public final class DataFolder implements Closeable {
         }
     }
 
-    /** A folder with foreign files, or with other permissions than the usual default, stays as its owner has set it up. */
+    /** A folder with files of other programs, or without the default permissions, stays as its owner has set it up. */
     private static void makePrivate(Path path) {
         try (Stream<Path> content = Files.list(path)) {
             if (Files.getPosixFilePermissions(path).equals(PosixFilePermissions.fromString("rwxr-xr-x"))

@@ -229,12 +229,8 @@ final class CommandExecutor implements Command.Cases<Outcome> {
         List<Group> expiring = due.stream().filter(group -> !group.isExpired()).toList();
         int lost = history.deleting(expiring, sequence);
         for (Group group : due) {
-            if (group.wasPushed()
-                    && !rules.document()
-                            .expiryOf(group.key())
-                            .orElseThrow()
-                            .keepPushTime()
-                            .isZero()) {
+            Rule.Expiry expiry = rules.document().expiryOf(group.key()).orElseThrow();
+            if (group.wasPushed() && !expiry.keepPushTime().isZero()) {
                 group.familyNames().forEach(name -> delta.remove(group.key(), name));
                 delta.putGroup(group.expired(rules.renewal()));
             } else {

@@ -6,11 +6,8 @@ import dev.quorumgate.model.Hash64;
 import dev.quorumgate.tree.Leaf;
 import dev.quorumgate.tree.SortedTree;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Predicate;
 
 /**
  * All groups as of one log entry: the view. It is immutable and shares structure with the views before and after it. Readers may
@@ -125,38 +122,7 @@ public final class Groups {
 
     /** Returns the part of this view for which a client has a right. It is only for reading: commands must not be applied to it. */
     public Groups permitted(Permissions client, Right right) {
-        if (client.mayAll(right)) {
-            return this;
-        }
-        Predicate<GroupingKey> isPermitted = key -> client.may(right, key);
-        SortedTree<GroupingKey, Group> groups = byKey.filter(isPermitted);
-        Set<GroupingKey> keys = new HashSet<>();
-        Set<String> names = new HashSet<>();
-        long series = 0;
-        for (Leaf<GroupingKey, Group> leaf : groups) {
-            for (int i = 0; i < leaf.size(); i++) {
-                keys.add(leaf.key(i));
-                names.addAll(leaf.value(i).familyNames());
-                series += TimeFamilies.EACH + seriesOf(families(leaf.value(i)));
-            }
-        }
-        if (!keys.isEmpty()) {
-            names.addAll(List.of(TimeFamilies.PUSH_TIME.name(), TimeFamilies.FAILURE_TIME.name()));
-        }
-        SortedTree<String, SharedFamily> families = EMPTY.byName;
-        for (Leaf<String, SharedFamily> leaf : byName.filter(names::contains)) {
-            for (int i = 0; i < leaf.size(); i++) {
-                families = families.with(leaf.key(i), leaf.value(i).filter(keys::contains));
-            }
-        }
-        return new Groups(
-                position,
-                series,
-                groups,
-                families,
-                labelNameSets,
-                history.with(history.trash().filter(isPermitted)),
-                rules);
+        return client.mayAll(right) ? this : PartialView.of(this, key -> client.may(right, key));
     }
 
     static long seriesOf(List<GroupFamily> families) {

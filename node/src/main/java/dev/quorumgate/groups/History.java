@@ -44,7 +44,7 @@ public final class History {
         return batches;
     }
 
-    /** Returns whether there is nothing that versions without a history would lose. */
+    /** Returns whether there are no jobs and no deleted groups. The other parts exist only with rules. */
     public boolean isEmpty() {
         return jobs.isEmpty() && trash.byKey().isEmpty();
     }

@@ -185,7 +185,7 @@ final class GroupStateMachine extends BaseStateMachine {
         }
     }
 
-    /** The highest format of entries that all members read.  */
+    /** The highest format of entries that all members read. */
     int formatForAll() {
         return Math.max(appliedFormat.get(), Math.min(others.commonFormat(), CommandCodec.FORMAT_VERSION));
     }

@@ -6,7 +6,7 @@ import dev.quorumgate.groups.TestRules;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
-/** The answers to anonymous clients under the examples of the manual. */
+/** The answers to anonymous clients under rules, including the examples of the manual. */
 class RuleLimitsTest extends SharedServer {
     @Test
     void theExampleForATeamRefusesOnlyGrowth() throws IOException {
@@ -44,5 +44,14 @@ class RuleLimitsTest extends SharedServer {
         assertThat(server.put("/metrics/job/a", "m 1\n").status()).isEqualTo(200);
         assertThat(server.delete("/metrics/job/a").status()).isEqualTo(403);
         assertThat(server.get("/metrics").text()).contains("job=\"a\"");
+    }
+
+    @Test
+    void theRuleThatIsDueFirstSetsTheIntervalOfAJob() throws IOException {
+        server.rules("rules: [{match: 'zone=\"eu\"', expected_every: 1w}, {match: '{}', expected_every: 1h}]");
+        server.put("/metrics/job/a/zone/eu", "");
+        server.put("/metrics/job/a/zone/us", "");
+
+        assertThat(server.get("/api/v2/jobs").text()).contains("\"state\":\"overdue\"", "\"interval_seconds\":3600");
     }
 }

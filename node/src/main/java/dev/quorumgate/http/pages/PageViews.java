@@ -81,7 +81,10 @@ public final class PageViews {
 
     private record Read(Groups groups, Optional<Doubt> doubt) {}
 
-    /** The best view that is available soon, with the reports of the members. The supplier narrows both to the rights of the client, which takes time. */
+    /**
+     * The best view that is available soon, with the reports of the members. The supplier narrows both to the rights of the client.
+     * That takes time, so it runs when the page has its turn.
+     */
     CompletableFuture<Supplier<Seen>> see(Exchange exchange) {
         return read().thenCombine(cluster.survey().get(), (read, members) -> () -> {
             Groups groups = AccessControl.permitted(exchange, read.groups, Right.SCRAPE);

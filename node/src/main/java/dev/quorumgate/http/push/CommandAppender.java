@@ -1,6 +1,5 @@
 package dev.quorumgate.http.push;
 
-import dev.quorumgate.audit.Actor;
 import dev.quorumgate.audit.AuditLog;
 import dev.quorumgate.concurrent.Futures;
 import dev.quorumgate.concurrent.Moment;
@@ -47,11 +46,7 @@ public record CommandAppender(CommandLog log, PauseWatch pauses, Duration held) 
     /** Appends a command. The future completes on any thread, and fails with {@link RequestException}. */
     public CompletableFuture<Outcome> append(Exchange exchange, Command command) {
         Command.Request request = new Command.Request(command, exchange.userNames(), IdempotencyKeyHeader.of(exchange));
-        return AuditLog.watch(
-                        Actor.of(exchange.userNames(), exchange.source()),
-                        command,
-                        appended(exchange, request),
-                        exchange.pool())
+        return AuditLog.watch(exchange.actor(), command, appended(exchange, request), exchange.pool())
                 .handle((outcome, failure) -> {
                     if (failure != null) {
                         throw refusal(

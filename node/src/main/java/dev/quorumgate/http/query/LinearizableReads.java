@@ -1,6 +1,5 @@
 package dev.quorumgate.http.query;
 
-import dev.quorumgate.audit.Actor;
 import dev.quorumgate.audit.AuditLog;
 import dev.quorumgate.concurrent.Futures;
 import dev.quorumgate.groups.Groups;
@@ -58,25 +57,23 @@ public final class LinearizableReads {
     <T> CompletableFuture<T> find(Exchange exchange, String action, Function<Groups, T> search) {
         CompletableFuture<T> found = new CompletableFuture<>();
         return answerFromAll(exchange, (groups, out) -> {
-                    if (AccessControl.permissions(exchange, groups)
-                            .denialForAny(Right.DELETE)
-                            .isPresent()) {
-                        AuditLog.write(
-                                Actor.of(exchange.userNames(), exchange.source()),
-                                new AuditLog.Action(
-                                        action,
-                                        String.valueOf(exchange.request().getQueryString())),
-                                AuditLog.DENIED,
-                                0);
-                    }
+                    logIfDenied(exchange, action, groups);
                     found.complete(search.apply(AccessControl.permitted(exchange, groups, Right.DELETE)));
                 })
                 .thenCompose(done -> found);
     }
 
-    /** Uses the deletable groups in the view of this node, which may be behind, on the thread of the caller. */
+    private static void logIfDenied(Exchange exchange, String action, Groups groups) {
+        Permissions client = AccessControl.permissions(exchange, groups);
+        if (client.denialForAny(Right.DELETE).isPresent()) {
+            String query = String.valueOf(exchange.request().getQueryString());
+            AuditLog.write(exchange.actor(), new AuditLog.Action(action, query), AuditLog.DENIED, 0);
+        }
+    }
+
+    /** Uses the whole view of this node, which may be behind, on the thread of the caller. */
     void look(Exchange exchange, Use use) throws IOException {
-        withSlot(exchange, reader.latest().permitted(permissions(exchange), Right.DELETE), use);
+        withSlot(exchange, reader.latest(), use);
     }
 
     /** Returns the rights of the client by the view of this node. */

@@ -1,5 +1,6 @@
 package dev.quorumgate.http.server;
 
+import dev.quorumgate.audit.Actor;
 import dev.quorumgate.concurrent.Futures;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -81,6 +82,11 @@ public record Exchange(HttpServletRequest request, HttpServletResponse response,
     /** The user of the password, or else the names in a verified client certificate; empty for an anonymous client. */
     public List<String> userNames() {
         return request.getAttribute(USER_NAMES) instanceof String[] names ? List.of(names) : List.of();
+    }
+
+    /** The client, for the audit log. */
+    public Actor actor() {
+        return Actor.of(userNames(), source());
     }
 
     /** Address and port of the client. */

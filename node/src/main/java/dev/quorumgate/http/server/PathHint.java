@@ -39,11 +39,12 @@ final class PathHint {
         if (!PUSHING.contains(method)) {
             return "";
         }
+        // Aggregation gateways take labels without a job.
         List<String> labels = components.subList(components.indexOf(METRICS) + 1, components.size());
         if (components.contains(METRICS)
                 && !labels.isEmpty()
                 && labels.size() % 2 == 0
-                && exchange.rawPath().length() <= SHOWN_MAX) { // Aggregation gateways take labels without a job.
+                && exchange.rawPath().length() <= SHOWN_MAX) {
             return "\na push needs a job: " + prefix + "/" + METRICS + "/job/JOB/" + String.join("/", labels);
         }
         boolean isOther = !components.isEmpty() && OF_OTHER_PROTOCOLS.contains(components.get(components.size() - 1));
