@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import dev.quorumgate.audit.AuditLog;
+import dev.quorumgate.groups.ReadUnavailableException;
 import dev.quorumgate.groups.TestRules;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -82,6 +83,14 @@ class AccessTest {
                     .isEqualTo(404);
         }
         assertThat(server.get("/-/ready", as("guest")).status()).isEqualTo(200);
+    }
+
+    @Test
+    void aNodeWithoutAQuorumDoesNotDenyPushesByItsOldRules() throws IOException {
+        server.log.failReads(new ReadUnavailableException("no leader"));
+
+        assertThat(server.put("/metrics/job/payroll", "m 1\n", as("etl")).status())
+                .isEqualTo(503);
     }
 
     @ParameterizedTest

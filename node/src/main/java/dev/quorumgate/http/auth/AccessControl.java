@@ -1,6 +1,7 @@
 package dev.quorumgate.http.auth;
 
 import dev.quorumgate.cluster.ClusterView;
+import dev.quorumgate.concurrent.Futures;
 import dev.quorumgate.groups.Groups;
 import dev.quorumgate.groups.GroupsReader;
 import dev.quorumgate.groups.Permissions;
@@ -12,7 +13,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -53,7 +53,8 @@ public final class AccessControl {
         }
     }
 
-    /** Returns the rights of a client. If they do not suffice, this node may lag behind a change of the rules, so it asks a majority. */
+    /** Returns the rights of a client. If they do not suffice, this node may lag behind a change of the rules, so it asks a majority.
+     * Without a majority it fails with 503, so that a load balancer tries another node. */
     public CompletableFuture<Permissions> current(Exchange exchange, Predicate<Permissions> suffice) {
         Permissions known = permissions(exchange, reader.latest());
         if (suffice.test(known)) {
@@ -61,8 +62,17 @@ public final class AccessControl {
         }
         return reader.linearizable()
                 .thenApply(view -> permissions(exchange, view))
-                .exceptionally(failure -> known)
-                .thenApplyAsync(Function.identity(), exchange.pool());
+                .handleAsync(
+                        (client, failure) -> {
+                            if (failure != null) {
+                                throw new RequestException(
+                                        503,
+                                        "not stored: the access rules cannot be confirmed: "
+                                                + Futures.cause(failure).getMessage());
+                            }
+                            return client;
+                        },
+                        exchange.pool());
     }
 
     /** Returns the same resource for clients with a right for all groups. It uses the rules that this node has, so it needs no majority. */
