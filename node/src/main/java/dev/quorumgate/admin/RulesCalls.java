@@ -13,9 +13,9 @@ import dev.quorumgate.rules.InvalidRulesException;
 import dev.quorumgate.rules.RuleWarnings;
 import dev.quorumgate.rules.RulesParser;
 import dev.quorumgate.rules.RulesPreview;
+import io.grpc.Status;
 import java.time.Instant;
 import java.util.Locale;
-import java.util.concurrent.TimeoutException;
 
 /** Shows and replaces the rules. */
 final class RulesCalls {
@@ -49,8 +49,10 @@ final class RulesCalls {
         describe(RulesPreview.of(view, rules, Instant.now()), reply);
         if (!request.getDryRun() && !rules.equals(view.rules().document())) {
             if (deadline.isOver()) {
-                throw new TimeoutException(
-                        "checking the rules took too long, and nothing was changed; raise --timeout");
+                // DEADLINE_EXCEEDED would mean that the effect is unknown.
+                throw Status.ABORTED
+                        .withDescription("checking the rules took too long, and nothing was changed; raise --timeout")
+                        .asRuntimeException();
             }
             deadline.await(groups.append(Operators.current(), new Command.SetRules(rules)));
         }

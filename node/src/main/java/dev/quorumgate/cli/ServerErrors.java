@@ -31,8 +31,8 @@ final class ServerErrors {
             case DEADLINE_EXCEEDED ->
                 new CliException(
                         ExitCode.UNKNOWN,
-                        "no answer in time; it is unknown whether the command had an effect. Check, or repeat "
-                                + "it with a longer --timeout. A repeated push to an aggregated group can count twice");
+                        "no answer in time; it is unknown whether the command had an effect. Check that before you repeat "
+                                + "it with a longer --timeout");
             case FAILED_PRECONDITION ->
                 refusal.map(each -> new CliException(ExitCode.REFUSED, words(text, each)))
                         .orElseGet(() -> new CliException(ExitCode.FAILED, text));

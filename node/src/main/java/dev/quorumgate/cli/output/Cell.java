@@ -29,6 +29,10 @@ public record Cell(@Nullable Object data, String text, Mood mood) {
         return new Cell(data, text, Mood.PLAIN);
     }
 
+    public static Cell yesOrNo(boolean value) {
+        return of(value, value ? "yes" : "no");
+    }
+
     public static Cell nothing() {
         return new Cell(null, NOTHING, Mood.PLAIN);
     }

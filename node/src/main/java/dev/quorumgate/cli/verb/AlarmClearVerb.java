@@ -54,7 +54,7 @@ public final class AlarmClearVerb extends OnlineVerb {
                         .setKind(kind())
                         .setDryRun(isDryRun)
                         .build());
-        Report report = new Report().fact("dry_run", Cell.of(isDryRun, isDryRun ? "yes" : "no"));
+        Report report = new Report().fact("dry_run", Cell.yesOrNo(isDryRun));
         Report.Section alarms = report.section("alarms")
                 .column("member")
                 .column("kind")
@@ -73,7 +73,7 @@ public final class AlarmClearVerb extends OnlineVerb {
         alarms.row(
                 Cell.of(alarm.getMember()),
                 Cell.of(alarm.getKind().name()),
-                Cell.of(isCleared, isCleared ? "yes" : "no").in(isCleared ? Mood.GOOD : Mood.BAD),
+                Cell.yesOrNo(isCleared).in(isCleared ? Mood.GOOD : Mood.BAD),
                 Cell.of(alarm.getDetail()));
     }
 

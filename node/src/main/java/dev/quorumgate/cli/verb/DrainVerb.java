@@ -142,8 +142,8 @@ public final class DrainVerb extends OnlineVerb {
     static Report report(String name, boolean isDrained, SetDrainedReply reply) {
         return new Report()
                 .fact("name", Cell.of(name))
-                .fact("drained", Cell.of(isDrained, isDrained ? "yes" : "no"))
-                .fact("was_drained", Cell.of(reply.getWasDrained(), reply.getWasDrained() ? "yes" : "no"))
+                .fact("drained", Cell.yesOrNo(isDrained))
+                .fact("was_drained", Cell.yesOrNo(reply.getWasDrained()))
                 .fact("leader", Cell.of(reply.getLeader()));
     }
 }

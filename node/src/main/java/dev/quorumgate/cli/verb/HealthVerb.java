@@ -85,8 +85,7 @@ public final class HealthVerb extends OnlineVerb {
         for (HealthReply.Member member : reply.getMembersList()) {
             members.row(
                     Cell.of(member.getName()),
-                    Cell.of(member.getReached(), member.getReached() ? "yes" : "no")
-                            .in(member.getReached() ? Mood.GOOD : Mood.BAD),
+                    Cell.yesOrNo(member.getReached()).in(member.getReached() ? Mood.GOOD : Mood.BAD),
                     Cell.millis(member.getMillis()),
                     Cell.of(member.getProblem()));
         }

@@ -20,7 +20,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code push}. */
-@Command(name = "push", description = "Push metrics from a file.")
+@Command(
+        name = "push",
+        description = {"Push metrics from a file.", "In an aggregated group, a repeated push counts again."})
 public final class PushVerb extends OnlineVerb {
     private static final String STANDARD_INPUT = "-";
 
@@ -64,8 +66,8 @@ public final class PushVerb extends OnlineVerb {
                         .build());
         boolean isTaken = reply.getStatus() < 400;
         show(new Report()
-                .fact("accepted", Cell.of(isTaken, isTaken ? "yes" : "no"))
-                .fact("dry_run", Cell.of(isDryRun, isDryRun ? "yes" : "no"))
+                .fact("accepted", Cell.yesOrNo(isTaken))
+                .fact("dry_run", Cell.yesOrNo(isDryRun))
                 .fact("status", Cell.of(reply.getStatus()))
                 .fact("text", Cell.of(reply.getText()))
                 .fact("families", Cell.of(reply.getFamilies()))

@@ -10,6 +10,7 @@ import dev.quorumgate.proto.admin.ApplyRulesReply;
 import dev.quorumgate.proto.admin.ApplyRulesRequest;
 import dev.quorumgate.tls.SmallFile;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import picocli.CommandLine.Option;
@@ -41,6 +42,9 @@ abstract class RulesFileVerb extends OnlineVerb {
 
     /** Returns the text with the same line ends from every editor. */
     final String text() throws IOException {
+        if (!file.equals("-") && Files.notExists(Path.of(file))) {
+            throw new CliException(ExitCode.NOT_FOUND, "there is no file '" + file + "'");
+        }
         return (file.equals("-") ? SmallFile.text("the standard input", System.in) : SmallFile.text(Path.of(file)))
                 .replaceAll("\r\n?", "\n");
     }
@@ -62,7 +66,8 @@ abstract class RulesFileVerb extends OnlineVerb {
 
     final Report report(ApplyRulesReply reply, String text, boolean isDryRun) {
         boolean differs = !reply.getPreviousText().equals(text);
-        Report report = new Report().fact("differs", yesOrNo(differs)).fact("applied", yesOrNo(differs && !isDryRun));
+        Report report =
+                new Report().fact("differs", Cell.yesOrNo(differs)).fact("applied", Cell.yesOrNo(differs && !isDryRun));
         Report.Section rules = report.section("rules")
                 .number("rule")
                 .column("match")
@@ -104,9 +109,5 @@ abstract class RulesFileVerb extends OnlineVerb {
             case "stops_adding" -> "the next push replaces the totals";
             default -> "";
         };
-    }
-
-    private static Cell yesOrNo(boolean value) {
-        return Cell.of(value, value ? "yes" : "no");
     }
 }

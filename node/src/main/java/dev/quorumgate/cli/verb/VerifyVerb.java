@@ -48,10 +48,7 @@ public final class VerifyVerb extends OnlineVerb {
     private static Report report(VerifyReply reply) {
         Report report = new Report()
                 .fact("index", Cell.of(reply.getIndex()))
-                .fact(
-                        "equal",
-                        Cell.of(reply.getEqual(), reply.getEqual() ? "yes" : "no")
-                                .in(reply.getEqual() ? Mood.GOOD : Mood.BAD));
+                .fact("equal", Cell.yesOrNo(reply.getEqual()).in(reply.getEqual() ? Mood.GOOD : Mood.BAD));
         Report.Section members = report.section("members")
                 .column("name")
                 .column("state_hash")

@@ -28,7 +28,7 @@ public final class WipeVerb extends OnlineVerb {
                         .setDryRun(isDryRun)
                         .build());
         show(new Report()
-                .fact("dry_run", Cell.of(isDryRun, isDryRun ? "yes" : "no"))
+                .fact("dry_run", Cell.yesOrNo(isDryRun))
                 .fact("groups", Cell.of(reply.getGroups()))
                 .fact("series", Cell.of(reply.getSeries())));
         Texts.notRestorable(reply.getNotRestorable()).ifPresent(this::say);
