@@ -38,6 +38,7 @@ class ArchitectureTest {
         return Stream.of(
                 arguments("tree", List.of()),
                 arguments("model", List.of()),
+                arguments("digest", List.of()),
                 arguments("text", List.of()),
                 // RE2J: linear time, and its own tables of Unicode, so that a pattern matches alike on every Java
                 // version.
@@ -81,7 +82,7 @@ class ArchitectureTest {
                                 "com.google.protobuf..",
                                 "org.rocksdb..")),
                 // A file that can be checked and read without the database and without knowing what a record means.
-                arguments("backup", List.of("..proto.backup..", "com.google.protobuf..")),
+                arguments("backup", List.of("..digest..", "..proto.backup..", "com.google.protobuf..")),
                 // Describes nodes by the messages that they send to each other and to operators.
                 arguments(
                         "cluster", List.of("..model..", "..concurrent..", "..proto.admin..", "com.google.protobuf..")),
@@ -235,6 +236,7 @@ class ArchitectureTest {
                 arguments(
                         "tls",
                         List.of(
+                                "..digest..",
                                 "..text..",
                                 "..concurrent..",
                                 "io.grpc.util..",
@@ -255,6 +257,7 @@ class ArchitectureTest {
                 arguments(
                         "http",
                         List.of(
+                                "..digest..",
                                 "..audit..",
                                 "..text..",
                                 "..model..",

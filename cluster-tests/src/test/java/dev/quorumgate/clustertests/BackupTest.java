@@ -114,13 +114,7 @@ class BackupTest {
 
         for (ClusterNode node : cluster.all()) {
             Folders.delete(node.storage());
-            cli.require(
-                    "backup",
-                    "restore",
-                    file,
-                    "--storage.path=" + node.storage(),
-                    "--node=" + node.name(),
-                    "--members=" + cluster.members());
+            cluster.restore(node, Path.of(file));
         }
         cluster.startAll();
         cluster.awaitAllReady();
@@ -138,13 +132,7 @@ class BackupTest {
 
         // A second restore of a member that has begun to vote is not let in either: it has forgotten its vote.
         Folders.delete(third.storage());
-        cli.require(
-                "backup",
-                "restore",
-                file,
-                "--storage.path=" + third.storage(),
-                "--node=n3",
-                "--members=" + cluster.members());
+        cluster.restore(third, Path.of(file));
         third.start();
         assertThat(third.process().awaitExit()).isEqualTo(1);
         assertThat(String.join("\n", third.log().lastLines(1))).contains("is known to 'n", "by another data folder");

@@ -25,6 +25,9 @@ class JobPagesTest {
         cluster.node("n3").gateway().push("/job/typo", "rows many\n");
         Browser browser = open(run, cluster.node("n1").gateway(), "/");
 
+        // A page leaves out the refused pushes of a member that answers late, until it refreshes itself.
+        browser.await(".jobs", "rows many");
+        browser.await(".jobs", "backup_bytes 1,5");
         assertThat(browser.text(".jobs"))
                 .containsSubsequence(
                         "typo",

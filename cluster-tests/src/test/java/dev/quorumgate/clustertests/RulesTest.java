@@ -64,6 +64,7 @@ class RulesTest {
         Path file = Files.writeString(
                 run.folder("files").resolve("rules.yml"), RULES.replace("\n", "\r\n"), StandardCharsets.UTF_16);
 
+        assertThat(cli.run("rules", "apply", file + ".missing").exitCode()).isEqualTo(3);
         Cli.Result wrong = cli.runWith(RULES.replace("max_groups", "max_group"), "rules", "apply", "-");
         assertThat(wrong.exitCode()).isEqualTo(2);
         assertThat(wrong.err()).contains(":3:28: 'max_group' is unknown");
@@ -88,13 +89,7 @@ class RulesTest {
         }
         node.kill();
         Files.move(node.storage(), file.resolveSibling("lost"));
-        cli.require(
-                "backup",
-                "restore",
-                backup.toString(),
-                "--storage.path=" + node.storage(),
-                "--node=" + node.name(),
-                "--members=" + cluster.members());
+        cluster.restore(node, backup);
         node.start();
         cluster.awaitAllReady();
         assertThat(cli.require("rules", "get").out()).isEqualTo(RULES);

@@ -48,14 +48,7 @@ final class SampleJobs {
         Path backup = jobs.save(Files.createTempDirectory(run.folder("past"), "jobs"));
         TestCluster cluster = builder.build();
         for (ClusterNode node : cluster.all()) {
-            cluster.cli()
-                    .require(
-                            "backup",
-                            "restore",
-                            backup.toString(),
-                            "--storage.path=" + node.storage(),
-                            "--node=" + node.name(),
-                            "--members=" + cluster.members());
+            cluster.restore(node, backup);
         }
         cluster.startAll();
         cluster.awaitAllReady();

@@ -29,12 +29,10 @@ final class FamilySum {
                             + storedType.word() + "; use another name, or delete the group to start again");
         }
         MetricType type = pushed.type() == MetricType.UNTYPED ? storedType : pushed.type();
-        MetricFamily total = type == MetricType.COUNTER ? KnownCounters.add(stored, pushed.as(type)) : null;
+        MetricFamily added = pushed.as(type);
+        MetricFamily total = type == MetricType.COUNTER ? KnownCounters.add(stored, added) : null;
         if (total == null) {
-            total = merge(
-                    stored.as(type),
-                    pushed.as(type),
-                    new SeriesSum(type, aggregation.modeOf(pushed.name()), timeNanos));
+            total = merge(stored.as(type), added, new SeriesSum(type, aggregation.modeOf(pushed.name()), timeNanos));
         }
         int limit = total.metricCount() > stored.metricCount() ? BYTES_MAX : 2 * BYTES_MAX;
         if (total.metrics().length > limit) {

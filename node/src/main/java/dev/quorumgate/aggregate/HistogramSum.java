@@ -83,7 +83,8 @@ final class HistogramSum {
         // Some clients leave out the bucket +Inf, which equals the count.
         Bucket.Builder last = buckets.get(Double.POSITIVE_INFINITY);
         for (Histogram part : parts) {
-            if (last != null && bounds(part).size() == part.getBucketCount()) {
+            if (last != null
+                    && part.getBucketList().stream().noneMatch(bucket -> bound(bucket) == Double.POSITIVE_INFINITY)) {
                 add(last, count(part));
             }
         }

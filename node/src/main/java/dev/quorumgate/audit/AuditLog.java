@@ -4,12 +4,8 @@ import dev.quorumgate.concurrent.Futures;
 import dev.quorumgate.groups.Command;
 import dev.quorumgate.groups.Outcome;
 import dev.quorumgate.groups.OutcomeUnknownException;
-import dev.quorumgate.model.GroupingKey;
-import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -21,7 +17,6 @@ public final class AuditLog {
     public static final String UNKNOWN = "unknown";
 
     private static final Logger logger = LoggerFactory.getLogger(AuditLog.class);
-    private static final int NAMED_MAX = 3;
 
     private AuditLog() {}
 
@@ -47,7 +42,7 @@ public final class AuditLog {
      */
     public static CompletableFuture<Outcome> watch(
             Actor actor, Command command, CompletableFuture<Outcome> outcome, Executor writer) {
-        return actionOf(command)
+        return command.match(CommandActions.INSTANCE)
                 .map(action -> outcome.whenCompleteAsync(
                         (known, failure) -> {
                             if (failure == null) {
@@ -71,34 +66,5 @@ public final class AuditLog {
                 && (accepted.deletedGroups() > 0 || command instanceof Command.Wipe)) {
             write(actor, action, DONE, accepted.deletedGroups());
         }
-    }
-
-    private static Optional<Action> actionOf(Command command) {
-        if (command instanceof Command.Delete delete) {
-            return action("delete", List.of(delete.key()));
-        }
-        if (command instanceof Command.DeleteMatching delete) {
-            return Optional.of(new Action("delete", "matching " + delete.selector()));
-        }
-        if (command instanceof Command.DeleteGroups delete) {
-            return action("delete", delete.keys());
-        }
-        if (command instanceof Command.Restore restore) {
-            return action("restore", restore.keys());
-        }
-        if (command instanceof Command.Expire expire) {
-            return action("expire", expire.keys());
-        }
-        if (command instanceof Command.SetRules change) {
-            return Optional.of(new Action("rules", change.rules().text()));
-        }
-        return command instanceof Command.Wipe ? Optional.of(new Action("wipe", "all groups")) : Optional.empty();
-    }
-
-    private static Optional<Action> action(String name, List<GroupingKey> keys) {
-        String named = keys.stream().limit(NAMED_MAX).map(GroupingKey::toString).collect(Collectors.joining(" "));
-        return keys.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new Action(name, named + (keys.size() > NAMED_MAX ? " and others" : "")));
     }
 }

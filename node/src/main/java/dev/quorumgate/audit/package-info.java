@@ -1,4 +1,4 @@
-/** Logs who has removed or copied data, or changed the cluster. */
+/** Logs deletions, backups and changes to the cluster, with the user and address of each. */
 @NullMarked
 package dev.quorumgate.audit;
 

@@ -1,8 +1,6 @@
 package dev.quorumgate.backup;
 
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.zip.CRC32C;
 
 /** Constants for the writer and the reader of backup files. {@code backup.proto} describes the format. */
@@ -28,13 +26,5 @@ final class BackupFormat {
         CRC32C crc = new CRC32C();
         crc.update(message);
         return (int) crc.getValue();
-    }
-
-    static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
-        }
     }
 }

@@ -2,6 +2,7 @@ package dev.quorumgate.backup;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import dev.quorumgate.digest.Sha256;
 import dev.quorumgate.proto.backup.End;
 import dev.quorumgate.proto.backup.Frame;
 import dev.quorumgate.proto.backup.Records;
@@ -13,7 +14,7 @@ import java.security.MessageDigest;
 
 /** Writes a backup file from start to end, with at most one frame in memory. For one thread. */
 public final class BackupWriter {
-    private final MessageDigest digest = BackupFormat.sha256();
+    private final MessageDigest digest = Sha256.newDigest();
     private final DataOutputStream out;
     private Records.Builder run = Records.newBuilder();
     private int runBytes;

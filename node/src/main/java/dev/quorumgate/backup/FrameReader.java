@@ -1,6 +1,7 @@
 package dev.quorumgate.backup;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.quorumgate.digest.Sha256;
 import dev.quorumgate.proto.backup.Frame;
 import java.io.Closeable;
 import java.io.IOException;
@@ -12,7 +13,7 @@ import java.util.Arrays;
 /** Reads the frames of a backup file one after the other. Only intact frames are returned. */
 final class FrameReader implements Closeable {
     private final InputStream in;
-    private final MessageDigest digest = BackupFormat.sha256();
+    private final MessageDigest digest = Sha256.newDigest();
     private long position;
     private long frameStart;
 

@@ -27,7 +27,7 @@ public record ActiveRules(Rules document, long version, ExpiryClock clock, List<
     }
 
     /** Returns the next version, whose usage is still to be counted. */
-    ActiveRules replacedBy(Rules next, long timeNanos) {
+    public ActiveRules replacedBy(Rules next, long timeNanos) {
         boolean startsExpiry =
                 document.shortestExpiry().isEmpty() && next.shortestExpiry().isPresent();
         return unused(next, version + 1, startsExpiry ? clock.restarted(timeNanos) : clock);

@@ -47,7 +47,11 @@ public sealed interface Command {
      *
      * @param failedAtNanos 0 for never
      */
-    record Times(long pushedAtNanos, long failedAtNanos) {}
+    record Times(long pushedAtNanos, long failedAtNanos) {
+        Times notAfter(long nanos) {
+            return new Times(Math.max(0, Math.min(pushedAtNanos, nanos)), Math.max(0, Math.min(failedAtNanos, nanos)));
+        }
+    }
 
     /** The families that a push replaces. */
     enum Scope {

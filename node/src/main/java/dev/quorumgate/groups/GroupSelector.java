@@ -35,13 +35,13 @@ public final class GroupSelector {
             throw new InvalidSelectorException(
                     matchers.size() + " label matchers; at most " + MATCHERS_MAX + " are possible");
         }
-        int programSize = matchers.stream().mapToInt(LabelMatcher::programSize).sum();
-        if (programSize > LabelMatcher.PROGRAM_SIZE_MAX) {
+        GroupSelector selector = new GroupSelector(List.copyOf(matchers));
+        if (selector.programSize() > LabelMatcher.PROGRAM_SIZE_MAX) {
             throw new InvalidSelectorException(
                     "the patterns would take too long to match: all together they are too large; use fewer or simpler"
                             + " ones");
         }
-        return new GroupSelector(List.copyOf(matchers));
+        return selector;
     }
 
     public List<LabelMatcher> matchers() {

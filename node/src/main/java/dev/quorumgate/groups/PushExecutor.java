@@ -29,7 +29,7 @@ final class PushExecutor {
     }
 
     Outcome one(Command.Push push, Optional<UUID> idempotencyKey, long sequence) {
-        if (new PushTransaction(delta, push, sequence, timeNanos).isOutdated()) {
+        if (isOutdated(push)) {
             return new Outcome.Accepted(0, Optional.of(new Hint.PushedSince()));
         }
         Outcome outcome = all(List.of(push), idempotencyKey, sequence);
@@ -42,6 +42,14 @@ final class PushExecutor {
                 .filter(any -> aggregationOf(push).isEmpty())
                 .<Outcome>map(host -> new Outcome.Accepted(0, Optional.of(new Hint.AlternatingSources(host))))
                 .orElse(outcome);
+    }
+
+    /** Returns whether the push is an import that is too old: the group was pushed here later. */
+    private boolean isOutdated(Command.Push push) {
+        Group group = push.imported().isPresent() ? delta.group(push.key()) : null;
+        return group != null
+                && group.pushTimeNanos()
+                        > push.imported().orElseThrow().notAfter(timeNanos).pushedAtNanos();
     }
 
     /** Applies all pushes or none. They get consecutive sequence numbers. */

@@ -96,30 +96,20 @@ final class PushTransaction {
         return key;
     }
 
-    /** Returns whether the push is an import that is too old: the group was pushed here later. */
-    boolean isOutdated() {
-        if (push.imported().isEmpty()) {
-            return false;
-        }
-        Group group = delta.group(push.key());
-        return group != null && group.pushTimeNanos() > pushedAtNanos();
-    }
-
     /** Returns the time of the push. An import keeps its time, so that alerts on old pushes still fire. */
     private long pushedAtNanos() {
-        return push.imported().map(times -> past(times.pushedAtNanos())).orElse(timeNanos);
+        return push.imported()
+                .map(times -> times.notAfter(timeNanos).pushedAtNanos())
+                .orElse(timeNanos);
     }
 
     private Group.Failure failureBefore() {
-        long failedAtNanos =
-                push.imported().map(times -> past(times.failedAtNanos())).orElse(0L);
+        long failedAtNanos = push.imported()
+                .map(times -> times.notAfter(timeNanos).failedAtNanos())
+                .orElse(0L);
         return failedAtNanos == 0
                 ? Group.Failure.NEVER
                 : new Group.Failure(failedAtNanos, "refused by the gateway that it was imported from", push.source());
-    }
-
-    private long past(long nanos) {
-        return Math.max(0, Math.min(nanos, timeNanos));
     }
 
     private void removeOthers(GroupingKey key, List<String> oldNames, List<String> names) {

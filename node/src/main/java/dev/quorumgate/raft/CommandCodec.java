@@ -175,30 +175,29 @@ final class CommandCodec {
      *
      * @throws IOException if it is damaged or has a newer format; the message says what to do
      */
-    static Decoded decode(LogEntryProto entry) throws IOException {
+    static Batch decode(LogEntryProto entry) throws IOException {
         StateMachineLogEntryProto data = entry.getStateMachineLogEntry();
         return decode(entry.getIndex(), data.getLogData().asReadOnlyByteBuffer(), Optional.of(idOf(data)));
     }
 
-    static Decoded decode(long index, ByteBuffer bytes) throws IOException {
+    static Batch decode(long index, ByteBuffer bytes) throws IOException {
         return decode(index, bytes, Optional.empty());
     }
 
-    private static Decoded decode(long index, ByteBuffer bytes, Optional<Proposal.Id> id) throws IOException {
+    /** @param id of the entry, which is the origin of its commands unless it names others */
+    static Batch decode(long index, ByteBuffer bytes, Optional<Proposal.Id> id) throws IOException {
         LogEntry entry = parse("log entry " + index, bytes);
         List<Command> commands = commands("log entry " + index, entry);
-        return new Decoded(
-                new Batch(
-                        index,
-                        entry.getProposedAtNanos(),
-                        commands,
-                        entry.getFormatVersion(),
-                        entry.hasTrashBytesMax() ? OptionalLong.of(entry.getTrashBytesMax()) : OptionalLong.empty(),
-                        origins(entry, id)),
-                entry.getOriginsList());
+        return new Batch(
+                index,
+                entry.getProposedAtNanos(),
+                commands,
+                entry.getFormatVersion(),
+                entry.hasTrashBytesMax() ? OptionalLong.of(entry.getTrashBytesMax()) : OptionalLong.empty(),
+                origins(entry, id));
     }
 
-    static Proposal.Id idOf(StateMachineLogEntryProto entry) {
+    private static Proposal.Id idOf(StateMachineLogEntryProto entry) {
         return new Proposal.Id(ByteString.copyFrom(entry.getClientId().toByteArray()), entry.getCallId());
     }
 
@@ -213,15 +212,12 @@ final class CommandCodec {
     }
 
     private static Batch.Origin origin(ByteString clientId, long callId, int commands) {
-        return new Batch.Origin(HexFormat.of().formatHex(clientId.toByteArray()), callId, commands);
+        return new Batch.Origin(senderOf(clientId), callId, commands);
     }
 
-    /**
-     * A decoded entry.
-     *
-     * @param origins the batches that the commands belong to; empty if all of them are one batch
-     */
-    record Decoded(Batch batch, List<Origin> origins) {}
+    static String senderOf(ByteString clientId) {
+        return HexFormat.of().formatHex(clientId.toByteArray());
+    }
 
     private static List<Command> commands(String name, LogEntry entry) throws IOException {
         if (entry.getFormatVersion() > FORMAT_VERSION) {

@@ -225,14 +225,14 @@ final class GroupStateMachine extends BaseStateMachine {
         long index = entry.getIndex();
         try {
             ByteString data = entry.getStateMachineLogEntry().getLogData();
-            CommandCodec.Decoded decoded = CommandCodec.decode(entry);
-            appliedFormat.accumulateAndGet(decoded.batch().format(), Math::max);
-            Transition step = view.apply(decoded.batch());
+            Batch batch = CommandCodec.decode(entry);
+            appliedFormat.accumulateAndGet(batch.format(), Math::max);
+            Transition step = view.apply(batch);
             view = step.next(); // first, so that requests that wait for the index find it
-            if (decoded.batch().commands().isEmpty()) {
+            if (batch.commands().isEmpty()) {
                 marked.set(view);
             }
-            results.add(CommandCodec.idOf(entry.getStateMachineLogEntry()), decoded.origins(), step.outcomes());
+            results.add(batch.origins(), step.outcomes());
             updateLastAppliedTermIndex(entry.getTerm(), index);
             applied.advance(index);
             appliedMark.entryApplied(index);

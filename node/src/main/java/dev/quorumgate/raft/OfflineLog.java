@@ -95,8 +95,7 @@ public final class OfflineLog {
 
     private static void pass(LogPosition at, LogEntryProto entry, Entries entries) throws IOException {
         switch (entry.getLogEntryBodyCase()) {
-            case STATEMACHINELOGENTRY ->
-                entries.batch(at, CommandCodec.decode(entry).batch());
+            case STATEMACHINELOGENTRY -> entries.batch(at, CommandCodec.decode(entry));
             case CONFIGURATIONENTRY -> entries.configuration(at, OfflineRaft.configuration(entry));
             case METADATAENTRY, LOGENTRYBODY_NOT_SET -> entries.other(at);
         }

@@ -2,8 +2,8 @@ package dev.quorumgate.raft;
 
 import com.google.protobuf.ByteString;
 import dev.quorumgate.codec.OutcomeCodec;
+import dev.quorumgate.groups.Batch;
 import dev.quorumgate.groups.Outcome;
-import dev.quorumgate.proto.log.Origin;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -18,34 +18,29 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class RecentResults {
     private final long keptNanos;
-    private final Map<Proposal.Id, ByteString> results = new ConcurrentHashMap<>();
+    private final Map<Call, ByteString> results = new ConcurrentHashMap<>();
     private final Deque<Applied> byAge = new ArrayDeque<>();
 
-    private record Applied(Proposal.Id id, long atNanos) {}
+    private record Call(String sender, long id) {}
+
+    private record Applied(Call id, long atNanos) {}
 
     /** @param kept for how long a batch may be sent again */
     RecentResults(Duration kept) {
         this.keptNanos = kept.toNanos();
     }
 
-    /**
-     * Adds the outcomes of an entry.
-     *
-     * @param origins its batches; empty if it is one batch, which has the id of the entry
-     */
-    void add(Proposal.Id entry, List<Origin> origins, List<Outcome> outcomes) {
-        if (origins.isEmpty()) {
-            keep(entry, outcomes);
-        }
+    /** Adds the outcomes of an entry, for each of its batches. */
+    void add(List<Batch.Origin> origins, List<Outcome> outcomes) {
         int first = 0;
-        for (Origin origin : origins) {
-            int end = first + origin.getCommands();
-            keep(new Proposal.Id(origin.getClientId(), origin.getCallId()), outcomes.subList(first, end));
+        for (Batch.Origin origin : origins) {
+            int end = first + origin.commands();
+            keep(new Call(origin.sender(), origin.callId()), outcomes.subList(first, end));
             first = end;
         }
     }
 
-    private void keep(Proposal.Id id, List<Outcome> outcomes) {
+    private void keep(Call id, List<Outcome> outcomes) {
         long now = System.nanoTime();
         results.put(id, OutcomeCodec.encode(outcomes));
         byAge.add(new Applied(id, now));
@@ -56,6 +51,7 @@ final class RecentResults {
     }
 
     Optional<ProposeResult> find(Proposal.Id id) {
-        return Optional.ofNullable(results.get(id)).map(ProposeResult.Applied::new);
+        return Optional.ofNullable(results.get(new Call(CommandCodec.senderOf(id.clientId()), id.callId())))
+                .map(ProposeResult.Applied::new);
     }
 }

@@ -10,9 +10,9 @@ import dev.quorumgate.groups.Rules;
 import dev.quorumgate.groups.StoreLimits;
 import dev.quorumgate.model.Utf8Length;
 import dev.quorumgate.yaml.Findings;
+import dev.quorumgate.yaml.Place;
 import dev.quorumgate.yaml.Section;
 import dev.quorumgate.yaml.YamlFile;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -56,12 +56,12 @@ public final class RulesParser {
         }
         Findings findings = new Findings();
         Optional<Rules> rules =
-                YamlFile.root(text, Path.of(""), RULES, findings).map(root -> document(text, root));
+                YamlFile.root(text, Place.UNNAMED, RULES, findings).map(root -> document(text, root));
         if (findings.hasProblems()) {
             throw new InvalidRulesException(findings.problems().stream()
                     .distinct()
                     .limit(MISTAKES_MAX)
-                    .map(line -> line.substring(":".length()).replace("\n", "\\n"))
+                    .map(line -> line.replace("\n", "\\n"))
                     .collect(Collectors.joining("\n")));
         }
         return rules.orElseThrow(

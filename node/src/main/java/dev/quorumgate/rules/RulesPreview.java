@@ -3,8 +3,6 @@ package dev.quorumgate.rules;
 import dev.quorumgate.api.GroupSize;
 import dev.quorumgate.api.Search;
 import dev.quorumgate.groups.ActiveRules;
-import dev.quorumgate.groups.Batch;
-import dev.quorumgate.groups.Command;
 import dev.quorumgate.groups.Grant;
 import dev.quorumgate.groups.Group;
 import dev.quorumgate.groups.GroupSelector;
@@ -76,12 +74,12 @@ public record RulesPreview(List<Match> rules, Map<Effect, List<GroupingKey>> aff
             }
         }
         Set<GroupingKey> pushable = pushable(view, next);
-        ActiveRules after = view.apply(new Batch(
-                        view.position().appliedIndex() + 1,
-                        ChronoUnit.NANOS.between(Instant.EPOCH, now),
-                        List.of(new Command.SetRules(next))))
-                .next()
-                .rules();
+        ActiveRules after = view.rules()
+                .replacedBy(
+                        next,
+                        Math.max(
+                                ChronoUnit.NANOS.between(Instant.EPOCH, now),
+                                view.position().timeNanos()));
         Rules before = view.rules().document();
         List<Group> all = Search.ALL.groups(view);
         Map<Effect, List<GroupingKey>> affected = new EnumMap<>(Effect.class);

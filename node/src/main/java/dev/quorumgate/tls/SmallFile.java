@@ -1,5 +1,6 @@
 package dev.quorumgate.tls;
 
+import dev.quorumgate.digest.Sha256;
 import dev.quorumgate.text.UnicodeText;
 import java.io.IOException;
 import java.io.InputStream;
@@ -8,8 +9,6 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /** Reads configuration and PEM files, with a limit on their size. */
@@ -63,11 +62,9 @@ public final class SmallFile {
     /** A text that changes when the content changes, or when the file becomes unreadable. */
     public static String fingerprint(Path file) {
         try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes(file)));
+            return HexFormat.of().formatHex(Sha256.of(bytes(file)));
         } catch (IOException e) {
             return String.valueOf(e.getMessage());
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
         }
     }
 }

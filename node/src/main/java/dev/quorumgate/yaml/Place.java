@@ -5,6 +5,9 @@ import org.yaml.snakeyaml.error.Mark;
 
 /** A position in a file; lines and columns count from 1. */
 public record Place(Path file, int line, int column) {
+    /** Stands for a text whose file is not known. */
+    public static final Path UNNAMED = Path.of("");
+
     public static Place of(Path file, Mark mark) {
         return new Place(file, mark.getLine() + 1, mark.getColumn() + 1);
     }
@@ -15,6 +18,6 @@ public record Place(Path file, int line, int column) {
 
     @Override
     public String toString() {
-        return file + ":" + line + ":" + column;
+        return (file.equals(UNNAMED) ? "" : file + ":") + line + ":" + column;
     }
 }

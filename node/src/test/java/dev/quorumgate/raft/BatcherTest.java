@@ -37,7 +37,6 @@ class BatcherTest {
     private record Sent(Proposal proposal, CompletableFuture<ProposeResult> result) {
         int size() throws IOException {
             return CommandCodec.decode(0, ByteBuffer.wrap(proposal.entry()))
-                    .batch()
                     .commands()
                     .size();
         }
@@ -240,16 +239,14 @@ class BatcherTest {
             }
         }
         Sent next = next();
-        List<Command> commands = CommandCodec.decode(0, ByteBuffer.wrap(next.proposal.entry()))
-                .batch()
-                .commands();
+        List<Command> commands =
+                CommandCodec.decode(0, ByteBuffer.wrap(next.proposal.entry())).commands();
         while (commands.contains(delete("early"))) {
             // It was on its way when the time was up: then nobody knew.
             assertThatThrownBy(early::join).hasCauseInstanceOf(OutcomeUnknownException.class);
             next.result.complete(new ProposeResult.NotAppended("no leader"));
             next = next();
             commands = CommandCodec.decode(0, ByteBuffer.wrap(next.proposal.entry()))
-                    .batch()
                     .commands();
         }
         next.accept();
@@ -417,7 +414,6 @@ class BatcherTest {
         next.accept();
 
         assertThat(CommandCodec.decode(0, ByteBuffer.wrap(next.proposal.entry()))
-                        .batch()
                         .commands())
                 .containsSubsequence(commands);
         for (CompletableFuture<Outcome> each : outcomes) {
@@ -439,7 +435,6 @@ class BatcherTest {
             Sent next = sent.poll();
             if (next != null) {
                 boolean holdsIt = CommandCodec.decode(0, ByteBuffer.wrap(next.proposal.entry()))
-                        .batch()
                         .commands()
                         .contains(delete("unreadable"));
                 if (holdsIt) {
@@ -522,9 +517,7 @@ class BatcherTest {
     }
 
     private static List<Command> commands(Sent batch) throws IOException {
-        return CommandCodec.decode(0, ByteBuffer.wrap(batch.proposal.entry()))
-                .batch()
-                .commands();
+        return CommandCodec.decode(0, ByteBuffer.wrap(batch.proposal.entry())).commands();
     }
 
     private static Command delete(String job) {

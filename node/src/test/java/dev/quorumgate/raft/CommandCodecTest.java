@@ -57,8 +57,7 @@ class CommandCodecTest {
                     batch.format(),
                     batch.trashBytesMax().orElse(0)));
 
-            assertThat(CommandCodec.decode(batch.index(), ByteBuffer.wrap(entry.toByteArray()))
-                            .batch())
+            assertThat(CommandCodec.decode(batch.index(), ByteBuffer.wrap(entry.toByteArray())))
                     .isEqualTo(batch);
         }
     }
@@ -76,8 +75,7 @@ class CommandCodecTest {
     void readsFormat1EntriesWithTheirOriginalMeaning() throws IOException {
         byte[] entry = HexFormat.of().parseHex(ENTRY_OF_FORMAT_1);
 
-        Transition step = Groups.EMPTY.apply(
-                CommandCodec.decode(5, ByteBuffer.wrap(entry)).batch());
+        Transition step = Groups.EMPTY.apply(CommandCodec.decode(5, ByteBuffer.wrap(entry)));
 
         // The hash that the version before had after it.
         assertThat(step.next().position())
@@ -130,7 +128,7 @@ class CommandCodecTest {
             byte[] entry = CommandCodec.encode(
                     batch.commands().stream().map(CommandCodec::encode).toList());
 
-            assertThat(CommandCodec.decode(1, ByteBuffer.wrap(entry)).batch().commands())
+            assertThat(CommandCodec.decode(1, ByteBuffer.wrap(entry)).commands())
                     .isEqualTo(batch.commands());
         }
     }

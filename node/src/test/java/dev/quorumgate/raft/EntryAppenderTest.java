@@ -156,8 +156,8 @@ class EntryAppenderTest {
 
     private void apply(Entry entry, Outcome... outcomes) throws IOException {
         results.add(
-                entry.proposal.id(),
-                CommandCodec.decode(1, ByteBuffer.wrap(entry.proposal.entry())).origins(),
+                CommandCodec.decode(1, ByteBuffer.wrap(entry.proposal.entry()), Optional.of(entry.proposal.id()))
+                        .origins(),
                 List.of(outcomes));
         entry.applied.complete(1L);
     }

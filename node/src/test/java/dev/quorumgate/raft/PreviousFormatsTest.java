@@ -88,8 +88,7 @@ class PreviousFormatsTest {
                 LogEntry entry = LogEntry.parseDelimitedFrom(in);
                 long index = Long.parseLong(state.substring(0, state.indexOf(' ')));
                 Transition step = groups.apply(
-                        CommandCodec.decode(index, entry.toByteString().asReadOnlyByteBuffer())
-                                .batch());
+                        CommandCodec.decode(index, entry.toByteString().asReadOnlyByteBuffer()));
                 states.add(state(step));
                 groups = step.next();
             }
@@ -137,8 +136,7 @@ class PreviousFormatsTest {
         for (int i = 0; i < entries.size(); i++) {
             String state = states.get(i);
             long index = Long.parseLong(state.substring(0, state.indexOf(' ')));
-            batches.add(CommandCodec.decode(index, entries.get(i).toByteString().asReadOnlyByteBuffer())
-                    .batch());
+            batches.add(CommandCodec.decode(index, entries.get(i).toByteString().asReadOnlyByteBuffer()));
         }
         return batches;
     }

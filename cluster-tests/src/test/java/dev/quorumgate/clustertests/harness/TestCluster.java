@@ -205,6 +205,17 @@ public final class TestCluster {
                 plan.run, running().stream().map(node -> node.address().admin()).toList());
     }
 
+    /** Creates the data folder of a stopped node from a backup. */
+    public void restore(ClusterNode node, Path backup) throws Exception {
+        cli().require(
+                        "backup",
+                        "restore",
+                        backup.toString(),
+                        "--storage.path=" + node.storage(),
+                        "--node=" + node.name(),
+                        "--members=" + members());
+    }
+
     public ClusterNode node(String name) {
         ClusterNode node = nodes.get(name);
         if (node == null) {

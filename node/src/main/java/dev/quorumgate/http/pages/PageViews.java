@@ -143,7 +143,7 @@ public final class PageViews {
         notices.addAll(standing(seen));
         if (seen.isCurrent()) {
             refusal.or(() -> cluster.pushesRefused().getAsBoolean()
-                            ? Optional.of("a disk has no room; the cluster page tells which")
+                            ? Optional.of("a disk has no room; the cluster page shows which")
                             : Optional.empty())
                     .ifPresent(reason -> notices.add(Notice.error("Pushes are refused:", sentence(reason))));
         }

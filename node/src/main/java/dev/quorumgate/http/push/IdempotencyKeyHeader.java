@@ -1,10 +1,9 @@
 package dev.quorumgate.http.push;
 
+import dev.quorumgate.digest.Sha256;
 import dev.quorumgate.http.server.Exchange;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -18,12 +17,7 @@ final class IdempotencyKeyHeader {
         if (key.isEmpty()) {
             return Optional.empty();
         }
-        try {
-            ByteBuffer hash =
-                    ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(key.getBytes(StandardCharsets.UTF_8)));
-            return Optional.of(new UUID(hash.getLong(), hash.getLong()));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
-        }
+        ByteBuffer hash = ByteBuffer.wrap(Sha256.of(key.getBytes(StandardCharsets.UTF_8)));
+        return Optional.of(new UUID(hash.getLong(), hash.getLong()));
     }
 }
