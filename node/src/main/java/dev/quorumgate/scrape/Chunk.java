@@ -11,20 +11,26 @@ import org.jspecify.annotations.Nullable;
  */
 final class Chunk {
     private final int length;
-    private final byte @Nullable [] kept;
     private final Supplier<byte[]> source;
-    private volatile @Nullable Piece piece;
-    private volatile byte @Nullable [] frame;
+    private final boolean isRendered;
+    private byte @Nullable [] kept;
+    private boolean isReadPlain;
+    private @Nullable Piece piece;
+    private byte @Nullable [] frame;
 
     private Chunk(int length, byte @Nullable [] kept, Supplier<byte[]> source) {
         this.length = length;
         this.kept = kept;
         this.source = source;
+        this.isRendered = kept != null;
     }
 
-    /** Creates a part that keeps its plain bytes. */
-    static Chunk of(byte[] plain) {
-        return new Chunk(plain.length, plain, () -> plain);
+    /**
+     * Creates a part of a text. Text is eight times as large as its compressed form, and Prometheus asks only for the latter. So the text is dropped
+     * when it was compressed, unless a scraper reads it too.
+     */
+    static Chunk rendered(byte[] text, Supplier<byte[]> renderAgain) {
+        return new Chunk(text.length, text, renderAgain);
     }
 
     /** Creates a part whose plain bytes are available elsewhere. It keeps only compressed forms. */
@@ -37,40 +43,30 @@ final class Chunk {
         return length;
     }
 
-    byte[] plain() {
-        byte[] known = kept;
-        return known != null ? known : source.get();
+    synchronized byte[] plain() {
+        isReadPlain = true;
+        return take();
     }
 
     /** Returns the form for gzip. */
-    Piece piece(Deflater deflater) {
-        Piece known = piece;
-        if (known != null) {
-            return known;
+    synchronized Piece piece(Deflater deflater) {
+        if (piece == null) {
+            piece = Piece.of(take(), length, deflater);
         }
-        synchronized (this) {
-            known = piece;
-            if (known == null) {
-                known = Piece.of(plain(), length, deflater);
-                piece = known;
-            }
-            return known;
-        }
+        return piece;
     }
 
     /** Returns the form for zstd: a frame. */
-    byte[] frame(ZstdCompressCtx compressor) {
-        byte[] known = frame;
-        if (known != null) {
-            return known;
+    synchronized byte[] frame(ZstdCompressCtx compressor) {
+        if (frame == null) {
+            frame = compressor.compress(take());
         }
-        synchronized (this) {
-            known = frame;
-            if (known == null) {
-                known = compressor.compress(plain());
-                frame = known;
-            }
-            return known;
-        }
+        return frame;
+    }
+
+    private byte[] take() {
+        byte[] plain = kept != null ? kept : source.get();
+        kept = isRendered && isReadPlain ? plain : null;
+        return plain;
     }
 }

@@ -17,15 +17,12 @@ final class GzipSink implements Sink {
 
     private static final int COLLECTED_MAX = 64 << 10;
 
-    /** The fastest level. The text repeats itself so much that higher levels gain little. */
-    private static final int LEVEL = 1;
-
     private static final byte[] HEADER = {0x1F, (byte) 0x8B, 8, 0, 0, 0, 0, 0, 0, (byte) 0xFF};
     /** An empty block that is marked as the last one. */
     private static final byte[] LAST_BLOCK = {3, 0};
 
     private final OutputStream out;
-    private final Deflater deflater = new Deflater(LEVEL, true);
+    private final Deflater deflater = Piece.newDeflater();
     private final ByteBuilder collected = new ByteBuilder(8 << 10);
     private int crc;
     private long plainLength;

@@ -9,6 +9,9 @@ import java.util.zip.Deflater;
  * consecutive compressed pieces are a valid compressed stream. Immutable.
  */
 final class Piece {
+    /** Higher levels gain nothing, and those below 4 ignore the strategy. */
+    private static final int LEVEL = 5;
+
     private final byte[] compressed;
     private final int plainLength;
     private final int crc;
@@ -19,6 +22,14 @@ final class Piece {
         this.plainLength = plainLength;
         this.crc = crc;
         this.crcShift = Crc32Combination.shift(plainLength);
+    }
+
+    /** Creates a deflater for pieces. It ignores short matches: digits repeat by chance, and take less room as literals. */
+    static Deflater newDeflater() {
+        Deflater deflater = new Deflater(LEVEL, true);
+        deflater.setStrategy(Deflater.FILTERED);
+        deflater.deflate(new byte[1]); // this call only applies the strategy
+        return deflater;
     }
 
     /**

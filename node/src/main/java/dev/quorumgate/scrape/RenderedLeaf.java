@@ -57,20 +57,23 @@ final class RenderedLeaf {
         return families;
     }
 
-    /** Returns the sample lines. Names that are not plain are in quotes. */
-    Chunk text(TextDialect dialect) {
+    /** Returns the sample lines. Names that are not plain are in quotes.
+     *
+     * @param scratch may be overwritten; a buffer for each leaf would be most of the garbage of a scrape
+     */
+    Chunk text(TextDialect dialect, ByteBuilder scratch) {
         boolean isOpen = dialect == TextDialect.OPENMETRICS;
         Text known = isOpen ? openMetrics : text;
-        return (known == null ? made(isOpen) : known).lines;
+        return (known == null ? made(isOpen, scratch) : known).lines;
     }
 
-    private synchronized Text made(boolean isOpen) {
+    private synchronized Text made(boolean isOpen, ByteBuilder scratch) {
         Text known = isOpen ? openMetrics : text;
         if (known == null) {
             Text other = isOpen ? text : openMetrics;
             known = other != null && other.isCommon
                     ? other
-                    : render(isOpen ? TextDialect.OPENMETRICS : TextDialect.PROMETHEUS);
+                    : render(isOpen ? TextDialect.OPENMETRICS : TextDialect.PROMETHEUS, scratch);
             if (isOpen) {
                 openMetrics = known;
             } else {
@@ -126,8 +129,8 @@ final class RenderedLeaf {
         return known.inOpenMetrics;
     }
 
-    private Text render(TextDialect dialect) {
-        ByteBuilder out = new ByteBuilder(leaf.size() * 128);
+    private Text render(TextDialect dialect, ByteBuilder out) {
+        out.clear();
         TextEncoder encoder = new TextEncoder(out, leaf.value(0).family().name(), dialect);
         for (int i = 0; i < leaf.size(); i++) {
             if (!leaf.value(i).isWithheld()) {
@@ -135,7 +138,12 @@ final class RenderedLeaf {
             }
         }
         foreignLabels = encoder.hasQuotedLabels();
-        return new Text(Chunk.of(out.toByteArray()), !encoder.dependsOnDialect());
+        int length = out.length();
+        return new Text(
+                Chunk.rendered(
+                        out.toByteArray(),
+                        () -> render(dialect, new ByteBuilder(length)).lines.plain()),
+                !encoder.dependsOnDialect());
     }
 
     private byte[] metrics(int length, MetricType type) {

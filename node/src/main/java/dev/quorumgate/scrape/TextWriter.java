@@ -36,7 +36,7 @@ final class TextWriter implements FamilyWriter {
         }
         sink.write(part);
         for (Leaf<GroupingKey, GroupFamily> leaf : leaves) {
-            sink.write(RenderedLeaf.of(leaf).text(dialect));
+            sink.write(RenderedLeaf.of(leaf).text(dialect, part));
         }
     }
 

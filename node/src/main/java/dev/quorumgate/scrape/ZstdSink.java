@@ -17,7 +17,7 @@ final class ZstdSink implements Sink {
 
     private static final int COLLECTED_MAX = 64 << 10;
 
-    /** A fast level, as with gzip: the text repeats itself so much that higher levels gain little. */
+    /** A fast level: the text repeats itself so much that higher levels gain little. */
     private static final int LEVEL = 1;
 
     private final OutputStream out;

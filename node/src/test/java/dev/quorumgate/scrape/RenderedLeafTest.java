@@ -2,6 +2,7 @@ package dev.quorumgate.scrape;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.exposition.ByteBuilder;
 import dev.quorumgate.exposition.write.TextDialect;
 import dev.quorumgate.groups.Batch;
 import dev.quorumgate.groups.Command;
@@ -34,8 +35,8 @@ class RenderedLeafTest {
     @Test
     void rendersEachFormatOnceForConcurrentScrapes() throws Exception {
         List<Function<RenderedLeaf, Object>> forms = List.of(
-                leaf -> leaf.text(TextDialect.PROMETHEUS),
-                leaf -> leaf.text(TextDialect.OPENMETRICS),
+                leaf -> leaf.text(TextDialect.PROMETHEUS, new ByteBuilder(16)),
+                leaf -> leaf.text(TextDialect.OPENMETRICS, new ByteBuilder(16)),
                 leaf -> leaf.protobuf(MetricType.GAUGE),
                 RenderedLeafTest::compressed);
         for (Function<RenderedLeaf, Object> form : forms) {
@@ -47,9 +48,9 @@ class RenderedLeafTest {
     }
 
     private static Object compressed(RenderedLeaf leaf) {
-        Deflater deflater = new Deflater(Deflater.DEFAULT_COMPRESSION, true);
+        Deflater deflater = Piece.newDeflater();
         try {
-            return leaf.text(TextDialect.PROMETHEUS).piece(deflater);
+            return leaf.text(TextDialect.PROMETHEUS, new ByteBuilder(16)).piece(deflater);
         } finally {
             deflater.end();
         }
