@@ -146,9 +146,11 @@ public final class TextScanner {
     Token readPlainName(boolean colonAllowed) {
         int from = position;
         if (NameRules.isStart(peek(), colonAllowed)) {
-            do {
-                position++;
-            } while (NameRules.isContinuation(peek(), colonAllowed));
+            int at = from + 1;
+            while (at < contentEnd && NameRules.isContinuation(body[at], colonAllowed)) {
+                at++;
+            }
+            position = at;
         }
         return tokenFrom(from, 0);
     }
@@ -157,14 +159,12 @@ public final class TextScanner {
     Token readEscaped(char terminator) {
         int from = position;
         int bits = 0;
-        for (byte b = peek(); b != terminator && b != '\n'; b = peek()) {
-            if (b == '\\') {
-                return readEscaped(from, bits, terminator);
-            }
-            bits |= b;
-            position++;
+        int at = from;
+        for (; at < contentEnd && body[at] != terminator && body[at] != '\\'; at++) {
+            bits |= body[at];
         }
-        return tokenFrom(from, bits);
+        position = at;
+        return peek() == '\\' ? readEscaped(from, bits, terminator) : tokenFrom(from, bits);
     }
 
     private Token readEscaped(int from, int bitsBefore, char terminator) {

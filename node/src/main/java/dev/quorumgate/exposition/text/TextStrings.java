@@ -75,8 +75,11 @@ public final class TextStrings {
 
     /** The token as metric name. */
     public String metricName(Token token) throws MalformedPushException {
+        if (lastMetricName != null && token.is(lastMetricName)) {
+            return lastMetricName;
+        }
         String name = token.text();
-        if (name == null || !(name.equals(lastMetricName) || rules.allowsMetric(name))) {
+        if (name == null || !rules.allowsMetric(name)) {
             throw scanner.error("invalid metric name ", token, ErrorHints.PLAIN_NAMES);
         }
         lastMetricName = name;
