@@ -1,5 +1,6 @@
 package dev.quorumgate.http.server;
 
+import dev.quorumgate.concurrent.PacedExecutor;
 import java.io.IOException;
 import java.net.StandardSocketOptions;
 import java.nio.channels.SelectionKey;
@@ -34,7 +35,7 @@ class StoppingConnector extends ServerConnector {
      * @param hasRoom whether idle connections between two requests may stay open
      */
     StoppingConnector(Server server, int acceptors, BooleanSupplier hasRoom, ConnectionFactory... factories) {
-        super(server, acceptors, 1, factories);
+        super(server, PacedExecutor.of(server.getThreadPool()), null, null, acceptors, 1, factories);
         this.hasRoom = hasRoom;
         setShutdownIdleTimeout(STOPPING_IDLE_TIMEOUT.toMillis());
     }
@@ -70,12 +71,12 @@ class StoppingConnector extends ServerConnector {
                 http2.getSession().goAway(GoAwayFrame.GRACEFUL, Callback.NOOP);
             }
         }
-        getScheduler().schedule(this::hurryThoseThatHaveDone, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        getScheduler().schedule(this::shortenIdleTimeouts, LOOK_MILLIS, TimeUnit.MILLISECONDS);
         return stopped;
     }
 
     /** Without this, a connection was seen to stay open when its last request ended just as the stop began. */
-    private void hurryThoseThatHaveDone() {
+    private void shortenIdleTimeouts() {
         for (EndPoint client : getConnectedEndPoints()) {
             if (PeekingEndPoint.http(client) instanceof HTTP2Connection http2
                     && http2.getSession().getStreams().isEmpty()
@@ -84,7 +85,7 @@ class StoppingConnector extends ServerConnector {
             }
         }
         if (!getConnectedEndPoints().isEmpty()) {
-            getScheduler().schedule(this::hurryThoseThatHaveDone, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+            getScheduler().schedule(this::shortenIdleTimeouts, LOOK_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 }

@@ -1,0 +1,104 @@
+package dev.quorumgate.concurrent;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs short tasks on few threads of a large pool. A pool wakes one idle thread for each task, which takes a tenth of the processor time of a push. Here, a thread
+ * takes one task after the other.
+ *
+ * <p>Tasks may still block. While tasks wait, a timer starts a new round with other threads, and those of earlier rounds end after their current
+ * task. Calls may overlap.
+ */
+public final class PacedExecutor implements Executor {
+    private static final long ROUND_MILLIS = 5;
+
+    private final Executor pool;
+    private final int threadsPerRound;
+    private final Executor timer;
+    private final Deque<Runnable> waiting = new ArrayDeque<>();
+    private long round;
+    private int threads;
+    private boolean isTimerSet;
+
+    /** @param timer runs an action on another thread after a delay */
+    PacedExecutor(Executor pool, int threadsPerRound, Executor timer) {
+        this.pool = pool;
+        this.threadsPerRound = threadsPerRound;
+        this.timer = timer;
+    }
+
+    /** @param pool must not run tasks on the calling thread */
+    public static PacedExecutor of(Executor pool) {
+        return new PacedExecutor(
+                pool,
+                Runtime.getRuntime().availableProcessors(),
+                CompletableFuture.delayedExecutor(ROUND_MILLIS, TimeUnit.MILLISECONDS, Runnable::run));
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        synchronized (this) {
+            waiting.add(task);
+        }
+        startThread();
+    }
+
+    /** Returns false if no task waits, or if the round has all its threads. */
+    private boolean startThread() {
+        long current;
+        Runnable first;
+        synchronized (this) {
+            if (waiting.isEmpty()) {
+                return false;
+            }
+            if (threads == threadsPerRound) {
+                if (!isTimerSet) {
+                    isTimerSet = true;
+                    timer.execute(this::nextRound);
+                }
+                return false;
+            }
+            threads++;
+            current = round;
+            first = waiting.remove();
+        }
+        pool.execute(
+                () -> work(first, current)); // outside the lock, because the new thread often takes over this processor
+        return true;
+    }
+
+    private void nextRound() {
+        synchronized (this) {
+            round++;
+            threads = 0;
+            isTimerSet = false;
+        }
+        boolean isStarted = true;
+        while (isStarted) {
+            isStarted = startThread();
+        }
+    }
+
+    /** If a task throws, the pool logs that, and the thread counts as blocked. */
+    private void work(Runnable first, long ownRound) {
+        for (Runnable task = first; task != null; task = next(ownRound)) {
+            task.run();
+            Thread.interrupted(); // an interrupt is not meant for the next task
+        }
+    }
+
+    private synchronized @Nullable Runnable next(long ownRound) {
+        if (ownRound != round) {
+            return null;
+        }
+        if (waiting.isEmpty()) {
+            threads--;
+        }
+        return waiting.poll();
+    }
+}
