@@ -9,6 +9,8 @@ import dev.quorumgate.cli.output.Cell;
 import dev.quorumgate.cli.output.Report;
 import dev.quorumgate.proto.admin.PushReply;
 import dev.quorumgate.proto.admin.PushRequest;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -20,9 +22,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code push}. */
-@Command(
-        name = "push",
-        description = {"Push metrics from a file.", "In an aggregated group, a repeated push counts again."})
+@Command(name = "push", description = "Push metrics from a file.")
 public final class PushVerb extends OnlineVerb {
     private static final String STANDARD_INPUT = "-";
 
@@ -55,9 +55,9 @@ public final class PushVerb extends OnlineVerb {
         if (group.labels().isEmpty()) {
             throw usage("to which group? Use --job JOB, and -g NAME=VALUE for each further label");
         }
-        PushReply reply = endpoints
-                .stub()
-                .push(PushRequest.newBuilder()
+        PushReply reply = send(
+                endpoints,
+                PushRequest.newBuilder()
                         .addAllLabels(group.labels())
                         .setContentType(contentType)
                         .setBody(body())
@@ -73,6 +73,17 @@ public final class PushVerb extends OnlineVerb {
                 .fact("families", Cell.of(reply.getFamilies()))
                 .fact("series", Cell.of(reply.getSeries())));
         return isTaken ? ExitCode.DONE : ExitCode.FAILED;
+    }
+
+    private PushReply send(Endpoints endpoints, PushRequest request) {
+        try {
+            return endpoints.stub().push(request);
+        } catch (StatusRuntimeException e) {
+            if (!isDryRun && e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) {
+                say("warning: a repeated push to an aggregated group can count twice");
+            }
+            throw e;
+        }
     }
 
     private ByteString body() throws IOException {
