@@ -45,7 +45,7 @@ record GrowthBench(Plan plan, Table table, QuorumgateSubject node, int groups) {
             new PushLoad(node, groups / 100).fill(Plan.CLIENTS);
             add("gzip scrape, 1 % changed, ms", scrapes.gzip() * 1e3);
             add("gzip scrape, unchanged, ms", scrapes.gzip() * 1e3);
-            
+
             add("first byte of the web page, ms", new PageLoad(node).open().firstByteSeconds() * 1e3);
         }
         add("memory after the load, MiB", ProcessFigures.residentMib(node.pids().get(0)));
@@ -55,9 +55,12 @@ record GrowthBench(Plan plan, Table table, QuorumgateSubject node, int groups) {
         TimeUnit.SECONDS.sleep((long) plan.seconds(SHRINK_SECONDS));
         add("memory when idle, MiB", ProcessFigures.residentMib(node.pids().get(0)));
         // Only now, because the node then keeps the text, which it does not for Prometheus.
-ScrapeLoad scrapes = new ScrapeLoad(node); scrapes.identity();
-for (int round = 0; round < plan.rounds(); round++) { add("plain scrape, unchanged, ms", scrapes.identity() * 1e3); }
-ClusterNode only = node.cluster().node("n1");
+        ScrapeLoad scrapes = new ScrapeLoad(node);
+        scrapes.identity();
+        for (int round = 0; round < plan.rounds(); round++) {
+            add("plain scrape, unchanged, ms", scrapes.identity() * 1e3);
+        }
+        ClusterNode only = node.cluster().node("n1");
         only.process().stop();
         long begun = System.nanoTime();
         only.start();

@@ -8,10 +8,9 @@ import java.util.List;
 /** Compares one node with a Pushgateway, with a node that serves HTTPS, and with another version. */
 final class NodeBench {
     static final double WARM_UP_SECONDS = 45;
-    
-/** Long enough to include pauses of the garbage collector, which the median of short rounds would hide. */
-private static final double STEADY_SECONDS = 25;
 
+    /** Long enough to include pauses of the garbage collector, which the median of short rounds would hide. */
+    private static final double STEADY_SECONDS = 25;
 
     private static final double STEADY_PER_SECOND = 200;
     private static final int STEADY_CLIENTS = 16;
@@ -70,11 +69,9 @@ private static final double STEADY_SECONDS = 25;
         ScrapeLoad scrapes = new ScrapeLoad(subject);
         scrapes.gzip();
         PushLoad.Result steady = scrapes.eachSecondDuring(
-                    () -> load.runAt(STEADY_PER_SECOND, STEADY_CLIENTS, plan.seconds(STEADY_SECONDS)));
-            pair.add(
-                    "push p99 at 200/s, %,d groups scraped each second, ms".formatted(groups),
-                    subject,
-                    steady.p99Millis());
+                () -> load.runAt(STEADY_PER_SECOND, STEADY_CLIENTS, plan.seconds(STEADY_SECONDS)));
+        pair.add(
+                "push p99 at 200/s, %,d groups scraped each second, ms".formatted(groups), subject, steady.p99Millis());
         scrapes.gzip();
         for (int round = 0; round < plan.rounds(); round++) {
             pair.add("gzip scrape of %,d unchanged groups, ms".formatted(groups), subject, scrapes.gzip() * 1e3);

@@ -98,13 +98,13 @@ class ScriptsTest {
     /** A JVM does not start with two collectors, and the script chooses one as well. */
     @Tag("long")
     @Test
-    void respectsTheChosenGarbageCollector(TestRun run) throws Exception {
+    void respectsTheChosenGarbageCollectorAndItsLog(TestRun run) throws Exception {
         NodeAddress address = NodeAddress.onLoopback();
         NodeProcess node = run.process(
                 "quorumgate",
                 List.of(
                         "env",
-                        "QUORUMGATE_JAVA_OPTS=-XX:+UseParallelGC",
+                        "QUORUMGATE_JAVA_OPTS=-XX:+UseParallelGC -Xlog:gc",
                         script("quorumgate"),
                         "serve",
                         "--web.listen-address=" + address.http(),
@@ -113,6 +113,7 @@ class ScriptsTest {
                         "--storage.path=" + run.folder("data")));
         node.start();
         node.log().awaitSaying("is ready");
+        node.log().awaitSaying("Using Parallel");
 
         Shell.Result status = Shell.run(
                 List.of(script("quorumgate"), "status", "--endpoints", address.admin()),

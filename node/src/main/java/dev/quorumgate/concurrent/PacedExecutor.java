@@ -1,26 +1,29 @@
 package dev.quorumgate.concurrent;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs short tasks on few threads of a large pool. A pool wakes one idle thread for each task, which takes a tenth of the processor time of a push. Here, a thread
+ * Runs short tasks on few threads of a large pool. Waking a thread for each request costs a tenth of the processor time of a push, so a thread
  * takes one task after the other.
  *
- * <p>Tasks may still block. While tasks wait, a timer starts a new round with other threads, and those of earlier rounds end after their current
- * task. Calls may overlap.
+ * <p>Tasks may still block. While tasks wait, a timer ends the current round after 10 ms. The threads of that round end after their current task,
+ * and new ones take over. A task that has waited for a whole round goes to the pool directly. Calls may overlap.
  */
 public final class PacedExecutor implements Executor {
-    private static final long ROUND_MILLIS = 5;
+    private static final long ROUND_MILLIS = 10;
 
     private final Executor pool;
     private final int threadsPerRound;
     private final Executor timer;
     private final Deque<Runnable> waiting = new ArrayDeque<>();
+    private long submitted;
     private long round;
     private int threads;
     private boolean isTimerSet;
@@ -44,6 +47,7 @@ public final class PacedExecutor implements Executor {
     public void execute(Runnable task) {
         synchronized (this) {
             waiting.add(task);
+            submitted++;
         }
         startThread();
     }
@@ -59,7 +63,8 @@ public final class PacedExecutor implements Executor {
             if (threads == threadsPerRound) {
                 if (!isTimerSet) {
                     isTimerSet = true;
-                    timer.execute(this::nextRound);
+                    long submittedBefore = submitted;
+                    timer.execute(() -> nextRound(submittedBefore));
                 }
                 return false;
             }
@@ -72,19 +77,24 @@ public final class PacedExecutor implements Executor {
         return true;
     }
 
-    private void nextRound() {
+    private void nextRound(long submittedBefore) {
+        List<Runnable> overdue = new ArrayList<>();
         synchronized (this) {
+            while (waiting.size() > submitted - submittedBefore) {
+                overdue.add(waiting.remove());
+            }
             round++;
             threads = 0;
             isTimerSet = false;
         }
+        overdue.forEach(pool::execute);
         boolean isStarted = true;
         while (isStarted) {
             isStarted = startThread();
         }
     }
 
-    /** If a task throws, the pool logs that, and the thread counts as blocked. */
+    /** If a task throws, the pool logs that, and the round has one thread less. */
     private void work(Runnable first, long ownRound) {
         for (Runnable task = first; task != null; task = next(ownRound)) {
             task.run();

@@ -184,7 +184,7 @@ final class CommandCodec {
         return decode(index, bytes, Optional.empty());
     }
 
-    /** @param id of the entry, which is the origin of its commands unless it names others */
+    /** @param id the id of the entry, used as the origin if the entry lists none */
     static Batch decode(long index, ByteBuffer bytes, Optional<Proposal.Id> id) throws IOException {
         LogEntry entry = parse("log entry " + index, bytes);
         List<Command> commands = commands("log entry " + index, entry);

@@ -27,7 +27,7 @@ final class Chunk {
 
     /**
      * Creates a part of a text. Text is eight times as large as its compressed form, and Prometheus asks only for the latter. So the text is dropped
-     * when it was compressed, unless a scraper reads it too.
+     * once it is compressed, unless it was ever requested without compression.
      */
     static Chunk rendered(byte[] text, Supplier<byte[]> renderAgain) {
         return new Chunk(text.length, text, renderAgain);

@@ -9,7 +9,7 @@ import java.util.zip.Deflater;
  * consecutive compressed pieces are a valid compressed stream. Immutable.
  */
 final class Piece {
-    /** Higher levels gain nothing, and those below 4 ignore the strategy. */
+    /** Higher levels gain nothing, and those below 4 ignore {@link Deflater#FILTERED}. */
     private static final int LEVEL = 5;
 
     private final byte[] compressed;
@@ -28,7 +28,7 @@ final class Piece {
     static Deflater newDeflater() {
         Deflater deflater = new Deflater(LEVEL, true);
         deflater.setStrategy(Deflater.FILTERED);
-        deflater.deflate(new byte[1]); // this call only applies the strategy
+        deflater.deflate(new byte[1]); // the call that applies a strategy does not flush, so it cannot make a piece
         return deflater;
     }
 

@@ -57,7 +57,8 @@ final class RenderedLeaf {
         return families;
     }
 
-    /** Returns the sample lines. Names that are not plain are in quotes.
+    /**
+     * Returns the sample lines. Names that are not plain are in quotes.
      *
      * @param scratch may be overwritten; a buffer for each leaf would be most of the garbage of a scrape
      */

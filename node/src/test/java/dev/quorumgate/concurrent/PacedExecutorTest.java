@@ -45,13 +45,23 @@ class PacedExecutorTest {
 
     @Test
     void aThreadOfAnEarlierRoundEndsAfterItsTask() {
-        submit(1, 2, 3);
+        submit(1, 2, 3, 4);
         timers.remove().run();
 
         threads.remove().run();
+
         assertThat(done).containsExactly(1);
-        threads.remove().run();
-        assertThat(done).containsExactly(1, 2, 3);
+    }
+
+    @Test
+    void afterTwoRoundsEachWaitingTaskHasAThread() {
+        submit(1, 2, 3, 4, 5, 6);
+        timers.remove().run();
+        timers.remove().run();
+
+        assertThat(threads).hasSize(6);
+        threads.forEach(Runnable::run);
+        assertThat(done).containsExactly(1, 2, 3, 4, 5, 6);
     }
 
     @Test

@@ -53,8 +53,10 @@ public final class AccessControl {
         }
     }
 
-    /** Returns the rights of a client. If they do not suffice, this node may lag behind a change of the rules, so it asks a majority.
-     * Without a majority it fails with 503, so that a load balancer tries another node. */
+    /**
+     * Returns the rights of a client. If they do not suffice, this node may lag behind a change of the rules, so it asks a majority.
+     * Without a majority it fails with 503, so that a load balancer tries another node.
+     */
     public CompletableFuture<Permissions> current(Exchange exchange, Predicate<Permissions> suffice) {
         Permissions known = permissions(exchange, reader.latest());
         if (suffice.test(known)) {
