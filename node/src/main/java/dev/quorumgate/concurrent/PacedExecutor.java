@@ -35,7 +35,7 @@ public final class PacedExecutor implements Executor {
         this.timer = timer;
     }
 
-    /** @param pool must not run tasks on the calling thread */
+    /** Uses one thread for each core. The pool must not run tasks on the calling thread. */
     public static PacedExecutor of(Executor pool) {
         return new PacedExecutor(
                 pool,
