@@ -72,8 +72,8 @@ public final class PacedExecutor implements Executor {
             current = round;
             first = waiting.remove();
         }
-        pool.execute(
-                () -> work(first, current)); // outside the lock, because the new thread often takes over this processor
+        // Outside the lock, because the new thread often takes over this processor.
+        pool.execute(() -> work(first, current));
         return true;
     }
 

@@ -26,7 +26,7 @@ final class Chunk {
     }
 
     /**
-     * Creates a part of a text. Text is eight times as large as its compressed form, and Prometheus asks only for the latter. So the text is dropped
+     * Creates a part of a text. Text is several times as large as its compressed form, and Prometheus asks only for the latter. So the text is dropped
      * once it is compressed, unless it was ever requested without compression.
      */
     static Chunk rendered(byte[] text, Supplier<byte[]> renderAgain) {
