@@ -464,7 +464,7 @@ class PagesTest extends SharedServer {
                         "Pushes are refused:",
                         "The disk of n2 is nearly full.");
         assertThat(groups)
-                .contains("Pushes are refused:", "the cluster page tells which")
+                .contains("Pushes are refused:", "the cluster page shows which")
                 .doesNotContain("NOSPACE on n2");
         for (String target : List.of("/", "/group?job=a", "/status")) {
             assertThat(server.get(target).text()).as(target).contains("CLOCK_SKEW on n1 since", "It is an hour late.");

@@ -496,7 +496,8 @@ class ScrapesTest extends SharedServer {
                     stuck.send(RawConnection.head("GET", PUSHED));
                     stuck.awaitAnswer();
 
-                    assertThat(busy.get(PUSHED).status()).isEqualTo(200);
+                    // The scraper counts as slow only when the buffers of its connection are full.
+                    await().until(() -> busy.get(PUSHED).status() == 200);
                     assertThatThrownBy(stuck::receive).as("half an answer").isInstanceOf(IOException.class);
                 }
             }
