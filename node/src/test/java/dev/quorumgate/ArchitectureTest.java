@@ -202,7 +202,8 @@ class ArchitectureTest {
                                 "..proto.admin..",
                                 "..proto.client..",
                                 "com.google.protobuf..",
-                                "io.prometheus..")),
+                                "io.prometheus..",
+                                "org.HdrHistogram..")),
                 arguments(
                         "api",
                         List.of(

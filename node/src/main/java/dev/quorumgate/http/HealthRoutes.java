@@ -101,9 +101,9 @@ final class HealthRoutes {
 
     private static void answer(Exchange exchange, Optional<String> problem) throws IOException {
         if (problem.isPresent()) {
-            Answer.error(exchange.response(), 503, problem.get());
+            Answer.error(exchange, 503, problem.get());
         } else {
-            Answer.text(exchange.response(), 200, "OK");
+            Answer.text(exchange, 200, "OK");
         }
     }
 }

@@ -47,17 +47,17 @@ final class QuitRoutes {
 
     private static Resource.Endpoint hint() {
         return new Resource.Endpoint(HANDLER, (exchange, path) -> {
-            Answer.text(exchange.response(), 405, "Only POST or PUT requests allowed.");
+            Answer.text(exchange, 405, "Only POST or PUT requests allowed.");
             return Route.DONE;
         });
     }
 
     private CompletableFuture<Void> stop(Exchange exchange, RequestPath path) throws IOException {
         if (!enabled) {
-            Answer.text(exchange.response(), 403, "Lifecycle API is not enabled.\n--web.enable-lifecycle turns it on.");
+            Answer.text(exchange, 403, "Lifecycle API is not enabled.\n--web.enable-lifecycle turns it on.");
             return Route.DONE;
         }
-        Answer.text(exchange.response(), 200, "Requesting termination... Goodbye!");
+        Answer.text(exchange, 200, "Requesting termination... Goodbye!");
         quit.run(); // which waits for this request, as for all others
         return Route.DONE;
     }

@@ -39,13 +39,14 @@ public final class NodeMetrics {
             "no_space",
             "forbidden");
 
+    private static final double NANOS_PER_SECOND = 1e9;
     private static final int OVERDUE_JOBS_MAX = 1000;
 
     private final PrometheusRegistry registry = new PrometheusRegistry();
     private final OwnFamilies families;
     private final Counter requests;
-    private final Summary pushDuration;
-    private final Summary pushSize;
+    private final PushSummary pushDuration;
+    private final PushSummary pushSize;
     private final Counter refusedPushes;
     private final Counter failedLogins = Counter.builder()
             .name("quorumgate_auth_failures_total")
@@ -81,8 +82,11 @@ public final class NodeMetrics {
                 .labelNames("code", "handler", "method")
                 .register(registry);
         pushDuration = pushSummary(
-                "pushgateway_http_push_duration_seconds", "HTTP request duration for pushes to the Pushgateway.");
-        pushSize = pushSummary("pushgateway_http_push_size_bytes", "HTTP request size for pushes to the Pushgateway.");
+                "pushgateway_http_push_duration_seconds",
+                "HTTP request duration for pushes to the Pushgateway.",
+                NANOS_PER_SECOND);
+        pushSize =
+                pushSummary("pushgateway_http_push_size_bytes", "HTTP request size for pushes to the Pushgateway.", 1);
         refusedPushes = Counter.builder()
                 .name("quorumgate_pushes_refused_total")
                 .help("Pushes that were not stored, by reason.")
@@ -225,9 +229,10 @@ public final class NodeMetrics {
     }
 
     /** Records a push. {@code bytes} is the size of the whole request, as in the Pushgateway. */
-    public void observePush(String method, double seconds, long bytes) {
-        pushDuration.labelValues(lowerCase(method)).observe(seconds);
-        pushSize.labelValues(lowerCase(method)).observe((double) bytes);
+    public void observePush(String method, long nanos, long bytes) {
+        String label = lowerCase(method);
+        pushDuration.observe(label, nanos);
+        pushSize.observe(label, bytes);
     }
 
     /** Counts a push that was not stored. {@code reason} is one of a few words. */
@@ -266,16 +271,10 @@ public final class NodeMetrics {
                 isStale ? 1 : 0);
     }
 
-    private Summary pushSummary(String name, String help) {
-        return Summary.builder()
-                .name(name)
-                .help(help)
-                .labelNames("method")
-                .quantile(0.1)
-                .quantile(0.5)
-                .quantile(0.9)
-                .maxAgeSeconds(600)
-                .register(registry);
+    private PushSummary pushSummary(String name, String help, double stepsPerUnit) {
+        PushSummary summary = new PushSummary(name, help, stepsPerUnit, System::nanoTime);
+        registry.register(summary);
+        return summary;
     }
 
     private <T> void gauge(String name, String help, Supplier<Optional<T>> source, ToDoubleFunction<T> value) {

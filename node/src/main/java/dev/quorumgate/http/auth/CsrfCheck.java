@@ -49,12 +49,12 @@ public final class CsrfCheck {
     }
 
     private boolean isForeign(Exchange exchange) {
-        String site = exchange.request().getHeader("Sec-Fetch-Site");
+        String site = exchange.headers().get("Sec-Fetch-Site");
         if (site != null) {
             return !OWN.contains(site);
         }
         // Browsers do not send that header over plain HTTP.
-        String origin = exchange.request().getHeader("Origin");
+        String origin = exchange.headers().get("Origin");
         return origin != null && exchange.method().equals("POST") && !isOwn(origin, exchange);
     }
 
@@ -63,7 +63,7 @@ public final class CsrfCheck {
         return authority.isPresent()
                 && Stream.of(
                                 exchange.authority(),
-                                Optional.ofNullable(exchange.request().getHeader("X-Forwarded-Host")),
+                                Optional.ofNullable(exchange.headers().get("X-Forwarded-Host")),
                                 external)
                         .flatMap(Optional::stream)
                         .anyMatch(authority.get()::equalsIgnoreCase);

@@ -42,25 +42,24 @@ final class PageAnswer {
                 response.setHeader(name, value);
             }
         });
-        Answer.contentType(response, "text/html; charset=utf-8");
+        Answer.contentType(exchange, "text/html; charset=utf-8");
         sendCompressed(exchange, status, html);
     }
 
     /** Sends a body, compressed if the client accepts that. */
     static void sendCompressed(Exchange exchange, int status, byte[] body) throws IOException {
-        HttpServletResponse response = exchange.response();
-        response.setHeader("Vary", "Accept-Encoding");
+        exchange.setHeader("Vary", "Accept-Encoding");
         if (body.length < COMPRESSED_MIN
                 || AcceptEncoding.preferred(exchange.header("Accept-Encoding")) != Compression.GZIP) {
-            Answer.body(response, status, body);
+            Answer.body(exchange, status, body);
             return;
         }
         ByteArrayOutputStream compressed = new ByteArrayOutputStream(body.length / 4);
         try (GZIPOutputStream out = new GZIPOutputStream(compressed)) {
             out.write(body);
         }
-        response.setHeader("Content-Encoding", "gzip");
-        Answer.body(response, status, compressed.toByteArray());
+        exchange.setHeader("Content-Encoding", "gzip");
+        Answer.body(exchange, status, compressed.toByteArray());
     }
 
     /**
@@ -77,18 +76,17 @@ final class PageAnswer {
                 Hash64.of(List.of(frame.notices(), frame.health(), data.refused(), timed)
                         .toString()),
                 frame.role().hashCode());
-        around = Hash64.mix(
-                around, String.valueOf(exchange.request().getQueryString()).hashCode());
+        around = Hash64.mix(around, String.valueOf(exchange.query()).hashCode());
         around = Hash64.mix(
                 around, frame.node().hashCode()); // behind a load balancer, the page names the node that has answered
         String tag = "W/\""
                 + Long.toHexString(
                         Hash64.mix(state, Hash64.mix(around, frame.theme().hashCode()))) + "\"";
-        exchange.response().setHeader("ETag", tag);
-        if (!tag.equals(exchange.request().getHeader("If-None-Match"))) {
+        exchange.setHeader("ETag", tag);
+        if (!tag.equals(exchange.headers().get("If-None-Match"))) {
             return false;
         }
-        Answer.empty(exchange.response(), 304);
+        Answer.empty(exchange, 304);
         return true;
     }
 }

@@ -57,13 +57,13 @@ final class PageAsset implements Route {
 
     @Override
     public CompletableFuture<Void> handle(Exchange exchange, RequestPath path) throws IOException {
-        exchange.response().setHeader("ETag", tag);
-        exchange.response().setHeader("Cache-Control", "no-cache");
-        exchange.response().setHeader("X-Content-Type-Options", "nosniff");
-        if (tag.equals(exchange.request().getHeader("If-None-Match"))) {
-            Answer.empty(exchange.response(), 304);
+        exchange.setHeader("ETag", tag);
+        exchange.setHeader("Cache-Control", "no-cache");
+        exchange.setHeader("X-Content-Type-Options", "nosniff");
+        if (tag.equals(exchange.headers().get("If-None-Match"))) {
+            Answer.empty(exchange, 304);
         } else {
-            Answer.contentType(exchange.response(), type);
+            Answer.contentType(exchange, type);
             PageAnswer.sendCompressed(exchange, 200, content);
         }
         return DONE;

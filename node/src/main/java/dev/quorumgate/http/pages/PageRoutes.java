@@ -124,8 +124,8 @@ public final class PageRoutes {
             if (group.isEmpty()) {
                 throw new RequestException(404, missing(key));
             }
-            Answer.contentType(exchange.response(), Answer.PLAIN_TEXT);
-            exchange.response().setHeader("X-Content-Type-Options", "nosniff");
+            Answer.contentType(exchange, Answer.PLAIN_TEXT);
+            exchange.setHeader("X-Content-Type-Options", "nosniff");
             out.write(GroupView.text(groups, group.get()));
         });
     }

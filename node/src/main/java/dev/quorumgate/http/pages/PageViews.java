@@ -18,7 +18,6 @@ import dev.quorumgate.ui.Frame;
 import dev.quorumgate.ui.Health;
 import dev.quorumgate.ui.Notice;
 import dev.quorumgate.ui.PageData;
-import jakarta.servlet.http.Cookie;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -29,6 +28,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import org.eclipse.jetty.http.HttpCookie;
+import org.eclipse.jetty.server.Request;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -202,13 +203,12 @@ public final class PageViews {
     private String base(Exchange exchange) {
         return web.externalUrl().orElseGet(() -> {
             String host = exchange.authority().orElse("localhost");
-            return exchange.request().getScheme() + "://" + host + web.routePrefix();
+            return exchange.request().getHttpURI().getScheme() + "://" + host + web.routePrefix();
         });
     }
 
     private static String theme(Exchange exchange) {
-        Cookie[] cookies = exchange.request().getCookies();
-        for (Cookie cookie : cookies == null ? new Cookie[0] : cookies) {
+        for (HttpCookie cookie : Request.getCookies(exchange.request())) {
             if (cookie.getName().equals(THEME) && List.of("light", "dark").contains(cookie.getValue())) {
                 return cookie.getValue();
             }

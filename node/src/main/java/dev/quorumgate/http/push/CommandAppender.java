@@ -60,7 +60,7 @@ public record CommandAppender(CommandLog log, PauseWatch pauses, Duration held) 
     }
 
     private CompletableFuture<Outcome> appended(Exchange exchange, Command command) {
-        BooleanSupplier isGone = PeekingEndPoint.hasClientGone(exchange.incoming());
+        BooleanSupplier isGone = PeekingEndPoint.hasClientGone(exchange.request());
         if (!pauses.endedWithin(AFTER_A_PAUSE)) {
             Moment begun = Moment.now();
             return log.append(command, () -> !begun.isPast(held) || !isGone.getAsBoolean());

@@ -24,8 +24,8 @@ public final class DeleteHandler implements Route {
         return log.delete(exchange, key)
                 .thenAcceptAsync(
                         outcome -> {
-                            HintHeader.add(exchange.response(), key, outcome);
-                            Answer.empty(exchange.response(), 202);
+                            HintHeader.add(exchange, key, outcome);
+                            Answer.empty(exchange, 202);
                         },
                         exchange.pool());
     }

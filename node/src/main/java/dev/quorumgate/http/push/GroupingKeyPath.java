@@ -26,8 +26,9 @@ import java.util.function.UnaryOperator;
  * <p>Source: {@code docs/pushgateway.md}, "Grouping key".
  */
 public final class GroupingKeyPath {
-    private static final String METRICS = "metrics";
     private static final String BASE64_SUFFIX = "@base64";
+    private static final String JOB_PATH = "/metrics/job/";
+    private static final String BASE64_JOB_PATH = "/metrics/job" + BASE64_SUFFIX + "/";
     private static final String RESERVED_PREFIX = "__";
     private static final String BASE64_ALPHABET = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
     private static final String PAIRS_ADVICE =
@@ -57,11 +58,7 @@ public final class GroupingKeyPath {
 
     /** Whether this is the path of a group; its labels may still be malformed. */
     public static boolean matches(RequestPath path) {
-        List<String> components = path.components();
-        return components.size() >= 3
-                && components.get(0).equals(METRICS)
-                && (components.get(1).equals(GroupingKey.JOB)
-                        || components.get(1).equals(GroupingKey.JOB + BASE64_SUFFIX));
+        return path.decoded().startsWith(JOB_PATH) || path.decoded().startsWith(BASE64_JOB_PATH);
     }
 
     /**

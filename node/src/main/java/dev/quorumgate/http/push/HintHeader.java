@@ -2,8 +2,8 @@ package dev.quorumgate.http.push;
 
 import dev.quorumgate.groups.Hint;
 import dev.quorumgate.groups.Outcome;
+import dev.quorumgate.http.server.Exchange;
 import dev.quorumgate.model.GroupingKey;
-import jakarta.servlet.http.HttpServletResponse;
 
 /**
  * Warns about probable mistakes in a header, which clients ignore: they rely on the status and the body.
@@ -16,9 +16,9 @@ public final class HintHeader {
     private HintHeader() {}
 
     /** Adds the hint of an outcome, if it has one. */
-    public static void add(HttpServletResponse response, GroupingKey key, Outcome outcome) {
+    public static void add(Exchange exchange, GroupingKey key, Outcome outcome) {
         if (outcome instanceof Outcome.Accepted accepted) {
-            accepted.hint().ifPresent(hint -> response.setHeader(NAME, text(key, hint)));
+            accepted.hint().ifPresent(hint -> exchange.setHeader(NAME, text(key, hint)));
         }
     }
 

@@ -60,7 +60,7 @@ public final class PushHandler implements Route {
             }
             monitor.count(exchange, refusal);
         }
-        HintHeader.add(exchange.response(), key, outcome);
-        Answer.empty(exchange.response(), reader.rules().checked() ? 200 : 202);
+        HintHeader.add(exchange, key, outcome);
+        Answer.empty(exchange, reader.rules().checked() ? 200 : 202);
     }
 }

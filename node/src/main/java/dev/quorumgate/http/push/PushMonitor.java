@@ -8,7 +8,6 @@ import dev.quorumgate.http.server.RequestException;
 import dev.quorumgate.model.GroupingKey;
 import dev.quorumgate.telemetry.NodeMetrics;
 import dev.quorumgate.telemetry.RefusalLog;
-import jakarta.servlet.http.HttpServletRequest;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
@@ -16,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.eclipse.jetty.http.HttpField;
+import org.eclipse.jetty.server.Request;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -23,7 +23,6 @@ import org.slf4j.event.Level;
 /** Measures pushes, and counts and logs those that are refused, by whichever route they arrive. Calls may overlap. */
 public final class PushMonitor {
     private static final Logger logger = LoggerFactory.getLogger(PushMonitor.class);
-    private static final double NANOS_PER_SECOND = 1e9;
 
     private final NodeMetrics metrics;
     private final RefusalLog refusals;
@@ -40,8 +39,8 @@ public final class PushMonitor {
         long begun = System.nanoTime();
         long bytes = size(exchange);
         return watch(exchange, push)
-                .whenComplete((done, failure) ->
-                        metrics.observePush(exchange.method(), (System.nanoTime() - begun) / NANOS_PER_SECOND, bytes));
+                .whenComplete(
+                        (done, failure) -> metrics.observePush(exchange.method(), System.nanoTime() - begun, bytes));
     }
 
     /** Handles a push, and counts it if it fails with {@link RequestException}. */
@@ -97,12 +96,12 @@ public final class PushMonitor {
 
     /** The approximate size of the request line, the headers and the announced body. */
     private static long size(Exchange exchange) {
-        HttpServletRequest request = exchange.request();
+        Request request = exchange.request();
         long bytes = exchange.method().length()
                 + (long) exchange.rawPath().length()
-                + request.getProtocol().length()
-                + Math.max(0, request.getContentLengthLong());
-        for (HttpField header : exchange.incoming().getHeaders()) {
+                + request.getConnectionMetaData().getProtocol().length()
+                + Math.max(0, request.getLength());
+        for (HttpField header : exchange.headers()) {
             bytes += header.getName().length() + header.getValue().length();
         }
         return bytes;

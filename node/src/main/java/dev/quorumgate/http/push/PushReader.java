@@ -100,7 +100,7 @@ public final class PushReader {
     }
 
     private <T> CompletableFuture<T> parse(Exchange exchange, Function<Parsing, T> parser) {
-        return bodies.read(exchange.incoming()).thenCompose(bytes -> {
+        return bodies.read(exchange.request()).thenCompose(bytes -> {
             MemoryBudget.Share used = memory.share();
             used.take(bytes.length());
             return turns.run(() -> parser.apply(new Parsing(exchange, bytes, used)), exchange.pool())

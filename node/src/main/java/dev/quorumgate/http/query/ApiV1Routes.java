@@ -48,7 +48,7 @@ public final class ApiV1Routes {
     /** Answers OPTIONS at the paths of the API. */
     static Resource.Endpoint options() {
         return new Resource.Endpoint("api/v1/options", open((exchange, path) -> {
-            Answer.empty(exchange.response(), 200);
+            Answer.empty(exchange, 200);
             return Route.DONE;
         }));
     }

@@ -66,7 +66,7 @@ public final class LinearizableReads {
     private static void logIfDenied(Exchange exchange, String action, Groups groups) {
         Permissions client = AccessControl.permissions(exchange, groups);
         if (client.denialForAny(Right.DELETE).isPresent()) {
-            String query = String.valueOf(exchange.request().getQueryString());
+            String query = String.valueOf(exchange.query());
             AuditLog.write(exchange.actor(), new AuditLog.Action(action, query), AuditLog.DENIED, 0);
         }
     }

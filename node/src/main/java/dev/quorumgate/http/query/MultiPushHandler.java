@@ -73,7 +73,7 @@ public final class MultiPushHandler implements Route {
         if (outcome instanceof Outcome.Rejected rejected) {
             throw refusal(pushes.get(rejected.position()).key(), rejected);
         }
-        HintHeader.add(exchange.response(), pushes.get(0).key(), outcome);
+        HintHeader.add(exchange, pushes.get(0).key(), outcome);
         Answer.unchecked(() -> JsonAnswer.send(exchange, PushReport.stored(pushes, reader.names())));
     }
 

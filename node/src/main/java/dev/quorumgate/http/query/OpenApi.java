@@ -36,8 +36,8 @@ final class OpenApi implements Route {
     @Override
     public CompletableFuture<Void> handle(Exchange exchange, RequestPath path) throws IOException {
         QueryParameters.of(exchange);
-        exchange.response().setContentType(JsonAnswer.JSON);
-        Answer.body(exchange.response(), 200, description);
+        Answer.contentType(exchange, JsonAnswer.JSON);
+        Answer.body(exchange, 200, description);
         return DONE;
     }
 }

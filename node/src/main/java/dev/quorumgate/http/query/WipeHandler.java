@@ -34,6 +34,6 @@ public final class WipeHandler implements Route {
     @Override
     public CompletableFuture<Void> handle(Exchange exchange, RequestPath path) {
         return log.append(exchange, new Command.Wipe())
-                .thenAcceptAsync(outcome -> Answer.empty(exchange.response(), 202), exchange.pool());
+                .thenAcceptAsync(outcome -> Answer.empty(exchange, 202), exchange.pool());
     }
 }

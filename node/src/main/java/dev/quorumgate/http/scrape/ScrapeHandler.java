@@ -19,7 +19,6 @@ import dev.quorumgate.model.MetricFamily;
 import dev.quorumgate.scrape.Compression;
 import dev.quorumgate.scrape.Scrape;
 import dev.quorumgate.telemetry.NodeMetrics;
-import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -74,7 +73,7 @@ public final class ScrapeHandler implements Route {
 
     @Override
     public CompletableFuture<Void> handle(Exchange exchange, RequestPath path) {
-        Set<String> sections = sections(exchange.request());
+        Set<String> sections = sections(exchange.query());
         long begun = System.nanoTime();
         if (!sections.contains(PUSHED)) {
             // Nothing replicated is in it, and an operator needs it most when there is no majority.
@@ -107,7 +106,7 @@ public final class ScrapeHandler implements Route {
             write(exchange, sections, reader.latest(), true);
         } else {
             metrics.countScrape(NodeMetrics.ScrapeResult.REFUSED);
-            Answer.error(exchange.response(), 503, reason(failure));
+            Answer.error(exchange, 503, reason(failure));
         }
     }
 
@@ -187,8 +186,7 @@ public final class ScrapeHandler implements Route {
         throw new IllegalStateException("a read failed unexpectedly", failure);
     }
 
-    private static Set<String> sections(HttpServletRequest request) {
-        String query = request.getQueryString();
+    private static Set<String> sections(@Nullable String query) {
         List<String> wanted = query == null ? List.of() : Query.values(query, COLLECT);
         if (wanted.isEmpty()) {
             return Set.of(PUSHED, NODE);

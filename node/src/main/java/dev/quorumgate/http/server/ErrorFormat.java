@@ -11,7 +11,7 @@ enum ErrorFormat {
     PLAIN_TEXT {
         @Override
         void write(Exchange exchange, int status, String text, SortedMap<String, Object> members) throws IOException {
-            Answer.error(exchange.response(), status, text);
+            Answer.error(exchange, status, text);
         }
     },
 

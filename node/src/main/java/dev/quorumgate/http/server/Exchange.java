@@ -2,7 +2,6 @@ package dev.quorumgate.http.server;
 
 import dev.quorumgate.audit.Actor;
 import dev.quorumgate.concurrent.Futures;
-import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.List;
@@ -11,8 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.eclipse.jetty.ee10.servlet.HttpOutput;
-import org.eclipse.jetty.ee10.servlet.ServletContextRequest;
+import org.eclipse.jetty.http.HttpFields;
+import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpURI;
 import org.eclipse.jetty.http2.ErrorCode;
 import org.eclipse.jetty.http2.HTTP2Connection;
@@ -20,36 +19,46 @@ import org.eclipse.jetty.http2.api.Stream;
 import org.eclipse.jetty.http2.frames.ResetFrame;
 import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
+import org.jspecify.annotations.Nullable;
 
-/**
- * One request and its response.
- *
- * @param pool runs what follows a future: the thread that completes it must not write to a slow client
- * @param errors how errors are written
- */
-public record Exchange(HttpServletRequest request, HttpServletResponse response, Executor pool, ErrorFormat errors) {
+/** One request and its response. */
+public abstract sealed class Exchange permits DirectExchange, ServletExchange {
     /** The attribute of a request that has its {@link #userNames}, as an array. */
     public static final String USER_NAMES = "quorumgate.user";
 
     private static final int ABORT_SECONDS = 1;
 
-    Exchange(HttpServletRequest request, HttpServletResponse response, Executor pool) {
-        this(request, response, pool, ErrorFormat.PLAIN_TEXT);
+    private final Request request;
+    private final Response response;
+    private final Executor pool;
+    private final ErrorFormat errors;
+
+    Exchange(Request request, Response response, Executor pool, ErrorFormat errors) {
+        this.request = request;
+        this.response = response;
+        this.pool = pool;
+        this.errors = errors;
     }
 
-    Exchange withErrors(ErrorFormat format) {
-        return new Exchange(request, response, pool, format);
+    /** The request, whose body can be read without a thread that waits. */
+    public Request request() {
+        return request;
     }
 
-    /** Responds with an error. */
-    void refuse(RequestException refusal) throws IOException {
-        errors.write(this, refusal.status(), String.valueOf(refusal.getMessage()), refusal.members());
+    /** Runs what follows a future: the thread that completes it must not write to a slow client. */
+    public Executor pool() {
+        return pool;
+    }
+
+    public HttpFields headers() {
+        return request.getHeaders();
     }
 
     /** The value of a header; empty if there is none. */
     public String header(String name) {
-        String value = request.getHeader(name);
+        String value = headers().get(name);
         return value == null ? "" : value;
     }
 
@@ -57,17 +66,21 @@ public record Exchange(HttpServletRequest request, HttpServletResponse response,
         return request.getMethod();
     }
 
+    /** The query as the client sent it; null if there is none. */
+    public @Nullable String query() {
+        return request.getHttpURI().getQuery();
+    }
+
     /**
      * The path as the client sent it. For the web server, {@code #} ends the path; for the Pushgateway it is data, since a request line has
      * no fragment.
      */
     public String rawPath() {
-        HttpURI uri = ServletContextRequest.getServletContextRequest(request).getHttpURI();
-        String path = request.getRequestURI();
+        HttpURI uri = request.getHttpURI();
         if (uri.getFragment() == null || uri.getQuery() != null) {
-            return path;
+            return uri.getPath();
         }
-        return path + "#" + uri.getFragment().split("\\?", 2)[0];
+        return uri.getPath() + "#" + uri.getFragment().split("\\?", 2)[0];
     }
 
     /**
@@ -75,8 +88,8 @@ public record Exchange(HttpServletRequest request, HttpServletResponse response,
      * header, it is the address that the client has connected to.
      */
     public Optional<String> authority() {
-        return Optional.ofNullable(request.getHeader("Host"))
-                .or(() -> Optional.ofNullable(incoming().getHttpURI().getAuthority()));
+        return Optional.ofNullable(headers().get(HttpHeader.HOST))
+                .or(() -> Optional.ofNullable(request.getHttpURI().getAuthority()));
     }
 
     /** The user of the password, or else the names in a verified client certificate; empty for an anonymous client. */
@@ -91,23 +104,37 @@ public record Exchange(HttpServletRequest request, HttpServletResponse response,
 
     /** Address and port of the client. */
     public String source() {
-        return request.getRemoteAddr() + ":" + request.getRemotePort();
+        return Request.getRemoteAddr(request) + ":" + Request.getRemotePort(request);
     }
 
-    /** The request below the servlet API, whose body can be read without a thread that waits. */
-    public Request incoming() {
-        return ServletContextRequest.getServletContextRequest(request);
+    /** Sets a header of the response, in exactly this spelling. */
+    public void setHeader(String name, String value) {
+        response.getHeaders().put(name, value);
     }
+
+    /** The response for routes that write a large body. Pushes do not have it. */
+    public abstract HttpServletResponse response();
+
+    /** The response below the servlet API. */
+    Response outgoing() {
+        return response;
+    }
+
+    /** Sets the status and the whole body, which the web server then sends without a thread that waits. */
+    abstract void respond(int status, byte[] body) throws IOException;
+
+    /** Sets a status without a body. */
+    abstract void respond(int status);
+
+    /** Discards a response that has not been sent. */
+    abstract void reset();
 
     /** Sends the response as written so far, and ends it, without a thread that waits. */
-    CompletableFuture<Void> send() {
-        Callback.Completable sent = new Callback.Completable();
-        try {
-            ((HttpOutput) response.getOutputStream()).complete(sent);
-        } catch (IOException e) {
-            sent.failed(e);
-        }
-        return sent;
+    abstract CompletableFuture<Void> send();
+
+    /** Responds with an error. */
+    void refuse(RequestException refusal) throws IOException {
+        errors.write(this, refusal.status(), String.valueOf(refusal.getMessage()), refusal.members());
     }
 
     /**
@@ -115,10 +142,9 @@ public record Exchange(HttpServletRequest request, HttpServletResponse response,
      * must be closed.
      */
     void abort() {
-        ServletContextRequest jetty = ServletContextRequest.getServletContextRequest(request);
-        Connection connection = jetty.getConnectionMetaData().getConnection();
+        Connection connection = request.getConnectionMetaData().getConnection();
         if (connection instanceof HTTP2Connection http2) {
-            int id = Integer.parseInt(jetty.getId());
+            int id = Integer.parseInt(request.getId());
             Stream stream = http2.getSession().getStream(id);
             if (stream != null) { // or the client has reset it
                 Callback.Completable sent = new Callback.Completable();

@@ -30,15 +30,15 @@ public final class Failures {
         logger.atError()
                 .setCause(cause)
                 .addKeyValue("method", exchange.method())
-                .addKeyValue("path", exchange.request().getRequestURI())
+                .addKeyValue("path", exchange.rawPath())
                 .addKeyValue("source", exchange.source())
                 .log("internal error while answering a request; please report this");
-        if (exchange.response().isCommitted()) {
+        if (exchange.outgoing().isCommitted()) {
             exchange.abort();
             return;
         }
         try {
-            exchange.response().reset();
+            exchange.reset();
             exchange.refuse(new RequestException(
                     500,
                     "internal error; the log of this node has the details. It is unknown whether the request "

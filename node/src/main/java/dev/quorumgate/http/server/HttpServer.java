@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import org.eclipse.jetty.ee10.servlet.ServletContextRequest;
 import org.eclipse.jetty.http.HttpCompliance;
 import org.eclipse.jetty.http.UriCompliance;
 import org.eclipse.jetty.server.ConnectionFactory;
@@ -104,7 +105,7 @@ public final class HttpServer implements Closeable {
                     List.of(DefaultTasks.INSTANCE.getBEFORE()); // the other stages have no handlers
 
             config.jetty.modifyHttpConfiguration(HttpServer::configure);
-            config.jetty.modifyServer(server -> configure(server, auth));
+            config.jetty.modifyServer(server -> configure(server, auth, new PushShortcut(router, pool)));
             passed.ifPresentOrElse(
                     socket -> config.jetty.addConnector((server, http) -> connector(server, http, socket)),
                     () -> web.listenAddresses()
@@ -200,7 +201,9 @@ public final class HttpServer implements Closeable {
 
     private static void answer(Router router, Context context, QueuedThreadPool pool) {
         context.skipRemainingHandlers();
-        CompletableFuture<Void> answered = router.route(new Exchange(context.req(), context.res(), pool));
+        ServletContextRequest request = ServletContextRequest.getServletContextRequest(context.req());
+        ErrorFormat errors = router.errorFormat(request.getHttpURI().getPath());
+        CompletableFuture<Void> answered = router.route(new ServletExchange(request, pool, errors));
         if (!answered.isDone()) {
             context.future(() -> answered);
         }
@@ -263,13 +266,14 @@ public final class HttpServer implements Closeable {
         http.setSendServerVersion(false);
     }
 
-    private static void configure(Server server, Handler.Wrapper auth) {
+    private static void configure(Server server, Handler.Wrapper auth, PushShortcut pushes) {
         // Javalin adds these two, which work for each request and each second. Nothing reads their results.
         server.setHandler((Handler) null);
         server.removeBean(server.getBean(LowResourceMonitor.class));
         server.setRequestLog(new AccessLog());
         server.setStopTimeout(STOP_TIMEOUT.toMillis());
         server.insertHandler(new ServerWideOptions());
+        server.insertHandler(pushes);
         server.insertHandler(auth);
         server.insertHandler(new GracefulHandler());
         server.addBean(new NetworkConnectionLimit(CONNECTIONS_MAX, server));

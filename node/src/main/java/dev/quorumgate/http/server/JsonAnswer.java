@@ -24,8 +24,8 @@ public final class JsonAnswer {
             throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         document.writeTo(out);
-        exchange.response().setContentType(contentType);
-        Answer.body(exchange.response(), status, out.toByteArray());
+        Answer.contentType(exchange, contentType);
+        Answer.body(exchange, status, out.toByteArray());
     }
 
     /** Sends a document of any size while it is created, which may block. The response to HEAD has no body. */

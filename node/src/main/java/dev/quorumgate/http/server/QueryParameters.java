@@ -26,7 +26,7 @@ public final class QueryParameters {
 
     /** All parameters, unchecked. */
     public static Map<String, List<String>> all(Exchange exchange) {
-        String query = exchange.request().getQueryString();
+        String query = exchange.query();
         return Query.parameters(query == null ? "" : query);
     }
 }

@@ -2,13 +2,13 @@ package dev.quorumgate.http.server;
 
 import dev.quorumgate.concurrent.Futures;
 import dev.quorumgate.telemetry.NodeMetrics;
-import jakarta.servlet.http.HttpServletRequest;
-import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.eclipse.jetty.http.HttpFields;
+import org.eclipse.jetty.http.HttpHeader;
 
 /**
  * Finds the route for a request by its decoded path. Javalin would match the path as it was sent.
@@ -60,24 +60,27 @@ public final class Router {
     }
 
     /** Answers a request, whatever happens. The future completes when the response is written, and does not fail. */
-    CompletableFuture<Void> route(Exchange plain) {
-        Exchange exchange = plain.withErrors(errorFormat(plain.rawPath()));
-        if (hasTwoLengths(exchange.request())) {
+    CompletableFuture<Void> route(Exchange exchange) {
+        if (hasTwoLengths(exchange.headers())) {
             // A proxy may have used the other length, and would take a different byte for the start of the next
             // request.
-            exchange.response().setHeader("Connection", "close");
+            exchange.setHeader("Connection", "close");
         }
         return ended(exchange, () -> find(exchange))
-                .thenCompose(done -> exchange.response().getStatus() >= 400
-                        ? bodies.discard(exchange.incoming(), exchange::send)
+                .thenCompose(done -> exchange.outgoing().getStatus() >= 400
+                        ? bodies.discard(exchange.request(), exchange::send)
                         : Route.DONE);
     }
 
-    private static boolean hasTwoLengths(HttpServletRequest request) {
-        return request.getHeader("Transfer-Encoding") != null && request.getHeader("Content-Length") != null;
+    private static boolean hasTwoLengths(HttpFields headers) {
+        return headers.contains(HttpHeader.TRANSFER_ENCODING) && headers.contains(HttpHeader.CONTENT_LENGTH);
     }
 
-    private ErrorFormat errorFormat(String rawPath) {
+    String prefix() {
+        return prefix;
+    }
+
+    ErrorFormat errorFormat(String rawPath) {
         int path = 0;
         while (rawPath.startsWith("//", path)) {
             path++;
@@ -150,12 +153,10 @@ public final class Router {
         if (endpoint != null) {
             return answered(exchange, path, endpoint);
         }
-        HttpServletResponse response = exchange.response();
+        exchange.setHeader("Allow", resource.allow());
         if (exchange.method().equals("OPTIONS")) {
-            response.setHeader("Allow", resource.allow());
-            Answer.empty(response, 200);
+            Answer.empty(exchange, 200);
         } else {
-            response.setHeader("Allow", resource.allow());
             exchange.refuse(new RequestException(405, "Method Not Allowed" + PathHint.of(exchange, prefix)));
         }
         return Route.DONE;
@@ -182,7 +183,7 @@ public final class Router {
     private CompletableFuture<Void> answered(Exchange exchange, RequestPath path, Resource.Endpoint endpoint) {
         return ended(exchange, () -> endpoint.route().handle(exchange, path)).thenRun(() -> {
             if (!endpoint.handler().isEmpty()) {
-                metrics.countRequest(exchange.response().getStatus(), endpoint.handler(), exchange.method());
+                metrics.countRequest(exchange.outgoing().getStatus(), endpoint.handler(), exchange.method());
             }
         });
     }
@@ -200,27 +201,26 @@ public final class Router {
     }
 
     private static void refuse(Exchange exchange, RequestException refusal) throws IOException {
-        HttpServletResponse response = exchange.response();
         if (refusal.status() == 503) {
-            response.setHeader("Retry-After", "1");
+            exchange.setHeader("Retry-After", "1");
         } else if (refusal.status() == 507) {
-            response.setHeader("Retry-After", "10");
+            exchange.setHeader("Retry-After", "10");
         }
         if (refusal.status() == 413) {
             // The rest of the body may not be read to its end, so the connection cannot be used again.
-            response.setHeader("Connection", "close");
+            exchange.setHeader("Connection", "close");
         }
         exchange.refuse(refusal);
     }
 
     private static void redirect(Exchange exchange, String target) {
-        String query = exchange.request().getQueryString();
+        String query = exchange.query();
         if (query != null && query.length() > REDIRECTED_QUERY_MAX) {
             throw new RequestException(
                     414,
                     "the query has more than " + REDIRECTED_QUERY_MAX + " bytes, too many for a redirect to " + target);
         }
-        exchange.response().setHeader("Location", query == null ? target : target + "?" + query);
-        Answer.empty(exchange.response(), 301);
+        exchange.setHeader("Location", query == null ? target : target + "?" + query);
+        Answer.empty(exchange, 301);
     }
 }

@@ -1,0 +1,60 @@
+package dev.quorumgate.http.server;
+
+import jakarta.servlet.http.HttpServletResponse;
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.BufferUtil;
+import org.eclipse.jetty.util.Callback;
+import org.jspecify.annotations.Nullable;
+
+/** An exchange without the servlet API. Its response is small, and is kept until it is sent. */
+final class DirectExchange extends Exchange {
+    private ByteBuffer body = BufferUtil.EMPTY_BUFFER;
+    private @Nullable CompletableFuture<Void> sent;
+
+    DirectExchange(Request request, Response response, Executor pool, ErrorFormat errors) {
+        super(request, response, pool, errors);
+    }
+
+    @Override
+    public HttpServletResponse response() {
+        throw new IllegalStateException("a push cannot have a large response");
+    }
+
+    @Override
+    void respond(int status, byte[] bytes) {
+        outgoing().setStatus(status);
+        body = ByteBuffer.wrap(bytes);
+    }
+
+    @Override
+    void respond(int status) {
+        outgoing().setStatus(status);
+        body = BufferUtil.EMPTY_BUFFER;
+    }
+
+    @Override
+    void reset() {
+        outgoing().reset();
+    }
+
+    @Override
+    CompletableFuture<Void> send() {
+        Callback.Completable sending = new Callback.Completable();
+        sent = sending;
+        outgoing().write(true, body, sending);
+        return sending;
+    }
+
+    /** Sends the response unless that has begun already, and then completes the callback of the request. */
+    void end(Callback callback) {
+        if (sent == null) {
+            outgoing().write(true, body, callback);
+        } else {
+            callback.completeWith(sent);
+        }
+    }
+}
