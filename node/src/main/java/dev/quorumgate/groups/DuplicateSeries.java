@@ -65,22 +65,6 @@ final class DuplicateSeries {
         return effort.isExceeded();
     }
 
-    /** Returns whether two families have the same type, and metrics with the same labels. Values do not matter. */
-    static boolean sameSeries(GroupFamily a, GroupFamily b) {
-        if (a.family().type() != b.family().type()
-                || a.family().metricCount() != b.family().metricCount()) {
-            return false;
-        }
-        MetricCursor inA = a.family().cursor();
-        MetricCursor inB = b.family().cursor();
-        while (inA.nextMetric() && inB.nextMetric()) {
-            if (!inA.hasLabelsOf(inB)) {
-                return false;
-            }
-        }
-        return true;
-    }
-
     /** Returns the sorted keys of the groups other than {@code key} that have a series of {@code held} with the same type. */
     List<GroupingKey> ofComing(SharedFamily named, LabelNameSets sets, GroupingKey key, GroupFamily held) {
         return of(named, sets, key, held, effort);

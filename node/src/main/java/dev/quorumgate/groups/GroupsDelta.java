@@ -280,9 +280,10 @@ final class GroupsDelta {
         long heldSince = sequence;
         if (old != null) {
             stateHash -= old.held().hash(key);
-            heldSince = old.held().family().type() == family.type() ? old.held().heldSince() : sequence;
+            heldSince =
+                    old.held().metadata().type() == family.type() ? old.held().heldSince() : sequence;
         }
-        GroupFamily next = new GroupFamily(named.sharing(family, old), heldSince, timeNanos, 0);
+        GroupFamily next = new GroupFamily(named.shared(family.metadata(), old), family, heldSince, timeNanos, 0);
         stateHash += next.hash(key);
         rules = rules.counting(
                 key,
@@ -307,7 +308,7 @@ final class GroupsDelta {
     /** Restores a stored family. */
     void restoreFamily(GroupingKey key, GroupFamily held) {
         SharedFamily named = named(held.family().name());
-        GroupFamily next = held.of(named.sharing(held.family(), null));
+        GroupFamily next = held.with(named.shared(held.metadata(), null));
         stateHash += next.hash(key);
         seriesCount += next.family().metricCount();
         List<GroupingKey> found = rivals.ofComing(named, labelNameSets, key, next);
@@ -332,7 +333,7 @@ final class GroupsDelta {
     private void putTime(MetricFamily family, Group group) {
         SharedFamily named = named(family.name());
         SharedFamily.Found old = find(named, group.key());
-        GroupFamily next = new GroupFamily(named.sharing(family, old), group.since(), 0, 0);
+        GroupFamily next = new GroupFamily(named.shared(family.metadata(), old), family, group.since(), 0, 0);
         exchange(named, group.key(), old, next, group.since());
     }
 
@@ -347,11 +348,8 @@ final class GroupsDelta {
     /** Replaces {@code old} by {@code next}, and records whether it is not exposed. */
     private void exchange(
             SharedFamily named, GroupingKey key, SharedFamily.@Nullable Found old, GroupFamily next, long sequence) {
-        boolean isSameSeries = old != null && DuplicateSeries.sameSeries(old.held(), next);
-        if (old != null
-                && isSameSeries
-                && !old.held().isWithheld()
-                && named.isExposedAs(next.family().metadata())) {
+        boolean isSameSeries = old != null && old.held().hasSeriesOf(next);
+        if (old != null && isSameSeries && !old.held().isWithheld() && named.isExposedAs(next.metadata())) {
             // The usual push only has new values.
             byName = byName.slotNear(named.name(), lastName).with(named.replacing(old, next));
             return;

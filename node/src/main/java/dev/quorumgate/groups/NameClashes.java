@@ -16,8 +16,10 @@ import java.util.Map;
  * histograms, because they are exposed in the same way.
  */
 final class NameClashes {
+    private static final String COUNT = "_count";
+    private static final String SUM = "_sum";
     private static final String BUCKET = "_bucket";
-    private static final List<String> SUFFIXES = List.of("_count", "_sum", BUCKET);
+    private static final List<String> SUFFIXES = List.of(COUNT, SUM, BUCKET);
 
     private NameClashes() {}
 
@@ -26,6 +28,9 @@ final class NameClashes {
 
     /** Returns the families in {@code types} that collide with one of this name and type, sorted by name. */
     static List<Colliding> of(String name, MetricType type, Map<String, MetricType> types) {
+        if (!type.hasSumAndCount() && !hasSuffix(name)) {
+            return List.of();
+        }
         List<Colliding> colliding = new ArrayList<>();
         for (Related other : related(name, type)) {
             MetricType otherType = types.get(other.name);
@@ -82,6 +87,10 @@ final class NameClashes {
             }
         }
         return related;
+    }
+
+    private static boolean hasSuffix(String name) {
+        return name.endsWith(COUNT) || name.endsWith(SUM) || name.endsWith(BUCKET);
     }
 
     private static boolean exposes(MetricType type, String suffix) {

@@ -31,6 +31,7 @@ public final class PushCommands {
     private final PushRules rules;
     private final String source;
     private final Reasons mistakes = new Reasons();
+    private final MetricFamily.Builder canonical = new MetricFamily.Builder();
 
     /** The stored labels of a metric that was pushed without any. */
     private final List<Label> groupingLabels;
@@ -106,7 +107,6 @@ public final class PushCommands {
             metrics.add(labelled);
         }
         metrics.sort(PushedMetric.EXPOSITION_ORDER);
-        MetricFamily.Builder canonical = new MetricFamily.Builder();
         for (int i = 0; i < metrics.size(); i++) {
             PushedMetric metric = metrics.get(i);
             if (i > 0 && metric.labels().equals(metrics.get(i - 1).labels())) {

@@ -3,7 +3,6 @@ package dev.quorumgate.groups;
 import dev.quorumgate.model.FamilyMetadata;
 import dev.quorumgate.model.GroupingKey;
 import dev.quorumgate.model.Hash64;
-import dev.quorumgate.model.MetricFamily;
 import dev.quorumgate.model.MetricType;
 import dev.quorumgate.tree.SortedTree;
 import dev.quorumgate.tree.TreePath;
@@ -200,8 +199,7 @@ public final class SharedFamily {
         Holders same = holders.get(found.position);
         Holders updated = same.with(found.slot.with(next), found.held, next);
         List<Holders> all = holders.size() == 1 ? List.of(updated) : replaced(found.position, updated);
-        return new SharedFamily(
-                name, help, unit, all, twins, earlierCollisions, next.family().metadata());
+        return new SharedFamily(name, help, unit, all, twins, earlierCollisions, next.metadata());
     }
 
     private List<Holders> replaced(int position, Holders updated) {
@@ -216,14 +214,12 @@ public final class SharedFamily {
         return position < 0 ? SortedTree.empty(Comparator.naturalOrder()) : holders.get(position).byKey;
     }
 
-    /** Returns the same family with metadata instances that it shares with others, if equal ones are available. */
-    MetricFamily sharing(MetricFamily family, @Nullable Found before) {
-        if (before != null && before.held.family().metadata().equals(family.metadata())) {
-            return family.withMetadata(before.held.family().metadata());
+    /** Returns an instance of equal metadata that others use already, if there is one. */
+    FamilyMetadata shared(FamilyMetadata pushed, @Nullable Found before) {
+        if (before != null && before.held.metadata().equals(pushed)) {
+            return before.held.metadata();
         }
-        return recentMetadata != null && recentMetadata.equals(family.metadata())
-                ? family.withMetadata(recentMetadata)
-                : family;
+        return recentMetadata != null && recentMetadata.equals(pushed) ? recentMetadata : pushed;
     }
 
     /** Returns a copy in which {@code key} has {@code held}. If the group had the name before, the type must be the same. */
@@ -236,14 +232,7 @@ public final class SharedFamily {
         }
         Holders same = next.get(position);
         next.set(position, same.with(same.byKey.with(key, held), same.byKey.get(key), held));
-        return new SharedFamily(
-                name,
-                help,
-                unit,
-                List.copyOf(next),
-                twins,
-                earlierCollisions,
-                held.family().metadata());
+        return new SharedFamily(name, help, unit, List.copyOf(next), twins, earlierCollisions, held.metadata());
     }
 
     /** Returns a copy without the entry of {@code key} with {@code type}. */

@@ -18,13 +18,18 @@ public final class Hash64 {
     private Hash64() {}
 
     public static long of(byte[] bytes) {
-        long hash = bytes.length * STEP;
-        int position = 0;
-        for (; position + Long.BYTES <= bytes.length; position += Long.BYTES) {
+        return of(bytes, 0, bytes.length);
+    }
+
+    /** Returns the hash of a part of an array. */
+    public static long of(byte[] bytes, int from, int to) {
+        long hash = (to - from) * STEP;
+        int position = from;
+        for (; position + Long.BYTES <= to; position += Long.BYTES) {
             hash = mix(hash, (long) LONGS.get(bytes, position));
         }
         long rest = 0;
-        for (; position < bytes.length; position++) {
+        for (; position < to; position++) {
             rest = (rest << 8) | (bytes[position] & 0xFF);
         }
         return mix(hash, rest);

@@ -28,6 +28,23 @@ public final class MetricCursor {
         this.bytes = bytes;
     }
 
+    /** Returns whether two equally long lists of metrics have the same labels. Each push asks this, so it creates no cursors. */
+    public static boolean haveSameLabels(byte[] a, byte[] b) {
+        int inA = 0;
+        int inB = 0;
+        while (inA < a.length) {
+            int labelsOfA = afterVarint(a, inA + 1);
+            int labelsOfB = afterVarint(b, inB + 1);
+            inA = labelsOfA + varintAt(a, inA + 1);
+            inB = labelsOfB + varintAt(b, inB + 1);
+            if (!Arrays.equals(
+                    a, labelsOfA, afterLabels(a, labelsOfA, inA), b, labelsOfB, afterLabels(b, labelsOfB, inB))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /** Moves to the next metric, before its first label. Returns false if there is none. */
     public boolean nextMetric() {
         if (metricEnd == bytes.length) {
@@ -42,12 +59,7 @@ public final class MetricCursor {
                     "a metric of " + size + " bytes at " + metricStart + " of " + bytes.length);
         }
         metricEnd = position + size;
-        while (position < metricEnd && bytes[position] == LABEL) {
-            position++;
-            int pair = readVarint();
-            position += pair;
-        }
-        valueStart = position;
+        valueStart = afterLabels(bytes, labelsStart, metricEnd);
         labelPosition = labelsStart;
         return true;
     }
@@ -156,13 +168,34 @@ public final class MetricCursor {
     }
 
     private int readVarint() {
+        int value = varintAt(bytes, position);
+        position = afterVarint(bytes, position);
+        return value;
+    }
+
+    private static int afterLabels(byte[] bytes, int labelsStart, int metricEnd) {
+        int at = labelsStart;
+        while (at < metricEnd && bytes[at] == LABEL) {
+            at = afterVarint(bytes, at + 1) + varintAt(bytes, at + 1);
+        }
+        return at;
+    }
+
+    private static int varintAt(byte[] bytes, int start) {
         int value = 0;
-        for (int shift = 0; ; shift += 7) {
-            byte next = bytes[position++];
-            value |= (next & 0x7F) << shift;
-            if (next >= 0) {
+        for (int at = start, shift = 0; ; at++, shift += 7) {
+            value |= (bytes[at] & 0x7F) << shift;
+            if (bytes[at] >= 0) {
                 return value;
             }
         }
+    }
+
+    private static int afterVarint(byte[] bytes, int start) {
+        int at = start;
+        while (bytes[at] < 0) {
+            at++;
+        }
+        return at + 1;
     }
 }

@@ -33,6 +33,11 @@ public final class MetricFamily {
         return new MetricFamily(metadata, metrics, count);
     }
 
+    /** Like {@link #ofCanonical(FamilyMetadata, byte[])}, for metrics whose number is known. */
+    public static MetricFamily ofCanonical(FamilyMetadata metadata, byte[] metrics, int metricCount) {
+        return new MetricFamily(metadata, metrics, metricCount);
+    }
+
     public FamilyMetadata metadata() {
         return metadata;
     }
@@ -73,12 +78,6 @@ public final class MetricFamily {
         return new MetricCursor(metrics);
     }
 
-    /** Returns the same family with an equal, shared instance of its metadata. */
-    @SuppressWarnings("ReferenceEquality") // the instance is what matters
-    public MetricFamily withMetadata(FamilyMetadata shared) {
-        return shared == metadata ? this : new MetricFamily(shared, metrics, metricCount);
-    }
-
     @Override
     public boolean equals(Object other) {
         return this == other
@@ -108,15 +107,35 @@ public final class MetricFamily {
         private int length;
         private int metricCount;
 
+        /** Metrics without labels of their own all have the list of the grouping labels, which is thus encoded once. */
+        private List<Label> lastLabels = List.of();
+
+        private byte[] encodedLabels = {};
+
         /**
          * Adds a metric.
          *
-         * @param labels all labels, sorted by name
+         * @param labels all labels, sorted by name; the list must not change afterwards
          * @param value the other fields of the {@code io.prometheus.client.Metric}
          */
+        @SuppressWarnings("ReferenceEquality") // the instance is what matters
         public Builder add(List<Label> labels, byte[] value) {
+            if (labels != lastLabels) {
+                encodedLabels = encode(labels);
+                lastLabels = labels;
+            }
+            int size = encodedLabels.length + value.length;
+            reserve(1 + varintSize(size) + size);
+            bytes[length] = METRIC;
+            length = writeVarint(size, bytes, length + 1);
+            length = write(value, bytes, write(encodedLabels, bytes, length));
+            metricCount++;
+            return this;
+        }
+
+        private static byte[] encode(List<Label> labels) {
             byte[][] strings = new byte[labels.size() * 2][];
-            int size = value.length;
+            int size = 0;
             for (int i = 0; i < labels.size(); i++) {
                 byte[] name = labels.get(i).name().getBytes(StandardCharsets.UTF_8);
                 byte[] text = labels.get(i).value().getBytes(StandardCharsets.UTF_8);
@@ -125,21 +144,17 @@ public final class MetricFamily {
                 int pair = pairSize(name, text);
                 size += 1 + varintSize(pair) + pair;
             }
-            reserve(1 + varintSize(size) + size);
-            bytes[length++] = METRIC;
-            writeVarint(size);
+            byte[] out = new byte[size];
+            int at = 0;
             for (int i = 0; i < strings.length; i += 2) {
-                bytes[length++] = LABEL;
-                writeVarint(pairSize(strings[i], strings[i + 1]));
-                bytes[length++] = LABEL_NAME;
-                writeBytes(strings[i]);
-                bytes[length++] = LABEL_VALUE;
-                writeBytes(strings[i + 1]);
+                out[at] = LABEL;
+                at = writeVarint(pairSize(strings[i], strings[i + 1]), out, at + 1);
+                out[at] = LABEL_NAME;
+                at = write(strings[i], out, writeVarint(strings[i].length, out, at + 1));
+                out[at] = LABEL_VALUE;
+                at = write(strings[i + 1], out, writeVarint(strings[i + 1].length, out, at + 1));
             }
-            System.arraycopy(value, 0, bytes, length, value.length);
-            length += value.length;
-            metricCount++;
-            return this;
+            return out;
         }
 
         /** Adds the current metric of a cursor as it is. */
@@ -152,27 +167,34 @@ public final class MetricFamily {
             return this;
         }
 
+        /** Returns the family, and begins a new one. */
         public MetricFamily build(FamilyMetadata metadata) {
-            return new MetricFamily(metadata, Arrays.copyOf(bytes, length), metricCount);
+            MetricFamily family = new MetricFamily(metadata, Arrays.copyOf(bytes, length), metricCount);
+            length = 0;
+            metricCount = 0;
+            return family;
         }
 
         private static int pairSize(byte[] name, byte[] value) {
             return 2 + varintSize(name.length) + name.length + varintSize(value.length) + value.length;
         }
 
-        private void writeBytes(byte[] string) {
-            writeVarint(string.length);
-            System.arraycopy(string, 0, bytes, length, string.length);
-            length += string.length;
+        /** Returns the position after the bytes. */
+        private static int write(byte[] part, byte[] out, int from) {
+            System.arraycopy(part, 0, out, from, part.length);
+            return from + part.length;
         }
 
-        private void writeVarint(int value) {
+        /** Returns the position after the number. */
+        private static int writeVarint(int value, byte[] out, int from) {
+            int at = from;
             int rest = value;
             while (rest >= 0x80) {
-                bytes[length++] = (byte) (rest | 0x80);
+                out[at++] = (byte) (rest | 0x80);
                 rest >>>= 7;
             }
-            bytes[length++] = (byte) rest;
+            out[at] = (byte) rest;
+            return at + 1;
         }
 
         private static int varintSize(int value) {

@@ -177,7 +177,7 @@ final class CommandCodec {
      */
     static Batch decode(LogEntryProto entry) throws IOException {
         StateMachineLogEntryProto data = entry.getStateMachineLogEntry();
-        return decode(entry.getIndex(), data.getLogData().asReadOnlyByteBuffer(), Optional.of(idOf(data)));
+        return decode(entry.getIndex(), ByteBuffer.wrap(data.getLogData().toByteArray()), Optional.of(idOf(data)));
     }
 
     static Batch decode(long index, ByteBuffer bytes) throws IOException {
@@ -251,7 +251,10 @@ final class CommandCodec {
 
     private static LogEntry parse(String name, ByteBuffer bytes) throws IOException {
         try {
-            return LogEntry.parseFrom(bytes);
+            // Without aliasing, the parser would copy each family. The commands keep nothing of these bytes.
+            CodedInputStream in = UnsafeByteOperations.unsafeWrap(bytes).newCodedInput();
+            in.enableAliasing(true);
+            return LogEntry.parser().parseFrom(in);
         } catch (InvalidProtocolBufferException e) {
             throw new IOException(name + " is damaged: " + e.getMessage(), e);
         }

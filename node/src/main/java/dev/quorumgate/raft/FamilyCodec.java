@@ -5,13 +5,12 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
+import dev.quorumgate.model.BytesCache;
 import dev.quorumgate.model.FamilyMetadata;
-import dev.quorumgate.model.Hash64;
 import dev.quorumgate.model.MetricFamily;
 import dev.quorumgate.model.MetricType;
 import dev.quorumgate.proto.log.Family;
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
@@ -24,7 +23,7 @@ final class FamilyCodec {
     private static final int CACHED_BYTES_MAX = 512;
     private static final int METRICS_TAG = Family.METRICS_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
     private static final AtomicReferenceArray<Header> byMetadata = new AtomicReferenceArray<>(SLOTS);
-    private static final AtomicReferenceArray<Header> byBytes = new AtomicReferenceArray<>(SLOTS);
+    private static final BytesCache<FamilyMetadata> byBytes = new BytesCache<>();
 
     /** The fields before the metrics, decoded and encoded. */
     @SuppressWarnings("ArrayRecordComponent") // never changed or compared
@@ -56,7 +55,11 @@ final class FamilyCodec {
                 .setType(metadata.type().number());
         metadata.help().ifPresent(fields::setHelp);
         metadata.unit().ifPresent(fields::setUnit);
-        return keep(byMetadata, slot, new Header(metadata, fields.build().toByteArray())).bytes;
+        byte[] header = fields.build().toByteArray();
+        if (header.length <= CACHED_BYTES_MAX) {
+            byMetadata.set(slot, new Header(metadata, header));
+        }
+        return header;
     }
 
     /**
@@ -65,7 +68,8 @@ final class FamilyCodec {
      * @throws IOException if it is damaged or has an unknown type
      */
     static MetricFamily decode(ByteString encoded) throws IOException {
-        CodedInputStream in = encoded.newCodedInput();
+        byte[] bytes = encoded.toByteArray();
+        CodedInputStream in = CodedInputStream.newInstance(bytes);
         int headerLength = 0;
         int tag = in.readTag();
         for (; tag != 0 && tag != METRICS_TAG; tag = in.readTag()) {
@@ -76,30 +80,22 @@ final class FamilyCodec {
         if (!in.isAtEnd()) {
             throw new IOException("it has a field after its metrics");
         }
-        return MetricFamily.ofCanonical(
-                metadata(encoded.substring(0, headerLength).toByteArray()), metrics);
+        return MetricFamily.ofCanonical(metadata(bytes, headerLength), metrics);
     }
 
-    private static FamilyMetadata metadata(byte[] header) throws IOException {
-        int slot = (int) Hash64.of(header) & (SLOTS - 1);
-        Header known = byBytes.get(slot);
-        if (known != null && Arrays.equals(known.bytes, header)) {
-            return known.metadata;
+    private static FamilyMetadata metadata(byte[] bytes, int headerLength) throws IOException {
+        FamilyMetadata known = byBytes.get(bytes, 0, headerLength);
+        if (known != null) {
+            return known;
         }
-        Family fields = Family.parseFrom(header);
+        Family fields = Family.parser().parseFrom(bytes, 0, headerLength);
         FamilyMetadata metadata = new FamilyMetadata(
                 fields.getName(),
                 MetricType.ofNumber(fields.getType())
                         .orElseThrow(() -> new IOException("it has the metric type " + fields.getType())),
                 fields.hasHelp() ? Optional.of(fields.getHelp()) : Optional.empty(),
                 fields.hasUnit() ? Optional.of(fields.getUnit()) : Optional.empty());
-        return keep(byBytes, slot, new Header(metadata, header)).metadata;
-    }
-
-    private static Header keep(AtomicReferenceArray<Header> cache, int slot, Header header) {
-        if (header.bytes.length <= CACHED_BYTES_MAX) {
-            cache.set(slot, header);
-        }
-        return header;
+        byBytes.put(bytes, 0, headerLength, metadata);
+        return metadata;
     }
 }

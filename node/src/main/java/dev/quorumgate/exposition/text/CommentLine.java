@@ -2,8 +2,12 @@ package dev.quorumgate.exposition.text;
 
 import dev.quorumgate.exposition.GoQuote;
 import dev.quorumgate.exposition.MalformedPushException;
+import dev.quorumgate.exposition.NameRules;
+import dev.quorumgate.model.BytesCache;
 import dev.quorumgate.model.MetricType;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,18 +17,45 @@ import org.jspecify.annotations.Nullable;
  * Pushgateway exposes it, and no scraper can read it.
  */
 public final class CommentLine {
+    /** These lines are most of a usual body, and the same in each push of a job. Their meaning depends on the rules for names. */
+    private static final Map<NameRules, BytesCache<Declaration>> KNOWN_LINES =
+            Map.of(NameRules.LEGACY, new BytesCache<>(), NameRules.UTF8, new BytesCache<>());
+
     private final TextScanner scanner;
     private final TextStrings strings;
     private final TextFamilies families;
+    private final BytesCache<Declaration> knownLines;
 
-    CommentLine(TextScanner scanner, TextStrings strings, TextFamilies families) {
+    /** What a valid line declares: a HELP text or a type. */
+    private record Declaration(
+            String name, @Nullable String help, @Nullable MetricType type) {}
+
+    CommentLine(TextScanner scanner, TextStrings strings, TextFamilies families, NameRules rules) {
         this.scanner = scanner;
         this.strings = strings;
         this.families = families;
+        this.knownLines = Objects.requireNonNull(KNOWN_LINES.get(rules));
     }
 
     /** Parses a line, or the part of it that has a meaning. */
     void read() throws MalformedPushException {
+        Declaration known = scanner.findLine(knownLines);
+        if (known == null || !apply(known)) {
+            parse();
+        }
+    }
+
+    /** Returns false if the line contradicts an earlier one. It is then parsed, so that the error has its column. */
+    private boolean apply(Declaration line) {
+        strings.expectMetricName(line.name);
+        TextFamilyBuilder family = families.of(line.name);
+        if (line.help != null && !family.hasHelp()) {
+            family.setHelp(line.help);
+        }
+        return line.type == null || declare(family, line.type);
+    }
+
+    private void parse() throws MalformedPushException {
         scanner.skip();
         boolean mayBeFreeText =
                 !scanner.atBlank(); // #TYPE is a comment for Prometheus, and a keyword for the Pushgateway
@@ -63,26 +94,29 @@ public final class CommentLine {
             }
             throw scanner.error("invalid metric name in comment", ErrorHints.PLAIN_NAMES);
         }
-        TextFamilyBuilder family = families.of(strings.metricName(nameToken));
+        String name = strings.metricName(nameToken);
+        TextFamilyBuilder family = families.of(name);
         scanner.skipBlanks();
         if (scanner.atLineEnd()) {
             return;
         }
         if (isHelp) {
-            readHelp(family);
+            readHelp(name, family);
         } else {
-            readType(family, mayBeFreeText);
+            readType(name, family, mayBeFreeText);
         }
     }
 
     /** The first one counts: shell loops repeat it before each sample, and some clients vary it. */
-    private void readHelp(TextFamilyBuilder family) throws MalformedPushException {
+    private void readHelp(String name, TextFamilyBuilder family) throws MalformedPushException {
         if (!family.hasHelp()) {
-            family.setHelp(strings.readHelp(family.name()));
+            String help = strings.readHelp(family.name());
+            family.setHelp(help);
+            scanner.keepLine(knownLines, new Declaration(name, help, null));
         }
     }
 
-    private void readType(TextFamilyBuilder family, boolean mayBeFreeText) throws MalformedPushException {
+    private void readType(String name, TextFamilyBuilder family, boolean mayBeFreeText) throws MalformedPushException {
         Token word = scanner.readRestOfLine();
         MetricType type = typeOf(word.text());
         if (type == null && mayBeFreeText) {
@@ -94,16 +128,25 @@ public final class CommentLine {
                     word,
                     scanner.hasWrittenLineFeed() ? ErrorHints.WRITTEN_LINE_FEED : ErrorHints.TYPES);
         }
-        if (family.isTypeLate(type) || (!family.hasSamples() && families.hasPartsOf(family.name(), type))) {
-            families.readAgain();
-        } else if (!family.mayBe(type)) {
+        if (!declare(family, type)) {
             throw scanner.error(
                     "second TYPE line for metric name " + GoQuote.quote(family.name())
                             + ", or TYPE reported after samples",
                     "it is " + family.type().word() + " in the lines above, and " + type.word() + " here");
-        } else {
-            family.declareType(type);
         }
+        scanner.keepLine(knownLines, new Declaration(name, null, type));
+    }
+
+    /** Returns false if the family has a type that contradicts this one. */
+    private boolean declare(TextFamilyBuilder family, MetricType type) {
+        if (family.isTypeLate(type) || (!family.hasSamples() && families.hasPartsOf(family.name(), type))) {
+            families.readAgain();
+        } else if (family.mayBe(type)) {
+            family.declareType(type);
+        } else {
+            return false;
+        }
+        return true;
     }
 
     private static @Nullable MetricType typeOf(@Nullable String word) {

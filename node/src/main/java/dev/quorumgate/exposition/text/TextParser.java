@@ -27,7 +27,7 @@ public final class TextParser {
         this.strings = new TextStrings(scanner, rules);
         this.families = new TextFamilies(scanner, types);
         this.series = new SeriesParser<>(scanner, strings, families);
-        this.comment = new CommentLine(scanner, strings, families);
+        this.comment = new CommentLine(scanner, strings, families, rules);
     }
 
     /**

@@ -2,8 +2,10 @@ package dev.quorumgate.exposition.text;
 
 import dev.quorumgate.exposition.MalformedPushException;
 import dev.quorumgate.exposition.NameRules;
+import dev.quorumgate.model.BytesCache;
 import dev.quorumgate.text.UnicodeText;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a text token by token, and creates errors with the line and column. A line ends with a line feed or with the body. Blanks and a
@@ -54,6 +56,16 @@ public final class TextScanner {
         }
         lineStart = position;
         return true;
+    }
+
+    /** The value that a cache has for the content of this line; null if there is none. */
+    <V> @Nullable V findLine(BytesCache<V> cache) {
+        return cache.get(body, lineStart, contentEnd);
+    }
+
+    /** Stores a value for the content of this line. */
+    <V> void keepLine(BytesCache<V> cache, V value) {
+        cache.put(body, lineStart, contentEnd, value);
     }
 
     /** Whether a line feed is written out in the line, as echo leaves it in some shells, and a further line would follow. */

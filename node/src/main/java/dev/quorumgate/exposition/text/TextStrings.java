@@ -86,6 +86,11 @@ public final class TextStrings {
         return name;
     }
 
+    /** Notes an allowed name that the next lines probably have. */
+    void expectMetricName(String name) {
+        lastMetricName = name;
+    }
+
     /** The token as label name. */
     public String labelName(Token token) throws MalformedPushException {
         String name = token.text();

@@ -265,6 +265,9 @@ class TextParserTest {
     @MethodSource("accepted")
     void acceptsWhatTheOriginalAccepts(String rule, String body, List<String> expected) throws Exception {
         assertThat(Shown.lines(parse(body, NameRules.LEGACY))).isEqualTo(expected);
+        assertThat(Shown.lines(parse(body, NameRules.LEGACY)))
+                .as("with cached comments")
+                .isEqualTo(expected);
     }
 
     static Stream<Arguments> refused() {
@@ -456,6 +459,30 @@ class TextParserTest {
     @MethodSource("acceptedInUtf8")
     void acceptsAnyUtf8Name(String name, String body, List<String> expected) throws Exception {
         assertThat(Shown.lines(parse(body, NameRules.UTF8))).isEqualTo(expected);
+    }
+
+    @Test
+    void aCachedCommentDoesNotAllowItsNameUnderOtherRules() throws Exception {
+        String body = "# TYPE \"cached.name\" gauge\n";
+        parse(body, NameRules.UTF8);
+
+        assertThatThrownBy(() -> parse(body, NameRules.LEGACY)).hasMessageContaining("invalid metric name");
+    }
+
+    @Test
+    void aCachedTypeThatContradictsAnotherIsRefusedWithItsColumn() throws Exception {
+        parse("# TYPE cached counter\n", NameRules.LEGACY);
+
+        assertThatThrownBy(() -> parse("# TYPE cached gauge\n# TYPE cached counter\n", NameRules.LEGACY))
+                .hasMessageContainingAll("second TYPE line", "line 2, column 22");
+    }
+
+    @Test
+    void aCachedHelpTextDoesNotReplaceTheFirstOne() throws Exception {
+        parse("# HELP cached second\n", NameRules.LEGACY);
+
+        assertThat(Shown.lines(parse("# HELP cached first\n# HELP cached second\ncached 1\n", NameRules.LEGACY)))
+                .contains("help cached: first");
     }
 
     static Stream<Arguments> refusedInUtf8() {
