@@ -16,7 +16,7 @@ final class Linger {
     static final Duration WAIT_MAX = Duration.ofMillis(10);
 
     /** A batch with this number of commands is worth an entry of its own, and does not wait for more. */
-    static final int ENOUGH_COMMANDS = 32;
+    static final int ENOUGH_COMMANDS = 24;
 
     private final long nanosEach;
     private final LongSupplier nanoTime;
