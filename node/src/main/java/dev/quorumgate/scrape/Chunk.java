@@ -48,10 +48,10 @@ final class Chunk {
         return take();
     }
 
-    /** Returns the form for gzip. */
-    synchronized Piece piece(Deflater deflater) {
-        if (piece == null) {
-            piece = Piece.of(take(), length, deflater);
+    /** Returns the form for gzip that can follow these bytes. It is compressed again if they have changed. */
+    synchronized Piece piece(byte[] context, Deflater deflater) {
+        if (piece == null || !piece.canFollow(context)) {
+            piece = Piece.of(take(), length, context, deflater);
         }
         return piece;
     }

@@ -24,6 +24,7 @@ final class GzipSink implements Sink {
     private final OutputStream out;
     private final Deflater deflater = Piece.newDeflater();
     private final ByteBuilder collected = new ByteBuilder(8 << 10);
+    private byte[] context = Piece.NO_CONTEXT;
     private int crc;
     private long plainLength;
 
@@ -45,7 +46,7 @@ final class GzipSink implements Sink {
             flushIfLarge();
         } else {
             flush();
-            write(chunk.piece(deflater));
+            write(chunk.piece(context, deflater));
         }
     }
 
@@ -69,13 +70,15 @@ final class GzipSink implements Sink {
 
     private void flush() throws IOException {
         if (collected.length() > 0) {
-            write(Piece.of(collected.array(), collected.length(), deflater));
+            write(Piece.of(collected.array(), collected.length(), context, deflater));
+            context = Piece.NO_CONTEXT; // it may have values of the node, which differ in each scrape
             collected.clear();
         }
     }
 
     private void write(Piece piece) throws IOException {
         out.write(piece.compressed());
+        context = piece.ending();
         crc = piece.crcAfter(crc);
         plainLength += piece.plainLength();
     }

@@ -25,7 +25,7 @@ class ChunkTest {
 
     @Test
     void dropsCompressedTextUntilAScraperReadsIt() {
-        chunk.piece(deflater);
+        chunk.piece(Piece.NO_CONTEXT, deflater);
         assertThat(renderings).hasValue(0);
 
         assertThat(chunk.plain()).isEqualTo(TEXT).isSameAs(chunk.plain());
@@ -33,9 +33,17 @@ class ChunkTest {
     }
 
     @Test
+    void compressesAgainOnlyIfTheBytesBeforeItHaveChanged() {
+        Piece first = chunk.piece(new byte[] {'a'}, deflater);
+
+        assertThat(chunk.piece(new byte[] {'a'}, deflater)).isSameAs(first);
+        assertThat(chunk.piece(new byte[] {'b'}, deflater)).isNotSameAs(first);
+    }
+
+    @Test
     void keepsTextThatAScraperHasRead() {
         chunk.plain();
-        chunk.piece(deflater);
+        chunk.piece(Piece.NO_CONTEXT, deflater);
 
         assertThat(chunk.plain()).isSameAs(TEXT);
     }

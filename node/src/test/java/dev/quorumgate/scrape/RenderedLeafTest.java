@@ -50,7 +50,7 @@ class RenderedLeafTest {
     private static Object compressed(RenderedLeaf leaf) {
         Deflater deflater = Piece.newDeflater();
         try {
-            return leaf.text(TextDialect.PROMETHEUS, new ByteBuilder(16)).piece(deflater);
+            return leaf.text(TextDialect.PROMETHEUS, new ByteBuilder(16)).piece(Piece.NO_CONTEXT, deflater);
         } finally {
             deflater.end();
         }

@@ -37,6 +37,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -248,6 +249,33 @@ class ScrapeTest {
             assertThat(samplesIn(written(new Scrape(groups, own, PROTOBUF), Compression.IDENTITY)))
                     .isEqualTo(linesWithout("#", utf8(plain)).size());
         }
+    }
+
+    @Test
+    void keptGzipPiecesStayValidWhenTheLeafBeforeThemChanges() throws IOException {
+        int count = 200;
+        IntStream.range(0, count).forEach(i -> push(TestPushes.key("job" + i), gauge("m", 7)));
+        for (int i = 0; i < count; i++) {
+            push(TestPushes.key("job" + i), gauge("m", i * i));
+
+            assertThat(gunzipped(written(new Scrape(groups, List.of(), TEXT), Compression.GZIP)))
+                    .isEqualTo(written(new Scrape(groups, List.of(), TEXT), Compression.IDENTITY));
+        }
+    }
+
+    @Test
+    void gzipFromPiecesIsNearlyAsSmallAsOneStream() throws IOException {
+        Random random = new Random(1);
+        for (int i = 0; i < 2000; i++) {
+            push(TestPushes.key("batch", "instance", "host-" + i), gauge("batch_records_read", random.nextInt()));
+        }
+        ByteArrayOutputStream oneStream = new ByteArrayOutputStream();
+        try (GZIPOutputStream out = new GZIPOutputStream(oneStream)) {
+            new Scrape(groups, List.of(), TEXT).write(Compression.IDENTITY, out);
+        }
+
+        assertThat(written(new Scrape(groups, List.of(), TEXT), Compression.GZIP).length / (double) oneStream.size())
+                .isLessThan(1.08);
     }
 
     @Test
