@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks the free space on the disk of the data folder several times a second, and acts before it is full. First it shortens
+ * Checks the free space on the disk of the data folder, several times a second if it is scarce, and acts before it is full. First it shortens
  * the log, then it raises {@link Alarm.Kind#NOSPACE}, and finally it stops the node cleanly. It does not stop the node while
  * pushes are refused anyway: little is written then, and another stopped node might cost the majority.
  */
@@ -27,6 +27,10 @@ public final class DiskWatch implements Closeable {
 
     private static final long LOOK_MILLIS = 250;
 
+    /** The period while this many bytes are free beyond the reserves, which nothing fills in so short a time. */
+    private static final long RELAXED_MILLIS = 1000;
+
+    private static final long PLENTY_BYTES = 4L << 30;
     private static final String REMEDY = "free some space, give it a larger disk, or set a smaller --storage.reserve";
 
     /**
@@ -99,7 +103,7 @@ public final class DiskWatch implements Closeable {
         Map<Path, FileStore> disks = disks(storage);
         DiskWatch watch = new DiskWatch(() -> tightest(disks, reserveBytes), self, board, owner);
         watch.look();
-        watch.thread.every(LOOK_MILLIS, watch::look);
+        watch.thread.every(watch::periodMillis, watch::look);
         return watch;
     }
 
@@ -151,6 +155,12 @@ public final class DiskWatch implements Closeable {
         shortenLog(now);
         watchReserve(now);
         watchFloor(now);
+    }
+
+    /** The time until the next check. Most nodes have plenty of space, and should be idle without requests. */
+    long periodMillis() {
+        boolean hasPlenty = latest.disk.freeBytes() - 3 * latest.disk.reserveBytes() >= PLENTY_BYTES;
+        return hasPlenty && !isBlind && !board.has(Alarm.Kind.NOSPACE, self) ? RELAXED_MILLIS : LOOK_MILLIS;
     }
 
     private void shortenLog(Room room) {

@@ -7,7 +7,7 @@ import java.io.Closeable;
 import java.util.function.LongSupplier;
 
 /**
- * Checks the heap several times a second, and raises {@link Alarm.Kind#NOMEMORY} before this node would run out of memory
+ * Checks the heap, several times a second if it is scarce, and raises {@link Alarm.Kind#NOMEMORY} before this node would run out of memory
  * because of too many groups. All members hold all groups in memory.
  *
  * <p>An ordinary garbage collection leaves old garbage, and requests need much memory for a moment. So there are two full
@@ -16,6 +16,11 @@ import java.util.function.LongSupplier;
  */
 public final class HeapWatch implements Closeable {
     private static final long LOOK_MILLIS = 250;
+
+    /** The period while the heap is this far from being full, which pushes cannot fill in so short a time. */
+    private static final long RELAXED_MILLIS = 1000;
+
+    private static final long PLENTY_BYTES = 256L << 20;
     /** The rest of the heap is for requests, and for log entries that are being replicated. */
     private static final double FULL = 0.8;
 
@@ -60,7 +65,7 @@ public final class HeapWatch implements Closeable {
     public static HeapWatch start(String self, AlarmBoard board) {
         HeapGauge heap = HeapGauge.ofThisProcess();
         HeapWatch watch = new HeapWatch(heap::usedBytes, heap.maxBytes(), System::gc, self, board);
-        watch.thread.every(LOOK_MILLIS, watch::look);
+        watch.thread.every(watch::periodMillis, watch::look);
         return watch;
     }
 
@@ -72,6 +77,11 @@ public final class HeapWatch implements Closeable {
     @Override
     public void close() {
         thread.close();
+    }
+
+    /** The time until the next check. */
+    long periodMillis() {
+        return FULL * maxBytes - usedBytes.getAsLong() >= PLENTY_BYTES ? RELAXED_MILLIS : LOOK_MILLIS;
     }
 
     void look() {

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,9 +51,19 @@ public final class OwnerThread implements Closeable {
         }
     }
 
-    /** Runs {@code action} repeatedly, with a pause before each time, until {@link #close}. */
+    /** Runs {@code action} about once in each period, until {@link #close}. */
     public void every(long millis, Runnable action) {
-        later(millis, () -> {
+        every(() -> millis, action);
+    }
+
+    /**
+     * As above, with a period that is asked for after each run. Runs begin at multiples of the period, so that the timers of all threads
+     * wake an idle processor together.
+     */
+    public void every(LongSupplier millis, Runnable action) {
+        long period = TimeUnit.MILLISECONDS.toNanos(millis.getAsLong());
+        long delay = period - Math.floorMod(System.nanoTime(), period);
+        later(Duration.ofNanos(delay < period / 2 ? delay + period : delay), () -> {
             guarded(action);
             every(millis, action);
         });

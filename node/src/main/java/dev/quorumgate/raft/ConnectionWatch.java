@@ -75,7 +75,12 @@ final class ConnectionWatch {
         this.thread = thread;
     }
 
-    /** Called a few times a second, on that thread. */
+    /** The time until the next {@link #look}: short only while a member is silent or unreachable. */
+    long periodMillis() {
+        return suspects.isEmpty() ? PAUSE.toMillis() : PAUSE.toMillis() / 4;
+    }
+
+    /** Called on that thread. */
     void look() {
         Map<Member, Boolean> now = others.get();
         now.forEach(this::look);

@@ -28,9 +28,6 @@ final class RunningRaft implements Closeable {
     /** Enough for several elections on ordinary networks. */
     private static final long QUICK_START_MILLIS = 1500;
 
-    /** The interval between two checks of silent members. */
-    private static final long LOOK_MILLIS = 250;
-
     private static final Logger logger = LoggerFactory.getLogger(RunningRaft.class);
 
     private final ClientId clientId = ClientId.randomId();
@@ -84,7 +81,7 @@ final class RunningRaft implements Closeable {
                 division::reconnect,
                 System::nanoTime,
                 connections::run);
-        connections.every(LOOK_MILLIS, watch::look);
+        connections.every(watch::periodMillis, watch::look);
         connections.later(QUICK_START_MILLIS, () -> RatisProperties.endQuickStart(server.getProperties(), settings));
         removal.begin(division);
     }

@@ -130,6 +130,19 @@ class DiskWatchTest {
                 .hasMessageEndingWith("then start this node again");
     }
 
+    @Test
+    void checksLessOftenOnlyWhileThereIsPlentyOfSpace() {
+        look(100L << 30, 1);
+        assertThat(watch.periodMillis()).isEqualTo(1000);
+
+        look(4L << 30, 1);
+        assertThat(watch.periodMillis()).isEqualTo(250);
+
+        look(RESERVE - 1, 1);
+        look(100L << 30, 1);
+        assertThat(watch.periodMillis()).as("until the alarm is cleared").isEqualTo(250);
+    }
+
     private void look(long freeBytes, int times) {
         free = freeBytes;
         for (int i = 0; i < times; i++) {

@@ -51,6 +51,16 @@ class HeapWatchTest {
         assertThat(isRaised()).isTrue();
     }
 
+    @Test
+    void checksLessOftenOnlyWhileMuchOfTheHeapIsFree() {
+        HeapWatch large = new HeapWatch(() -> used, 1000L << 20, this::collect, "n1", board);
+        used = 500L << 20;
+        assertThat(large.periodMillis()).isEqualTo(1000);
+
+        used = 600L << 20;
+        assertThat(large.periodMillis()).isEqualTo(250);
+    }
+
     /** A large request may take half of the heap for a moment. */
     @Test
     void aSingleRequestRaisesNoAlarm() {

@@ -45,6 +45,16 @@ class ConnectionWatchTest {
         assertThat(renewed).containsExactly(MEMBER.id());
     }
 
+    @Test
+    void checksMoreOftenWhileAMemberIsSilent() {
+        look(Duration.ZERO);
+        assertThat(watch.periodMillis()).isEqualTo(250);
+
+        isSilent = false;
+        look(Duration.ofSeconds(1));
+        assertThat(watch.periodMillis()).isEqualTo(1000);
+    }
+
     /** The leader was the first to get through, and the connections to the others are as dead. */
     @Test
     void remembersUnreachableMembersAcrossElections() {
