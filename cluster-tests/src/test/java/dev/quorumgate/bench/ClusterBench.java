@@ -12,7 +12,7 @@ import java.util.List;
 final class ClusterBench {
     private static final Duration SLOW_SYNC = Duration.ofMillis(2);
     private static final double COLD_SECONDS = 10;
-    private static final double WARM_UP_SECONDS = 130;
+    private static final double WARM_UP_SECONDS = 90;
     private static final String OURS = "3 nodes";
 
     private final Plan plan;
@@ -39,7 +39,20 @@ final class ClusterBench {
         try (TestRun run = new TestRun(Path.of("bench/three-slow"))) {
             cold("slow disk, ", OURS, QuorumgateSubject.start(run, 3, slowDisk));
         }
+        shareOfWarmRate("");
+        shareOfWarmRate("slow disk, ");
         return table;
+    }
+
+    private void shareOfWarmRate(String condition) {
+        for (String column : table.columns()) {
+            table.add(
+                    "%sfirst %.0f s, %% of the warm rate".formatted(condition, plan.seconds(COLD_SECONDS)),
+                    column,
+                    100
+                            * table.median(coldRow(condition), column)
+                            / table.median("pushes/s, " + condition + "warm", column));
+        }
     }
 
     /** Returns the nodes, which are warm by then. */
@@ -67,9 +80,11 @@ final class ClusterBench {
 
     private void cold(String condition, String column, Subject subject) throws IOException, InterruptedException {
         table.add(
-                "pushes/s, %sfirst %.0f s".formatted(condition, plan.seconds(COLD_SECONDS)),
-                column,
-                plan.saturate(subject, COLD_SECONDS).perSecond());
+                coldRow(condition), column, plan.saturate(subject, COLD_SECONDS).perSecond());
+    }
+
+    private String coldRow(String condition) {
+        return "pushes/s, %sfirst %.0f s".formatted(condition, plan.seconds(COLD_SECONDS));
     }
 
     private void killLeaders(QuorumgateSubject nodes) throws IOException, InterruptedException {

@@ -5,12 +5,13 @@ import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Measures one node with more and more groups of 12 series. */
+/** Measures three single nodes, with few, more and many groups of 12 series. They take pushes in turn. */
 record GrowthBench(Plan plan, Table table, QuorumgateSubject node, int groups) {
-    private static final double ROUND_SECONDS = 5;
+    private static final double ROUND_SECONDS = 4;
 
     /** An idle node returns unused heap within this time. */
     private static final double SHRINK_SECONDS = 130;
@@ -19,25 +20,46 @@ record GrowthBench(Plan plan, Table table, QuorumgateSubject node, int groups) {
         List<Integer> sizes = List.of(plan.groups(1_000), plan.groups(10_000), plan.groups(100_000));
         Table table = new Table(
                 column(sizes.get(0)), sizes.stream().map(GrowthBench::column).toArray(String[]::new));
-        try (TestRun run = new TestRun(Path.of("bench/growth"))) {
-            QuorumgateSubject node = QuorumgateSubject.start(run, 1, List.of());
-            plan.saturate(node, NodeBench.WARM_UP_SECONDS);
-            for (int groups : sizes) {
-                new GrowthBench(plan, table, node, groups).measure();
+        try (TestRun few = new TestRun(Path.of("bench/few"));
+                TestRun more = new TestRun(Path.of("bench/more"));
+                TestRun many = new TestRun(Path.of("bench/many"))) {
+            List<GrowthBench> all = new ArrayList<>();
+            for (TestRun run : List.of(few, more, many)) {
+                GrowthBench bench =
+                        new GrowthBench(plan, table, QuorumgateSubject.start(run, 1, List.of()), sizes.get(all.size()));
+                bench.fillAndWarmUp();
+                all.add(bench);
             }
-            new GrowthBench(plan, table, node, sizes.get(sizes.size() - 1)).restAndRestart();
+            for (int round = 0; round < 2 * plan.rounds(); round++) {
+                for (GrowthBench bench : all) {
+                    bench.measurePushes();
+                }
+            }
+            for (GrowthBench bench : all) {
+                bench.measureScrapes();
+            }
+            TimeUnit.SECONDS.sleep((long) plan.seconds(SHRINK_SECONDS));
+            for (GrowthBench bench : all) {
+                bench.measureIdleAndRestart();
+            }
         }
         return table;
     }
 
-    private void measure() throws IOException, InterruptedException {
+    private void fillAndWarmUp() throws IOException, InterruptedException {
         PushLoad load = new PushLoad(node, groups);
         load.fill(Plan.CLIENTS);
-        for (int round = 0; round < plan.rounds(); round++) {
-            PushLoad.Result result = load.run(Plan.CLIENTS, plan.seconds(ROUND_SECONDS));
-            add("pushes/s", result.perSecond());
-            add("CPU for a push, µs", result.cpuMicros());
-        }
+        load.run(Plan.CLIENTS, plan.seconds(NodeBench.WARM_UP_SECONDS));
+    }
+
+    private void measurePushes() throws IOException, InterruptedException {
+        PushLoad.Result result = new PushLoad(node, groups).run(Plan.CLIENTS, plan.seconds(ROUND_SECONDS));
+        add("pushes/s", result.perSecond());
+        add("CPU for a push, µs", result.cpuMicros());
+    }
+
+    private void measureScrapes() throws IOException, InterruptedException {
+        PushLoad load = new PushLoad(node, groups);
         add("push p50, one client, ms", load.run(1, plan.seconds(ROUND_SECONDS)).p50Millis());
         ScrapeLoad scrapes = new ScrapeLoad(node);
         add("gzip scrape, all groups changed, ms", scrapes.gzip() * 1e3);
@@ -51,8 +73,7 @@ record GrowthBench(Plan plan, Table table, QuorumgateSubject node, int groups) {
         add("memory after the load, MiB", ProcessFigures.residentMib(node.pids().get(0)));
     }
 
-    private void restAndRestart() throws IOException, InterruptedException {
-        TimeUnit.SECONDS.sleep((long) plan.seconds(SHRINK_SECONDS));
+    private void measureIdleAndRestart() throws IOException, InterruptedException {
         add("memory when idle, MiB", ProcessFigures.residentMib(node.pids().get(0)));
         // Only now, because the node then keeps the text, which it does not for Prometheus.
         ScrapeLoad scrapes = new ScrapeLoad(node);

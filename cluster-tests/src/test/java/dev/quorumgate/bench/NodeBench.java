@@ -50,7 +50,7 @@ final class NodeBench {
         try (TestRun ours = new TestRun(Path.of("bench/this"));
                 TestRun other = new TestRun(Path.of("bench/other"))) {
             Pair pair = new Pair(
-                    new Plan(4 * plan.rounds(), plan.scale()),
+                    new Plan(3 * plan.rounds(), plan.scale()),
                     table,
                     QuorumgateSubject.startOf(ours, Build.root()),
                     QuorumgateSubject.startOf(other, checkout));

@@ -6,7 +6,14 @@ import java.util.concurrent.TimeUnit;
 
 /** Two subjects that are measured in turn, so that other work on the machine affects both. */
 record Pair(Plan plan, Table table, Subject ours, Subject reference) {
-    private static final double ROUND_SECONDS = 4;
+    private static final double ROUND_SECONDS = 1.5;
+
+    /** The speed of a shared machine varies within seconds, so there are many short rounds. */
+    private static final int ROUNDS_FACTOR = 3;
+
+    /** After a load, a node still compiles, and writes its store. */
+    private static final double SETTLE_SECONDS = 10;
+
     private static final double IDLE_SECONDS = 15;
 
     List<Subject> both() {
@@ -19,7 +26,7 @@ record Pair(Plan plan, Table table, Subject ours, Subject reference) {
 
     /** Measures the rate and the processor time of pushes. */
     void pushes(String condition) throws IOException, InterruptedException {
-        for (int round = 0; round < plan.rounds(); round++) {
+        for (int round = 0; round < ROUNDS_FACTOR * plan.rounds(); round++) {
             for (Subject subject : both()) {
                 PushLoad.Result result = plan.saturate(subject, ROUND_SECONDS);
                 add("pushes/s, " + condition, subject, result.perSecond());
@@ -30,6 +37,7 @@ record Pair(Plan plan, Table table, Subject ours, Subject reference) {
 
     /** Measures the processor time without requests. */
     void idle() throws IOException, InterruptedException {
+        TimeUnit.MILLISECONDS.sleep((long) (plan.seconds(SETTLE_SECONDS) * 1e3));
         double seconds = plan.seconds(IDLE_SECONDS);
         double[] before = {ours.cpuSeconds(), reference.cpuSeconds()};
         TimeUnit.MILLISECONDS.sleep((long) (seconds * 1e3));

@@ -10,12 +10,16 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.HdrHistogram.Histogram;
 
 /** Pushes of ten families of one series each, with changing values, from some clients to some nodes. */
 final class PushLoad {
     private static final int FAMILIES = 10;
     private static final long LATENCY_MICROS_MAX = TimeUnit.MINUTES.toMicros(10);
+
+    /** Each run has other seeds, or all of them would push to the same few of many groups. */
+    private static final AtomicLong SEEDS = new AtomicLong(1000);
 
     private final Subject subject;
     private final int groups;
@@ -74,6 +78,12 @@ final class PushLoad {
         ExecutorService threads = Executors.newFixedThreadPool(clients);
         List<Future<?>> all = new ArrayList<>();
         Histogram latencies = new Histogram(LATENCY_MICROS_MAX, 3);
+        // Before the clock starts: 64 handshakes of TLS would take a large part of a short round.
+        List<RawHttp> connections = new ArrayList<>();
+        for (int client = 0; client < clients; client++) {
+            connections.add(subject.connect(client));
+        }
+        long seed = SEEDS.addAndGet(clients);
         double cpuBefore = subject.cpuSeconds();
         long begun = System.nanoTime();
         long end = begun + (long) (seconds * 1e9);
@@ -81,9 +91,8 @@ final class PushLoad {
             int number = client;
             all.add(threads.submit(() -> {
                 Histogram own = new Histogram(LATENCY_MICROS_MAX, 3);
-
-                Random random = new Random(number + 1000);
-                try (RawHttp http = subject.connect(number)) {
+                Random random = new Random(seed + number);
+                try (RawHttp http = connections.get(number)) {
                     long next = begun + (long) (pauseSeconds * 1e9 * number / clients);
                     while (System.nanoTime() < end) {
                         if (pauseSeconds > 0) {

@@ -9,6 +9,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import javax.net.SocketFactory;
+import javax.net.ssl.SSLSocket;
 
 /** One kept-alive connection, with as little work as can be: the load comes from the same cores as what it measures. */
 final class RawHttp implements Closeable {
@@ -23,6 +24,9 @@ final class RawHttp implements Closeable {
         socket.setTcpNoDelay(true);
         socket.setSoTimeout(TIMEOUT_MILLIS);
         socket.connect(address, TIMEOUT_MILLIS);
+        if (socket instanceof SSLSocket tls) {
+            tls.startHandshake();
+        }
         in = new BufferedInputStream(socket.getInputStream(), 64 << 10);
     }
 
