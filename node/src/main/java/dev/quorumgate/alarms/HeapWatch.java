@@ -85,7 +85,7 @@ public final class HeapWatch implements Closeable {
     }
 
     void look() {
-        looksSinceCollection++;
+        looksSinceCollection = Math.min(PAUSE_MAX, looksSinceCollection + (int) (periodMillis() / LOOK_MILLIS));
         long used = usedBytes.getAsLong();
         if (board.has(Alarm.Kind.NOMEMORY, self)) {
             lookForRoom(used);

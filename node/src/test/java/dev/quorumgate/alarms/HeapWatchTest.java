@@ -61,6 +61,20 @@ class HeapWatchTest {
         assertThat(large.periodMillis()).isEqualTo(250);
     }
 
+    @Test
+    void waitsHalfAMinuteBetweenCollectionsAlsoWithFewerChecks() {
+        HeapWatch large = new HeapWatch(() -> used + garbage, 1000L << 20, this::collect, "n1", board);
+        garbage = 850L << 20;
+        large.look();
+        for (int second = 0; second < 30; second++) {
+            large.look();
+        }
+        garbage = 850L << 20;
+        large.look();
+
+        assertThat(collections).isEqualTo(2);
+    }
+
     /** A large request may take half of the heap for a moment. */
     @Test
     void aSingleRequestRaisesNoAlarm() {

@@ -31,6 +31,8 @@ final class PushShortcut extends Handler.Wrapper {
         if (!writes || !request.getHttpURI().getPath().startsWith(path)) {
             return super.handle(request, response, callback);
         }
+        // A push that waits for the log is not idle, and ends in time by itself. A body that stalls still times out.
+        request.addIdleTimeoutListener(timeout -> false);
         DirectExchange exchange = new DirectExchange(request, response, pool, ErrorFormat.PLAIN_TEXT);
         Futures.whenDone(router.route(exchange), (done, failure) -> {
             if (failure == null) {
