@@ -128,7 +128,7 @@ final class NodeAlarms implements PeerNotifications, Closeable {
                 DiskWatch.start(
                         self.name(), config.storage(), config.storageReserveBytes(), board, ownerOf(node, faults)));
         disk = Optional.of(watch);
-        heap = Optional.of(watches.opened("heap watch", HeapWatch.start(self.name(), board)));
+        heap = Optional.of(watches.opened("heap watch", HeapWatch.start(self.name(), board, this::askMembers)));
         syncs = Optional.of(watches.opened("sync watch", SyncWatch.start(node::figures, self.name(), board)));
         round = Optional.of(watches.opened(
                 "leader's round",

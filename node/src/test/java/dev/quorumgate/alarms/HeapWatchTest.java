@@ -12,7 +12,9 @@ class HeapWatchTest {
     private long used;
     private long garbage;
     private int collections;
-    private final HeapWatch watch = new HeapWatch(() -> used + garbage, 100, this::collect, "n1", board);
+    private int alarms;
+    private final HeapWatch watch =
+            new HeapWatch(() -> used + garbage, 100, this::collect, () -> alarms++, "n1", board);
 
     @Test
     void isRaisedWhenTwoCollectionsFreeNothing() {
@@ -23,6 +25,7 @@ class HeapWatchTest {
         look(1);
 
         assertThat(isRaised()).isTrue();
+        assertThat(alarms).isOne();
         assertThat(watch.hasRoom()).isFalse();
         assertThat(collections).isEqualTo(2);
     }
@@ -53,7 +56,7 @@ class HeapWatchTest {
 
     @Test
     void checksLessOftenOnlyWhileMuchOfTheHeapIsFree() {
-        HeapWatch large = new HeapWatch(() -> used, 1000L << 20, this::collect, "n1", board);
+        HeapWatch large = new HeapWatch(() -> used, 1000L << 20, this::collect, () -> alarms++, "n1", board);
         used = 500L << 20;
         assertThat(large.periodMillis()).isEqualTo(1000);
 
@@ -63,7 +66,7 @@ class HeapWatchTest {
 
     @Test
     void waitsHalfAMinuteBetweenCollectionsAlsoWithFewerChecks() {
-        HeapWatch large = new HeapWatch(() -> used + garbage, 1000L << 20, this::collect, "n1", board);
+        HeapWatch large = new HeapWatch(() -> used + garbage, 1000L << 20, this::collect, () -> alarms++, "n1", board);
         garbage = 850L << 20;
         large.look();
         for (int second = 0; second < 30; second++) {
