@@ -53,7 +53,7 @@ public final class OlderBuild implements Program {
         Folders.delete(folder);
         Folders.create(folder);
         String line = "set -o pipefail; git -C \"$1\" archive \"$2\" | tar -x -C \"$3\""
-                + " && mvn -B -o -q -f \"$3/pom.xml\" -Dmaven.test.skip=true -Dspotless.skip -pl proto,node package";
+                + " && mvn -B -q -f \"$3/pom.xml\" -Dmaven.test.skip=true -Dspotless.skip -pl proto,node package";
         return Shell.run(List.of("bash", "-c", line, "build", root, revision, folder.toString()), BUILDING_MAX);
     }
 
