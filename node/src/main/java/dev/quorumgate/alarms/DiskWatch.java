@@ -27,7 +27,7 @@ public final class DiskWatch implements Closeable {
 
     private static final long LOOK_MILLIS = 250;
 
-    /** The period while this many bytes are free beyond the reserves, which nothing fills in so short a time. */
+    /** The period while {@link #PLENTY_BYTES} are free beyond three reserves. */
     private static final long RELAXED_MILLIS = 1000;
 
     private static final long PLENTY_BYTES = 4L << 30;

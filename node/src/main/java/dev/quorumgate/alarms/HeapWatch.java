@@ -17,7 +17,7 @@ import java.util.function.LongSupplier;
 public final class HeapWatch implements Closeable {
     private static final long LOOK_MILLIS = 250;
 
-    /** The period while the heap is this far from being full, which pushes cannot fill in so short a time. */
+    /** The period while the heap is at least {@link #PLENTY_BYTES} below the alarm threshold. */
     private static final long RELAXED_MILLIS = 1000;
 
     private static final long PLENTY_BYTES = 256L << 20;

@@ -16,10 +16,8 @@ import java.util.Map;
  * histograms, because they are exposed in the same way.
  */
 final class NameClashes {
-    private static final String COUNT = "_count";
-    private static final String SUM = "_sum";
     private static final String BUCKET = "_bucket";
-    private static final List<String> SUFFIXES = List.of(COUNT, SUM, BUCKET);
+    private static final List<String> SUFFIXES = List.of("_count", "_sum", BUCKET);
 
     private NameClashes() {}
 
@@ -90,7 +88,12 @@ final class NameClashes {
     }
 
     private static boolean hasSuffix(String name) {
-        return name.endsWith(COUNT) || name.endsWith(SUM) || name.endsWith(BUCKET);
+        for (String suffix : SUFFIXES) {
+            if (name.endsWith(suffix)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static boolean exposes(MetricType type, String suffix) {

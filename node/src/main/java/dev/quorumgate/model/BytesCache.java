@@ -5,8 +5,8 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps what was decoded from short byte sequences, because jobs push the same names and HELP texts again and again. A new sequence
- * displaces one other, so the cache never takes more than about two megabytes. Calls may overlap.
+ * Caches the decoded values of short byte sequences, because jobs push the same names and HELP texts repeatedly. A new entry
+ * replaces the one in its slot, so the cache never takes more than about two megabytes. Calls may overlap.
  */
 public final class BytesCache<V> {
     private static final int SLOTS = 2048;

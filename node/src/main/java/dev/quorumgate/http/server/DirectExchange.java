@@ -15,8 +15,8 @@ final class DirectExchange extends Exchange {
     private ByteBuffer body = BufferUtil.EMPTY_BUFFER;
     private @Nullable CompletableFuture<Void> sent;
 
-    DirectExchange(Request request, Response response, Executor pool, ErrorFormat errors) {
-        super(request, response, pool, errors);
+    DirectExchange(Request request, Response response, Executor pool) {
+        super(request, response, pool, ErrorFormat.PLAIN_TEXT);
     }
 
     @Override

@@ -33,7 +33,7 @@ final class PushShortcut extends Handler.Wrapper {
         }
         // A push that waits for the log is not idle, and ends in time by itself. A body that stalls still times out.
         request.addIdleTimeoutListener(timeout -> false);
-        DirectExchange exchange = new DirectExchange(request, response, pool, ErrorFormat.PLAIN_TEXT);
+        DirectExchange exchange = new DirectExchange(request, response, pool);
         Futures.whenDone(router.route(exchange), (done, failure) -> {
             if (failure == null) {
                 exchange.end(callback);
