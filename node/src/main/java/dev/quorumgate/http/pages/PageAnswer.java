@@ -51,7 +51,7 @@ final class PageAnswer {
         exchange.setHeader("Vary", "Accept-Encoding");
         if (body.length < COMPRESSED_MIN
                 || AcceptEncoding.preferred(exchange.header("Accept-Encoding")) != Compression.GZIP) {
-            Answer.body(exchange, status, body);
+            exchange.respond(status, body);
             return;
         }
         ByteArrayOutputStream compressed = new ByteArrayOutputStream(body.length / 4);
@@ -59,7 +59,7 @@ final class PageAnswer {
             out.write(body);
         }
         exchange.setHeader("Content-Encoding", "gzip");
-        Answer.body(exchange, status, compressed.toByteArray());
+        exchange.respond(status, compressed.toByteArray());
     }
 
     /**
@@ -86,7 +86,7 @@ final class PageAnswer {
         if (!tag.equals(exchange.headers().get("If-None-Match"))) {
             return false;
         }
-        Answer.empty(exchange, 304);
+        exchange.respond(304);
         return true;
     }
 }

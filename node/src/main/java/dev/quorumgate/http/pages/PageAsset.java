@@ -61,7 +61,7 @@ final class PageAsset implements Route {
         exchange.setHeader("Cache-Control", "no-cache");
         exchange.setHeader("X-Content-Type-Options", "nosniff");
         if (tag.equals(exchange.headers().get("If-None-Match"))) {
-            Answer.empty(exchange, 304);
+            exchange.respond(304);
         } else {
             Answer.contentType(exchange, type);
             PageAnswer.sendCompressed(exchange, 200, content);

@@ -1,7 +1,6 @@
 package dev.quorumgate.http.push;
 
 import dev.quorumgate.exposition.NameRules;
-import dev.quorumgate.http.server.Answer;
 import dev.quorumgate.http.server.Exchange;
 import dev.quorumgate.http.server.RequestPath;
 import dev.quorumgate.http.server.Route;
@@ -25,7 +24,7 @@ public final class DeleteHandler implements Route {
                 .thenAcceptAsync(
                         outcome -> {
                             HintHeader.add(exchange, key, outcome);
-                            Answer.empty(exchange, 202);
+                            exchange.respond(202);
                         },
                         exchange.pool());
     }

@@ -3,15 +3,12 @@ package dev.quorumgate.http.push;
 import dev.quorumgate.concurrent.Futures;
 import dev.quorumgate.groups.Command;
 import dev.quorumgate.groups.Outcome;
-import dev.quorumgate.http.server.AccessLog;
-import dev.quorumgate.http.server.Answer;
 import dev.quorumgate.http.server.Exchange;
 import dev.quorumgate.http.server.RequestException;
 import dev.quorumgate.http.server.RequestPath;
 import dev.quorumgate.http.server.Route;
 import dev.quorumgate.model.GroupingKey;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 
 /** PUT and POST of a group: the response follows when the push is on disk on a majority. */
 public final class PushHandler implements Route {
@@ -41,13 +38,8 @@ public final class PushHandler implements Route {
                         Futures.cause(failure) instanceof RequestException refusal
                                 ? refusal.with("group", key.asMap())
                                 : failure))
-                .thenCompose(outcome ->
-                        CompletableFuture.runAsync(() -> answer(exchange, key, outcome), responder(exchange, outcome)));
-    }
-
-    /** The current thread, which serves all pushes, can send a small response without blocking. But a line in the log may block. */
-    private static Executor responder(Exchange exchange, Outcome outcome) {
-        return outcome instanceof Outcome.Rejected || AccessLog.isEnabled() ? exchange.pool() : Runnable::run;
+                // The thread that completes the outcome serves all pushes, and must be free for the next batch.
+                .thenAcceptAsync(outcome -> answer(exchange, key, outcome), exchange.pool());
     }
 
     private void answer(Exchange exchange, GroupingKey key, Outcome outcome) {
@@ -61,6 +53,6 @@ public final class PushHandler implements Route {
             monitor.count(exchange, refusal);
         }
         HintHeader.add(exchange, key, outcome);
-        Answer.empty(exchange, reader.rules().checked() ? 200 : 202);
+        exchange.respond(reader.rules().checked() ? 200 : 202);
     }
 }

@@ -3,7 +3,6 @@ package dev.quorumgate.http.query;
 import dev.quorumgate.api.JsonDocument;
 import dev.quorumgate.api.MetricsV1;
 import dev.quorumgate.api.StatusV1;
-import dev.quorumgate.http.server.Answer;
 import dev.quorumgate.http.server.Exchange;
 import dev.quorumgate.http.server.JsonAnswer;
 import dev.quorumgate.http.server.RequestPath;
@@ -48,7 +47,7 @@ public final class ApiV1Routes {
     /** Answers OPTIONS at the paths of the API. */
     static Resource.Endpoint options() {
         return new Resource.Endpoint("api/v1/options", open((exchange, path) -> {
-            Answer.empty(exchange, 200);
+            exchange.respond(200);
             return Route.DONE;
         }));
     }

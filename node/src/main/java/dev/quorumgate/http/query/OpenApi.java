@@ -37,7 +37,7 @@ final class OpenApi implements Route {
     public CompletableFuture<Void> handle(Exchange exchange, RequestPath path) throws IOException {
         QueryParameters.of(exchange);
         Answer.contentType(exchange, JsonAnswer.JSON);
-        Answer.body(exchange, 200, description);
+        exchange.respond(200, description);
         return DONE;
     }
 }

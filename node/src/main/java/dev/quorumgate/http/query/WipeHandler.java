@@ -3,7 +3,6 @@ package dev.quorumgate.http.query;
 import dev.quorumgate.groups.Command;
 import dev.quorumgate.http.auth.CsrfCheck;
 import dev.quorumgate.http.push.CommandAppender;
-import dev.quorumgate.http.server.Answer;
 import dev.quorumgate.http.server.Exchange;
 import dev.quorumgate.http.server.RequestPath;
 import dev.quorumgate.http.server.Resource;
@@ -34,6 +33,6 @@ public final class WipeHandler implements Route {
     @Override
     public CompletableFuture<Void> handle(Exchange exchange, RequestPath path) {
         return log.append(exchange, new Command.Wipe())
-                .thenAcceptAsync(outcome -> Answer.empty(exchange, 202), exchange.pool());
+                .thenAcceptAsync(outcome -> exchange.respond(202), exchange.pool());
     }
 }

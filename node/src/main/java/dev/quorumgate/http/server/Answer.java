@@ -25,11 +25,6 @@ public final class Answer {
         }
     }
 
-    /** Responds with a status and no body. */
-    public static void empty(Exchange exchange, int status) {
-        exchange.respond(status);
-    }
-
     /** Sets the content type in exactly this spelling; the servlet API would change it. */
     public static void contentType(Exchange exchange, String type) {
         exchange.setHeader("Content-Type", type);
@@ -38,12 +33,7 @@ public final class Answer {
     /** Responds with a text, to which no line feed is added. */
     public static void text(Exchange exchange, int status, String text) throws IOException {
         contentType(exchange, PLAIN_TEXT);
-        body(exchange, status, text.getBytes(StandardCharsets.UTF_8));
-    }
-
-    /** Responds with a complete body, which the web server then sends without a thread that waits. */
-    public static void body(Exchange exchange, int status, byte[] body) throws IOException {
-        exchange.respond(status, body);
+        exchange.respond(status, text.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Responds with an error as Go's {@code http.Error} does: the text and a line feed. */

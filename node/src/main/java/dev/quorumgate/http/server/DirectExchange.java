@@ -3,7 +3,6 @@ package dev.quorumgate.http.server;
 import jakarta.servlet.http.HttpServletResponse;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.BufferUtil;
@@ -15,8 +14,9 @@ final class DirectExchange extends Exchange {
     private ByteBuffer body = BufferUtil.EMPTY_BUFFER;
     private @Nullable CompletableFuture<Void> sent;
 
-    DirectExchange(Request request, Response response, Executor pool) {
-        super(request, response, pool, ErrorFormat.PLAIN_TEXT);
+    /** All steps of a push are short, so they run on the few threads that read requests. */
+    DirectExchange(Request request, Response response) {
+        super(request, response, request.getConnectionMetaData().getConnector().getExecutor(), ErrorFormat.PLAIN_TEXT);
     }
 
     @Override
@@ -25,13 +25,13 @@ final class DirectExchange extends Exchange {
     }
 
     @Override
-    void respond(int status, byte[] bytes) {
+    public void respond(int status, byte[] bytes) {
         outgoing().setStatus(status);
         body = ByteBuffer.wrap(bytes);
     }
 
     @Override
-    void respond(int status) {
+    public void respond(int status) {
         outgoing().setStatus(status);
         body = BufferUtil.EMPTY_BUFFER;
     }

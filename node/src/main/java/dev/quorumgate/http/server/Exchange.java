@@ -121,10 +121,10 @@ public abstract sealed class Exchange permits DirectExchange, ServletExchange {
     }
 
     /** Sets the status and the whole body, which the web server then sends without a thread that waits. */
-    abstract void respond(int status, byte[] body) throws IOException;
+    public abstract void respond(int status, byte[] body) throws IOException;
 
     /** Sets a status without a body. */
-    abstract void respond(int status);
+    public abstract void respond(int status);
 
     /** Discards a response that has not been sent. */
     abstract void reset();

@@ -105,7 +105,7 @@ public final class HttpServer implements Closeable {
                     List.of(DefaultTasks.INSTANCE.getBEFORE()); // the other stages have no handlers
 
             config.jetty.modifyHttpConfiguration(HttpServer::configure);
-            config.jetty.modifyServer(server -> configure(server, auth, new PushShortcut(router, pool)));
+            config.jetty.modifyServer(server -> configure(server, auth, new PushShortcut(router)));
             passed.ifPresentOrElse(
                     socket -> config.jetty.addConnector((server, http) -> connector(server, http, socket)),
                     () -> web.listenAddresses()

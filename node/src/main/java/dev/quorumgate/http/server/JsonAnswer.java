@@ -25,7 +25,7 @@ public final class JsonAnswer {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         document.writeTo(out);
         Answer.contentType(exchange, contentType);
-        Answer.body(exchange, status, out.toByteArray());
+        exchange.respond(status, out.toByteArray());
     }
 
     /** Sends a document of any size while it is created, which may block. The response to HEAD has no body. */

@@ -1,7 +1,6 @@
 package dev.quorumgate.http.server;
 
 import dev.quorumgate.concurrent.Futures;
-import java.util.concurrent.Executor;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
@@ -13,14 +12,12 @@ import org.eclipse.jetty.util.Callback;
  */
 final class PushShortcut extends Handler.Wrapper {
     private final Router router;
-    private final Executor pool;
 
     /** Below this path, PUT and POST reach no route but that of pushes. */
     private final String path;
 
-    PushShortcut(Router router, Executor pool) {
+    PushShortcut(Router router) {
         this.router = router;
-        this.pool = pool;
         this.path = router.prefix() + "/metrics/job";
     }
 
@@ -33,7 +30,7 @@ final class PushShortcut extends Handler.Wrapper {
         }
         // A push that waits for the log is not idle, and ends in time by itself. A body that stalls still times out.
         request.addIdleTimeoutListener(timeout -> false);
-        DirectExchange exchange = new DirectExchange(request, response, pool);
+        DirectExchange exchange = new DirectExchange(request, response);
         Futures.whenDone(router.route(exchange), (done, failure) -> {
             if (failure == null) {
                 exchange.end(callback);

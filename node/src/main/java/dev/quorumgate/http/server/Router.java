@@ -155,7 +155,7 @@ public final class Router {
         }
         exchange.setHeader("Allow", resource.allow());
         if (exchange.method().equals("OPTIONS")) {
-            Answer.empty(exchange, 200);
+            exchange.respond(200);
         } else {
             exchange.refuse(new RequestException(405, "Method Not Allowed" + PathHint.of(exchange, prefix)));
         }
@@ -221,6 +221,6 @@ public final class Router {
                     "the query has more than " + REDIRECTED_QUERY_MAX + " bytes, too many for a redirect to " + target);
         }
         exchange.setHeader("Location", query == null ? target : target + "?" + query);
-        Answer.empty(exchange, 301);
+        exchange.respond(301);
     }
 }

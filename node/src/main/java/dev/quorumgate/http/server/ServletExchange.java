@@ -23,7 +23,7 @@ final class ServletExchange extends Exchange {
     }
 
     @Override
-    void respond(int status, byte[] body) throws IOException {
+    public void respond(int status, byte[] body) throws IOException {
         response.setStatus(status);
         // What fits into the buffer is sent later, and the web server sets the length.
         response.setBufferSize(body.length + 1);
@@ -31,7 +31,7 @@ final class ServletExchange extends Exchange {
     }
 
     @Override
-    void respond(int status) {
+    public void respond(int status) {
         response.setStatus(status);
         response.setContentType(null);
         response.setContentLength(0);
