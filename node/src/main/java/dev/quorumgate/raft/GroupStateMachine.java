@@ -288,6 +288,24 @@ final class GroupStateMachine extends BaseStateMachine {
         }
     }
 
+    /** Writes to disk now what a snapshot would otherwise write while pushes wait for it. */
+    void prepareSnapshot() {
+        updateStore();
+        try {
+            requireRoom();
+            store.flush();
+        } catch (IOException e) {
+            logger.debug("cannot prepare a snapshot: {}", e.getMessage()); // the snapshot reports the cause
+        }
+        updateStore(); // for the pushes that were applied meanwhile
+    }
+
+    /** The log index at which Ratis takes the next snapshot by itself. */
+    long nextSnapshotIndex() {
+        SnapshotInfo newest = checkpoints.getLatestSnapshot();
+        return (newest == null ? RaftLog.INVALID_LOG_INDEX : newest.getIndex()) + settings.snapshotEntries();
+    }
+
     /** Configuration entries advance the index without a command of ours. */
     @Override
     public void notifyTermIndexUpdated(long term, long index) {

@@ -36,6 +36,7 @@ final class Housekeeping implements AutoCloseable {
     private volatile boolean snapshotUnderWay;
     private long forgottenIndex = -1;
     private long rounds;
+    private long indexOfLastRound;
     private int roundsOutside;
     private Optional<RaftStatus> logged = Optional.empty();
     /** When this node lost its leader; null while it knows one. */
@@ -88,17 +89,26 @@ final class Housekeeping implements AutoCloseable {
         logChanges();
         senders.look();
         removal.look();
-        if (++rounds % ROUNDS_PER_WRITE == 0) {
-            stateMachine.updateStore();
-        }
+        maintainStore();
         stateMachine.marked().forgetOld();
-        if (stateMachine.needsSnapshot() && !snapshotUnderWay) {
-            snapshotUnderWay = true;
-            stateMachine.updateStore();
-            requestSnapshot();
-        }
         forgetLog();
         stateMachine.forgetBrokenTransfers();
+    }
+
+    private void maintainStore() {
+        long index = stateMachine.applied().get();
+        long entriesLeft = stateMachine.nextSnapshotIndex() - index;
+        boolean isSnapshotNear = entriesLeft > 0 && entriesLeft <= 2 * (index - indexOfLastRound);
+        indexOfLastRound = index;
+        if (stateMachine.needsSnapshot() && !snapshotUnderWay) {
+            snapshotUnderWay = true;
+            stateMachine.prepareSnapshot();
+            requestSnapshot();
+        } else if (isSnapshotNear) {
+            stateMachine.prepareSnapshot();
+        } else if (++rounds % ROUNDS_PER_WRITE == 0) {
+            stateMachine.updateStore();
+        }
     }
 
     /** Deletes the part of the log that neither a restart nor a member that was away for a moment needs. */

@@ -64,6 +64,15 @@ final class LiveStore {
         }
     }
 
+    /** Writes the memory of the database to disk. Does nothing if the database is closed or broken. */
+    synchronized void flush() throws IOException {
+        if (store != null && !isBroken) {
+            isBroken = true;
+            store.flush();
+            isBroken = false;
+        }
+    }
+
     /** Writes the view as a snapshot to {@code target}, which must not exist. */
     synchronized void checkpoint(Groups view, long term, Path target) throws IOException {
         write(view, opened -> opened.checkpoint(view, term, target));

@@ -322,6 +322,27 @@ class RaftNodeTest {
     }
 
     @Test
+    void writesTheStoreToDiskShortlyBeforeASnapshot() throws Exception {
+        restart(60);
+        read();
+        long snapshotBefore = status().snapshotIndex();
+        long tablesBefore = tables();
+
+        for (int i = 0; i < 55; i++) {
+            append(TestPushes.put(TestPushes.key("a")));
+        }
+
+        await().until(() -> tables() > tablesBefore);
+        assertThat(status().snapshotIndex()).isEqualTo(snapshotBefore);
+    }
+
+    private long tables() throws IOException {
+        return LiveFiles.under(DataFolders.live(storage)).keySet().stream()
+                .filter(file -> file.toString().endsWith(".sst"))
+                .count();
+    }
+
+    @Test
     void aFailedSnapshotDoesNotBlockTheNext() throws Exception {
         append(TestPushes.put(TestPushes.key("a")));
         Path snapshots = storage.resolve("raft").resolve(CLUSTER.toString()).resolve("sm");
