@@ -12,6 +12,12 @@ final class RocksSettings {
     private static final int MEMTABLES = 2;
     private static final long BLOCK_CACHE_BYTES = 4L << 20;
 
+    /** Eight times the default: the database is only read in order, and larger blocks compress better. */
+    private static final long BLOCK_BYTES = 32L << 10;
+
+    /** Twice the default. Pushes go to all groups, so each compaction rewrites the whole database. */
+    private static final int FILES_PER_COMPACTION = 8;
+
     private RocksSettings() {}
 
     static Options options() {
@@ -30,7 +36,9 @@ final class RocksSettings {
                 .setAllowConcurrentMemtableWrite(false)
                 .setEnableWriteThreadAdaptiveYield(false)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
-                .setTableFormatConfig(new BlockBasedTableConfig().setBlockCache(cache))
+                .setTableFormatConfig(
+                        new BlockBasedTableConfig().setBlockCache(cache).setBlockSize(BLOCK_BYTES))
+                .setLevel0FileNumCompactionTrigger(FILES_PER_COMPACTION)
                 .setMaxOpenFiles(256)
                 // The next start discards the open database, so it need not be saved when the node stops.
                 .setAvoidFlushDuringShutdown(true)

@@ -34,13 +34,25 @@ final class Differences<K, V> {
             if (old != null && now != null && before.isAtSamePlaceAs(after)) {
                 before.skip();
                 after.skip();
-            } else if (now == null || (old != null && order.compare(before.key(), after.key()) < 0)) {
-                removed();
-            } else if (old == null || order.compare(before.key(), after.key()) > 0) {
+            } else if (old == null) {
                 added();
+            } else if (now == null) {
+                removed();
             } else {
-                same(old, now);
+                compare(old, now);
             }
+        }
+    }
+
+    private void compare(Node<K, V> old, Node<K, V> now) {
+        // Versions share nearly all keys, and reading one is a cache miss.
+        int comparison = before.key() == after.key() ? 0 : order.compare(before.key(), after.key());
+        if (comparison < 0) {
+            removed();
+        } else if (comparison > 0) {
+            added();
+        } else {
+            same(old, now);
         }
     }
 
