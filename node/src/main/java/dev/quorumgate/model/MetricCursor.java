@@ -7,12 +7,12 @@ import java.util.List;
 
 /**
  * Iterates over metrics in canonical form without decoding them: call {@link #nextMetric}, then {@link #nextLabel} for each
- * label. Positions are offsets into the array of the constructor. For one thread.
+ * label. Positions are offsets into {@link #bytes}. For one thread.
  */
 public final class MetricCursor {
     private static final int LABEL = (1 << 3) | 2;
 
-    private final byte[] bytes;
+    private byte[] bytes;
     private int position;
     private int metricStart;
     private int labelsStart;
@@ -26,6 +26,18 @@ public final class MetricCursor {
 
     public MetricCursor(byte[] bytes) {
         this.bytes = bytes;
+    }
+
+    /** Creates a cursor without metrics, for {@link #restart}. */
+    public MetricCursor() {
+        this(new byte[0]);
+    }
+
+    /** Moves before the first metric of another family. A cursor for each family would be half of the garbage of a scrape. */
+    public MetricCursor restart(MetricFamily family) {
+        bytes = family.metrics();
+        metricEnd = 0;
+        return this;
     }
 
     /** Returns whether two equally long lists of metrics have the same labels. Each push asks this, so it creates no cursors. */

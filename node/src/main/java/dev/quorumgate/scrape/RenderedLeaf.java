@@ -7,6 +7,7 @@ import dev.quorumgate.exposition.write.TextDialect;
 import dev.quorumgate.exposition.write.TextEncoder;
 import dev.quorumgate.groups.GroupFamily;
 import dev.quorumgate.model.GroupingKey;
+import dev.quorumgate.model.MetricCursor;
 import dev.quorumgate.model.MetricFamily;
 import dev.quorumgate.model.MetricType;
 import dev.quorumgate.tree.Leaf;
@@ -109,10 +110,22 @@ final class RenderedLeaf {
     boolean hasForeignLabels() {
         Boolean known = foreignLabels;
         if (known == null) {
-            known = families().stream().anyMatch(FamilyEscaper::hasForeignLabels);
+            known = findForeignLabels();
             foreignLabels = known;
         }
         return known;
+    }
+
+    private boolean findForeignLabels() {
+        MetricCursor cursor = new MetricCursor();
+        for (int i = 0; i < leaf.size(); i++) {
+            if (!leaf.value(i).isWithheld()
+                    && FamilyEscaper.hasForeignLabels(
+                            cursor.restart(leaf.value(i).family()))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**

@@ -33,9 +33,9 @@ public final class FamilyEscaper {
         this.escaping = escaping;
     }
 
-    /** Whether a family has a label name that is not a legacy name. */
-    public static boolean hasForeignLabels(MetricFamily family) {
-        for (MetricCursor metric = family.cursor(); metric.nextMetric(); ) {
+    /** Whether a metric ahead of the cursor has a label name that is not a legacy name. */
+    public static boolean hasForeignLabels(MetricCursor metric) {
+        while (metric.nextMetric()) {
             if (isForeign(metric)) {
                 return true;
             }

@@ -26,6 +26,7 @@ public final class TextEncoder {
     private final TextDialect dialect;
     private final SampleLineWriter lines;
     private final boolean counterExemplars;
+    private final MetricCursor cursor = new MetricCursor();
     private boolean dependsOnDialect;
 
     /** Lines of metrics of this name, to be appended to {@code out}. */
@@ -38,7 +39,7 @@ public final class TextEncoder {
 
     /** Writes the samples of a family of the name that this was made for. */
     public void append(MetricFamily family) {
-        for (MetricCursor metric = family.cursor(); metric.nextMetric(); ) {
+        for (MetricCursor metric = cursor.restart(family); metric.nextMetric(); ) {
             switch (family.type()) {
                 case COUNTER, GAUGE, UNTYPED -> appendPlain(family.type(), metric);
                 case SUMMARY -> appendSummary(metric);
