@@ -5,6 +5,7 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,10 +21,15 @@ public final class AlarmBoard {
             Comparator.comparing(Alarm::member).thenComparing(Alarm::kind);
 
     private final Clock clock;
+    private final Runnable announce;
     private List<Alarm> raised = List.of();
 
-    /** @param clock timestamps for alarms */
-    public AlarmBoard(Clock clock) {
+    /**
+     * @param clock timestamps for alarms
+     * @param announce runs for each new alarm, and must not block
+     */
+    public AlarmBoard(Clock clock, Runnable announce) {
+        this.announce = announce;
         this.clock = clock;
     }
 
@@ -38,22 +44,20 @@ public final class AlarmBoard {
 
     /** Raises an alarm, or updates the text of an existing one. */
     public synchronized void raise(Alarm.Kind kind, String member, String detail) {
-        Alarm alarm = raised.stream()
-                .filter(isOf(kind, member))
-                .findFirst()
-                .map(known -> new Alarm(kind, member, known.since(), detail))
-                .orElseGet(() -> {
-                    logger.atError()
-                            .addKeyValue("alarm", kind)
-                            .addKeyValue("member", member)
-                            .log(detail);
-                    return new Alarm(kind, member, clock.instant(), detail);
-                });
+        Optional<Alarm> known = raised.stream().filter(isOf(kind, member)).findFirst();
+        Alarm alarm = new Alarm(kind, member, known.map(Alarm::since).orElseGet(clock::instant), detail);
         List<Alarm> next = new ArrayList<>(raised);
         next.removeIf(isOf(kind, member));
         next.add(alarm);
         next.sort(ORDER);
         raised = List.copyOf(next);
+        if (known.isEmpty()) {
+            logger.atError()
+                    .addKeyValue("alarm", kind)
+                    .addKeyValue("member", member)
+                    .log(detail);
+            announce.run();
+        }
     }
 
     /** Clears an alarm, if it exists. */

@@ -40,7 +40,6 @@ public final class HeapWatch implements Closeable {
     private final LongSupplier usedBytes;
     private final long maxBytes;
     private final Runnable collect;
-    private final Runnable alarmed;
     private final String self;
     private final AlarmBoard board;
     private final OwnerThread thread = new OwnerThread("heap-watch");
@@ -54,24 +53,18 @@ public final class HeapWatch implements Closeable {
      * @param usedBytes size in use after the latest garbage collection
      * @param collect runs a full collection
      */
-    HeapWatch(
-            LongSupplier usedBytes, long maxBytes, Runnable collect, Runnable alarmed, String self, AlarmBoard board) {
+    HeapWatch(LongSupplier usedBytes, long maxBytes, Runnable collect, String self, AlarmBoard board) {
         this.usedBytes = usedBytes;
         this.maxBytes = maxBytes;
         this.collect = collect;
-        this.alarmed = alarmed;
         this.self = self;
         this.board = board;
     }
 
-    /**
-     * Starts to watch the heap of this process.
-     *
-     * @param alarmed runs right after the alarm was raised: a second of further pushes could fill the rest of the heap
-     */
-    public static HeapWatch start(String self, AlarmBoard board, Runnable alarmed) {
+    /** Starts to watch the heap of this process. */
+    public static HeapWatch start(String self, AlarmBoard board) {
         HeapGauge heap = HeapGauge.ofThisProcess();
-        HeapWatch watch = new HeapWatch(heap::usedBytes, heap.maxBytes(), System::gc, alarmed, self, board);
+        HeapWatch watch = new HeapWatch(heap::usedBytes, heap.maxBytes(), System::gc, self, board);
         watch.thread.every(watch::periodMillis, watch::look);
         return watch;
     }
@@ -102,7 +95,6 @@ public final class HeapWatch implements Closeable {
             inVain = 0;
             pause = HURRY;
             raise(used);
-            alarmed.run();
         } else if (inVain > 0 || looksSinceCollection >= (used < NEARLY_OVERFLOWING * maxBytes ? CALM : HURRY)) {
             inVain++;
             collectAll();

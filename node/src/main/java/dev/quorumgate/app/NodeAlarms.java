@@ -61,7 +61,8 @@ final class NodeAlarms implements PeerNotifications, Closeable {
         this.config = config;
         this.clock = clock;
         this.termination = termination;
-        this.board = new AlarmBoard(clock);
+        // A leader decides at once: a second of further pushes could fill the rest of its heap or disk.
+        this.board = new AlarmBoard(clock, this::askMembers);
     }
 
     AlarmBoard board() {
@@ -128,7 +129,7 @@ final class NodeAlarms implements PeerNotifications, Closeable {
                 DiskWatch.start(
                         self.name(), config.storage(), config.storageReserveBytes(), board, ownerOf(node, faults)));
         disk = Optional.of(watch);
-        heap = Optional.of(watches.opened("heap watch", HeapWatch.start(self.name(), board, this::askMembers)));
+        heap = Optional.of(watches.opened("heap watch", HeapWatch.start(self.name(), board)));
         syncs = Optional.of(watches.opened("sync watch", SyncWatch.start(node::figures, self.name(), board)));
         round = Optional.of(watches.opened(
                 "leader's round",

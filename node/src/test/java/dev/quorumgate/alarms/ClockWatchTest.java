@@ -14,7 +14,7 @@ class ClockWatchTest {
     private static final Instant NOW = Instant.ofEpochSecond(1_000_000);
     private static final Duration QUICK = Duration.ofMillis(10);
 
-    private final AlarmBoard board = new AlarmBoard(Clock.systemUTC());
+    private final AlarmBoard board = new AlarmBoard(Clock.systemUTC(), () -> {});
     private final ClockWatch watch = new ClockWatch("n1", board);
 
     @Test

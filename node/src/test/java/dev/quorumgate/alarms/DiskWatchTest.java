@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DiskWatchTest {
     private static final long RESERVE = 64L << 20;
 
-    private final AlarmBoard board = new AlarmBoard(Clock.systemUTC());
+    private final AlarmBoard board = new AlarmBoard(Clock.systemUTC(), () -> {});
     private final List<String> acts = new ArrayList<>();
     private long free = 10 * RESERVE;
     private boolean takesPushes = true;

@@ -8,13 +8,12 @@ import org.junit.jupiter.api.Test;
 
 /** Goal: the alarm is raised when groups fill the heap, and not for garbage. Method: the test sets how much of the heap is in use. */
 class HeapWatchTest {
-    private final AlarmBoard board = new AlarmBoard(Clock.systemUTC());
+    private int alarms;
+    private final AlarmBoard board = new AlarmBoard(Clock.systemUTC(), () -> alarms++);
     private long used;
     private long garbage;
     private int collections;
-    private int alarms;
-    private final HeapWatch watch =
-            new HeapWatch(() -> used + garbage, 100, this::collect, () -> alarms++, "n1", board);
+    private final HeapWatch watch = new HeapWatch(() -> used + garbage, 100, this::collect, "n1", board);
 
     @Test
     void isRaisedWhenTwoCollectionsFreeNothing() {
@@ -56,7 +55,7 @@ class HeapWatchTest {
 
     @Test
     void checksLessOftenOnlyWhileMuchOfTheHeapIsFree() {
-        HeapWatch large = new HeapWatch(() -> used, 1000L << 20, this::collect, () -> alarms++, "n1", board);
+        HeapWatch large = new HeapWatch(() -> used, 1000L << 20, this::collect, "n1", board);
         used = 500L << 20;
         assertThat(large.periodMillis()).isEqualTo(1000);
 
@@ -66,7 +65,7 @@ class HeapWatchTest {
 
     @Test
     void waitsHalfAMinuteBetweenCollectionsAlsoWithFewerChecks() {
-        HeapWatch large = new HeapWatch(() -> used + garbage, 1000L << 20, this::collect, () -> alarms++, "n1", board);
+        HeapWatch large = new HeapWatch(() -> used + garbage, 1000L << 20, this::collect, "n1", board);
         garbage = 850L << 20;
         large.look();
         for (int second = 0; second < 30; second++) {
