@@ -14,6 +14,11 @@ public final class CliException extends RuntimeException {
         this.exitCode = exitCode;
     }
 
+    /** Returns the failure for an argument that names a missing file. */
+    public static CliException noSuchFile(Object file) {
+        return new CliException(ExitCode.NOT_FOUND, "there is no file '" + file + "'");
+    }
+
     public ExitCode exitCode() {
         return exitCode;
     }

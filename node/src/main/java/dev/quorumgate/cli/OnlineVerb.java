@@ -1,5 +1,6 @@
 package dev.quorumgate.cli;
 
+import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Mixin;
@@ -45,6 +46,11 @@ public abstract class OnlineVerb extends Verb {
 
     protected final Duration timeout() {
         return timeout;
+    }
+
+    /** Whether a call may have had its effect although it failed. */
+    protected static boolean isOutcomeUnknown(StatusRuntimeException failure) {
+        return ServerErrors.of(failure).exitCode() == ExitCode.UNKNOWN;
     }
 
     @Override

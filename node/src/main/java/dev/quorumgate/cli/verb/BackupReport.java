@@ -2,7 +2,6 @@ package dev.quorumgate.cli.verb;
 
 import dev.quorumgate.backup.BackupManifest;
 import dev.quorumgate.cli.CliException;
-import dev.quorumgate.cli.ExitCode;
 import dev.quorumgate.cli.output.Cell;
 import dev.quorumgate.cli.output.Report;
 import dev.quorumgate.groups.Groups;
@@ -37,7 +36,7 @@ final class BackupReport {
 
     static void requireFile(Path file) {
         if (!Files.isRegularFile(file)) {
-            throw new CliException(ExitCode.NOT_FOUND, "there is no file '" + file + "'");
+            throw CliException.noSuchFile(file);
         }
     }
 }

@@ -9,7 +9,6 @@ import dev.quorumgate.cli.output.Cell;
 import dev.quorumgate.cli.output.Report;
 import dev.quorumgate.proto.admin.PushReply;
 import dev.quorumgate.proto.admin.PushRequest;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -79,7 +78,7 @@ public final class PushVerb extends OnlineVerb {
         try {
             return endpoints.stub().push(request);
         } catch (StatusRuntimeException e) {
-            if (!isDryRun && e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) {
+            if (!isDryRun && isOutcomeUnknown(e)) {
                 say("warning: a repeated push to an aggregated group can count twice");
             }
             throw e;
@@ -93,7 +92,7 @@ public final class PushVerb extends OnlineVerb {
         try (InputStream in = Files.newInputStream(Path.of(file))) {
             return ByteString.readFrom(in);
         } catch (NoSuchFileException e) {
-            throw new CliException(ExitCode.NOT_FOUND, "there is no file '" + file + "'");
+            throw CliException.noSuchFile(file);
         }
     }
 }

@@ -43,7 +43,7 @@ abstract class RulesFileVerb extends OnlineVerb {
     /** Returns the text with the same line ends from every editor. */
     final String text() throws IOException {
         if (!file.equals("-") && Files.notExists(Path.of(file))) {
-            throw new CliException(ExitCode.NOT_FOUND, "there is no file '" + file + "'");
+            throw CliException.noSuchFile(file);
         }
         return (file.equals("-") ? SmallFile.text("the standard input", System.in) : SmallFile.text(Path.of(file)))
                 .replaceAll("\r\n?", "\n");
