@@ -299,7 +299,7 @@ final class Batcher implements CommandLog, AutoCloseable {
             lastRefusal = "";
             arrivals.drainTo(waiting);
             linger.ended(batch.commands.size(), waiting.size());
-            finish(batch); // first, because the responses take longer
+            finish(batch); // first, so that the next batch does not wait
             answer(batch, applied);
         } else if (result instanceof ProposeResult.Unknown unknown) {
             batch.mayBeAppended = true;

@@ -23,6 +23,7 @@ final class Logs implements AutoCloseable {
         protected void append(ILoggingEvent event) {
             if (event.getLevel().isGreaterOrEqual(Level.WARN)
                     || event.getLoggerName().equals(chosen.getName())) {
+                event.prepareForDeferredProcessing(); // records the name of this thread
                 events.add(event);
             }
         }

@@ -9,6 +9,7 @@ import dev.quorumgate.http.server.RequestPath;
 import dev.quorumgate.http.server.Route;
 import dev.quorumgate.model.GroupingKey;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 
 /** PUT and POST of a group: the response follows when the push is on disk on a majority. */
 public final class PushHandler implements Route {
@@ -34,12 +35,18 @@ public final class PushHandler implements Route {
         GroupingKey key = GroupingKeyPath.parse(path, reader.names());
         return reader.command(exchange, key, scope)
                 .thenCompose(command -> appender.append(exchange, command))
-                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                        Futures.cause(failure) instanceof RequestException refusal
-                                ? refusal.with("group", key.asMap())
-                                : failure))
                 // The thread that completes the outcome serves all pushes, and must be free for the next batch.
-                .thenAcceptAsync(outcome -> answer(exchange, key, outcome), exchange.pool());
+                .handleAsync(
+                        (outcome, failure) -> {
+                            if (failure != null) {
+                                throw Futures.cause(failure) instanceof RequestException refusal
+                                        ? refusal.with("group", key.asMap())
+                                        : new CompletionException(Futures.cause(failure));
+                            }
+                            answer(exchange, key, outcome);
+                            return null;
+                        },
+                        exchange.pool());
     }
 
     private void answer(Exchange exchange, GroupingKey key, Outcome outcome) {

@@ -21,14 +21,9 @@ public final class AccessLog implements RequestLog {
     private static final String WEB_SERVERS_OWN_METHOD = "BAD";
     private static final String UNREADABLE = "-";
 
-    /** Whether requests are logged. */
-    public static boolean isEnabled() {
-        return logger.isInfoEnabled();
-    }
-
     @Override
     public void log(Request request, Response response) {
-        if (!isEnabled()) {
+        if (!logger.isInfoEnabled()) {
             return;
         }
         // Jetty passes on requests that it cannot parse under a method name of its own.

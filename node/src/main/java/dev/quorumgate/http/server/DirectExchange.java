@@ -14,7 +14,7 @@ final class DirectExchange extends Exchange {
     private ByteBuffer body = BufferUtil.EMPTY_BUFFER;
     private @Nullable CompletableFuture<Void> sent;
 
-    /** All steps of a push are short, so they run on the few threads that read requests. */
+    /** A push continues on the threads that read requests, which are usually awake already. */
     DirectExchange(Request request, Response response) {
         super(request, response, request.getConnectionMetaData().getConnector().getExecutor(), ErrorFormat.PLAIN_TEXT);
     }
