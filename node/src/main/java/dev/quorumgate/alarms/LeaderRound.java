@@ -31,9 +31,6 @@ public final class LeaderRound implements Closeable {
     /** After this time a voter counts as silent. A single late answer does not matter. */
     private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /** A little more than a round: a leader that has lost its disk waits only two seconds for a request. */
-    private static final Duration LEADER_SILENT_AFTER = Duration.ofMillis(1100);
-
     private final NodeId self;
     private final ClusterPeers peers;
     private final DiskWatch disk;
@@ -80,7 +77,7 @@ public final class LeaderRound implements Closeable {
         thread.close();
     }
 
-    void round() {
+    private void round() {
         if (peers.leads() != leads) {
             leads = !leads;
             leadsSinceNanos = System.nanoTime();
@@ -93,12 +90,10 @@ public final class LeaderRound implements Closeable {
             askAll();
             transferIfNeeded();
         }
-        if (leads || peers.leader().isEmpty() || !admission.hasHeardFromLeader(LEADER_SILENT_AFTER)) {
-            askOtherMembers();
-        }
+        askOtherMembers();
     }
 
-    /** Asks members only so that they receive a request. Followers ask the leader unless it has just asked them, and without a leader every node asks all others. So each member is asked as long as another one is running. */
+    /** Asks members only so that they receive a request. Followers ask the leader, and without a leader every node asks all others. So each member is asked as long as another one is running. */
     private void askOtherMembers() {
         Optional<Member> leader = peers.leader();
         List<Member> alreadyAsked = leads ? peers.voters() : List.of();

@@ -1,6 +1,5 @@
 package dev.quorumgate.alarms;
 
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
@@ -61,12 +60,6 @@ public final class PushAdmission {
     public boolean refusesPushes() {
         Decision latest = received;
         return own.isPresent() || (latest.refused && System.nanoTime() - latest.atNanos < VALID_NANOS);
-    }
-
-    /** Whether a leader has sent its decision within this time. */
-    boolean hasHeardFromLeader(Duration time) {
-        Decision latest = received;
-        return latest.term >= 0 && System.nanoTime() - latest.atNanos < time.toNanos();
     }
 
     void decide(Optional<String> refusal) {
