@@ -237,7 +237,7 @@ final class GroupStateMachine extends BaseStateMachine {
             applied.advance(index);
             appliedMark.entryApplied(index);
             logBytesSinceSnapshot.addAndGet(data.size());
-            if (logBytesSinceUpdate.addAndGet(data.size()) > STORE_LAG_BYTES_MAX) {
+            if (logBytesSinceUpdate.addAndGet(data.size()) > STORE_LAG_BYTES_MAX && !store.isFlushing()) {
                 updateStore();
             }
             return CompletableFuture.completedFuture(Message.EMPTY);
@@ -290,12 +290,15 @@ final class GroupStateMachine extends BaseStateMachine {
 
     /** Writes to disk now what a snapshot would otherwise write while pushes wait for it. */
     void prepareSnapshot() {
+        if (noSnapshotBecause.isPresent()) {
+            return; // it is tried again each second, and probably fails again
+        }
         updateStore();
         try {
             requireRoom();
             store.flush();
         } catch (IOException e) {
-            logger.debug("cannot prepare a snapshot: {}", e.getMessage()); // the snapshot reports the cause
+            logger.warn("cannot write the store before a snapshot: {}", e.getMessage());
         }
         updateStore(); // for the pushes that were applied meanwhile
     }

@@ -31,6 +31,7 @@ final class Housekeeping implements AutoCloseable {
     private final RaftSettings settings;
     private final RemovalWatch removal;
     private final StalledAppenderWatch senders;
+    private final HeldSegments segments;
     private final OwnerThread thread = new OwnerThread("raft-housekeeping");
 
     private volatile boolean snapshotUnderWay;
@@ -55,6 +56,10 @@ final class Housekeeping implements AutoCloseable {
         this.settings = settings;
         this.removal = removal;
         this.senders = senders;
+        this.segments = new HeldSegments(DataFolders.raft(settings.storage())
+                .resolve(division.groupId().getUuid().toString())
+                .resolve(SnapshotSeed.CURRENT));
+        this.indexOfLastRound = stateMachine.applied().get();
         thread.every(1000, this::round);
     }
 
@@ -66,6 +71,7 @@ final class Housekeeping implements AutoCloseable {
 
     @Override
     public void close() {
+        thread.run(segments::release);
         thread.close();
     }
 
@@ -102,13 +108,21 @@ final class Housekeeping implements AutoCloseable {
         indexOfLastRound = index;
         if (stateMachine.needsSnapshot() && !snapshotUnderWay) {
             snapshotUnderWay = true;
-            stateMachine.prepareSnapshot();
+            prepareSnapshot();
             requestSnapshot();
         } else if (isSnapshotNear) {
-            stateMachine.prepareSnapshot();
-        } else if (++rounds % ROUNDS_PER_WRITE == 0) {
-            stateMachine.updateStore();
+            prepareSnapshot();
+        } else {
+            segments.release();
+            if (++rounds % ROUNDS_PER_WRITE == 0) {
+                stateMachine.updateStore();
+            }
         }
+    }
+
+    private void prepareSnapshot() {
+        segments.hold();
+        stateMachine.prepareSnapshot();
     }
 
     /** Deletes the part of the log that neither a restart nor a member that was away for a moment needs. */

@@ -29,6 +29,7 @@ final class LiveStore {
     @GuardedBy("this")
     private boolean isClosed = true;
 
+    private volatile boolean isFlushing;
     private volatile long writtenIndex;
     private volatile long bytes;
 
@@ -68,9 +69,19 @@ final class LiveStore {
     synchronized void flush() throws IOException {
         if (store != null && !isBroken) {
             isBroken = true;
-            store.flush();
+            isFlushing = true;
+            try {
+                store.flush();
+            } finally {
+                isFlushing = false;
+            }
             isBroken = false;
         }
+    }
+
+    /** Whether a write would now wait for the disk. */
+    boolean isFlushing() {
+        return isFlushing;
     }
 
     /** Writes the view as a snapshot to {@code target}, which must not exist. */

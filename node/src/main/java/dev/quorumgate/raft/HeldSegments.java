@@ -1,0 +1,58 @@
+package dev.quorumgate.raft;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps files of the log open while Ratis deletes them after a snapshot. Ratis does that on the thread that writes the log, so pushes would
+ * wait some milliseconds for each file. Deleting an open file is quick, and the work is left to the thread that closes it. For one thread.
+ */
+final class HeldSegments {
+    private static final Logger logger = LoggerFactory.getLogger(HeldSegments.class);
+
+    /** A snapshot usually makes eight files obsolete. The log may have many more if snapshots have failed. */
+    private static final int FILES_MAX = 32;
+
+    private final Path folder;
+    private final List<FileChannel> held = new ArrayList<>();
+
+    HeldSegments(Path folder) {
+        this.folder = folder;
+    }
+
+    /** Opens the oldest files of the log, in place of those that are open now. A failure only costs time. */
+    void hold() {
+        release();
+        try (Stream<Path> files = Files.list(folder)) {
+            List<LogSegmentFile> oldest = files.flatMap(file -> LogSegmentFile.of(file).stream())
+                    .sorted()
+                    .limit(FILES_MAX)
+                    .toList();
+            for (LogSegmentFile segment : oldest) {
+                held.add(FileChannel.open(segment.path()));
+            }
+        } catch (IOException | UncheckedIOException e) {
+            logger.debug("cannot open the files of the log: {}", e.toString()); // Ratis may have just renamed one
+        }
+    }
+
+    /** Closes the files, which frees the space of the deleted ones. */
+    void release() {
+        for (FileChannel file : held) {
+            try {
+                file.close();
+            } catch (IOException e) {
+                logger.debug("cannot close a file of the log: {}", e.toString());
+            }
+        }
+        held.clear();
+    }
+}
