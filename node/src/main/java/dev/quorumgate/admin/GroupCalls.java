@@ -141,7 +141,7 @@ final class GroupCalls {
     }
 
     static GroupSummary summary(Groups view, Group group) {
-        return summary(group, GroupSize.of(view, group));
+        return summary(group, GroupSize.of(group));
     }
 
     static GroupSummary summary(Group group, GroupSize size) {
@@ -151,7 +151,7 @@ final class GroupCalls {
                 .setFailureNanos(group.failure().timeNanos())
                 .setFailureReason(group.failure().reason())
                 .setFailureSource(group.failure().source())
-                .setFamilies(group.familyNames().size())
+                .setFamilies(group.families().size())
                 .setSeries(size.series())
                 .setBytes(size.bytes())
                 .setExpired(group.isExpired())
@@ -160,7 +160,7 @@ final class GroupCalls {
 
     private static String text(Groups view, Group group) throws IOException {
         List<MetricFamily> families =
-                view.families(group).stream().map(GroupFamily::family).toList();
+                group.families().all().stream().map(GroupFamily::family).toList();
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         new Scrape(
                         Groups.EMPTY,

@@ -45,7 +45,7 @@ final class TopCalls {
         Map<String, Job> jobs = new HashMap<>();
         Groups view = groups.reader().latest();
         for (Leaf<GroupingKey, Group> leaf : view.byKey()) {
-            List<GroupSize> sizes = GroupSize.of(view, leaf);
+            List<GroupSize> sizes = GroupSize.of(leaf);
             for (int i = 0; i < leaf.size(); i++) {
                 Job job = jobs.computeIfAbsent(leaf.key(i).job(), any -> new Job());
                 job.groups++;

@@ -39,7 +39,7 @@ public record GroupPage(
         int total = 0;
         long beforeCount = 0;
         for (Leaf<GroupingKey, Group> leaf : view.byKey()) {
-            List<GroupSize> sizes = sizeCounts ? GroupSize.of(view, leaf) : List.of();
+            List<GroupSize> sizes = sizeCounts ? GroupSize.of(leaf) : List.of();
             for (int i = 0; i < leaf.size(); i++) {
                 if (total == matching.size() || !matching.get(total).key().equals(leaf.key(i))) {
                     continue;

@@ -66,7 +66,7 @@ public final class GroupsV2 {
             json.writeStartObject();
             groups.writeSummary(group);
             json.writeName("families").writeStartArray();
-            view.families(group).forEach(held -> groups.write(held, values));
+            group.families().all().forEach(held -> groups.write(held, values));
             json.writeEndArray();
             json.writeNumberProperty(APPLIED_INDEX, view.position().appliedIndex());
             json.writeEndObject();
@@ -138,8 +138,8 @@ public final class GroupsV2 {
         json.writeBooleanProperty("last_push_successful", group.isLastPushSuccessful());
         json.writeName("last_failure");
         writeFailure(json, group.failure(), timestamps);
-        GroupSize size = GroupSize.of(view, group);
-        json.writeNumberProperty("family_count", group.familyNames().size());
+        GroupSize size = GroupSize.of(group);
+        json.writeNumberProperty("family_count", group.families().size());
         json.writeNumberProperty("series_count", size.series());
         json.writeNumberProperty("bytes", size.bytes());
         if (group.isExpired()) {

@@ -37,7 +37,7 @@ final class WordMatcher {
         for (Leaf<GroupingKey, Group> leaf : view.byKey()) {
             for (int i = 0; i < leaf.size(); i++) {
                 if (selection.chooses(leaf.key(i))
-                        && hasAll(labelValues(leaf, view).get(i), leaf.value(i).familyNames())) {
+                        && hasAll(labelValues(leaf).get(i), leaf.value(i).familyNames())) {
                     found.add(leaf.value(i));
                 }
             }
@@ -76,12 +76,12 @@ final class WordMatcher {
         return false;
     }
 
-    /** Each push creates another leaf, so the families of its groups depend on the leaf alone. */
-    private static List<String> labelValues(Leaf<GroupingKey, Group> leaf, Groups view) {
+    private static List<String> labelValues(Leaf<GroupingKey, Group> leaf) {
         return leaf.derived(
                         OfLeaf.class,
                         same -> new OfLeaf(IntStream.range(0, same.size())
-                                .mapToObj(i -> labelValues(same.key(i), view.families(same.value(i))))
+                                .mapToObj(i -> labelValues(
+                                        same.key(i), same.value(i).families().all()))
                                 .toList()))
                 .values;
     }

@@ -73,7 +73,7 @@ final class CommandExecutor implements Command.Cases<Outcome> {
     }
 
     private Outcome execute(Command command) {
-        delta.limitComparisons(command instanceof Command.Push || command instanceof Command.PushGroups);
+        delta.names().limitComparisons(command instanceof Command.Push || command instanceof Command.PushGroups);
         return command.match(this);
     }
 
@@ -156,7 +156,7 @@ final class CommandExecutor implements Command.Cases<Outcome> {
         if (groups.size() == delta.byKey().size()) {
             delta.clear();
         } else {
-            groups.forEach(delta::removeWithFamilies);
+            groups.forEach(delta::remove);
         }
         return deleted(groups.size(), lost);
     }
@@ -189,7 +189,7 @@ final class CommandExecutor implements Command.Cases<Outcome> {
         if (present != null && present.wasPushed()) {
             return "it was pushed again after its deletion";
         }
-        delta.limitComparisons(true);
+        delta.names().limitComparisons(true);
         Refusal refusal = PushTransaction.restore(delta, deleted, command, sequence);
         if (refusal != null) {
             return refusal.reason();
@@ -231,10 +231,9 @@ final class CommandExecutor implements Command.Cases<Outcome> {
         for (Group group : due) {
             Rule.Expiry expiry = rules.document().expiryOf(group.key()).orElseThrow();
             if (group.wasPushed() && !expiry.keepPushTime().isZero()) {
-                group.familyNames().forEach(name -> delta.remove(group.key(), name));
-                delta.putGroup(group.expired(rules.renewal()));
+                delta.expire(group, rules.renewal());
             } else {
-                delta.removeWithFamilies(group);
+                delta.remove(group);
                 history.removed(group.key());
             }
         }

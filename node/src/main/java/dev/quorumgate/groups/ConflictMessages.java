@@ -18,16 +18,16 @@ import java.util.Set;
  * other group.
  */
 final class ConflictMessages {
+    private final GroupsDelta groups;
     private final boolean untypedFits;
     private final SortedTree<String, SharedFamily> byName;
-    private final LabelNameSets labelNameSets;
-    private final DuplicateSeries rivals = DuplicateSeries.unlimited();
+    private final DuplicateSeries rivals;
 
-    /** @param untypedFits see {@link Batch#untypedFits} */
-    ConflictMessages(SortedTree<String, SharedFamily> byName, LabelNameSets labelNameSets, boolean untypedFits) {
-        this.untypedFits = untypedFits;
-        this.byName = byName;
-        this.labelNameSets = labelNameSets;
+    ConflictMessages(GroupsDelta groups) {
+        this.groups = groups;
+        this.untypedFits = groups.names().untypedFits();
+        this.byName = groups.names().byName();
+        this.rivals = DuplicateSeries.unlimited(groups);
     }
 
     /** Returns the conflict of a family that a group has and that is not exposed. */
@@ -36,17 +36,20 @@ final class ConflictMessages {
         if (named == null) {
             throw new IllegalStateException("no group holds '" + family.name() + "'");
         }
-        GroupFamily held = held(key, family.name());
+        GroupFamily held = groups.held(key, family.name());
         MetricType first = named.holders().get(0).type();
         boolean isOfRightType = untypedFits ? named.exposes(family.type()) : first == family.type();
-        if (isOfRightType && (named.isWithheld() || held.isWithheld())) {
+        if (isOfRightType && (named.isWithheld() || named.earlierRivals(key) > 0)) {
             return named.isWithheld() ? collision(named) : sharedSeries(named, key, held);
         }
-        List<GroupingKey> twins = untypedFits ? rivals.ofOtherTypes(named, labelNameSets, key, held, false) : List.of();
+        List<GroupingKey> twins = untypedFits ? rivals.ofOtherTypes(named, key, held, false) : List.of();
         return twins.isEmpty()
                 ? otherType(family, contradicting(named, family.type()))
                 : collectedBefore(
-                        named.name(), family, held(twins.get(0), named.name()).family(), twins.get(0));
+                        named.name(),
+                        family,
+                        groups.held(twins.get(0), named.name()).family(),
+                        twins.get(0));
     }
 
     /** Returns the groups that have the name with another type, preferably with one that contradicts. */
@@ -59,22 +62,14 @@ final class ConflictMessages {
 
     /** Returns the conflict of a group with a series that {@code other} exposed before. */
     String takenFrom(GroupingKey key, GroupingKey other, String name) {
-        return collectedBefore(name, held(key, name).family(), held(other, name).family(), other);
-    }
-
-    private GroupFamily held(GroupingKey key, String name) {
-        SharedFamily named = byName.get(name);
-        GroupFamily held = named == null ? null : named.heldBy(key);
-        if (held == null) {
-            throw new IllegalStateException("group " + key + " does not hold '" + name + "'");
-        }
-        return held;
+        return collectedBefore(
+                name, groups.held(key, name).family(), groups.held(other, name).family(), other);
     }
 
     private String sharedSeries(SharedFamily named, GroupingKey key, GroupFamily held) {
-        for (GroupingKey rival : rivals.ofComing(named, labelNameSets, key, held)) {
-            GroupFamily other = named.heldBy(rival);
-            if (other != null && other.heldSince() < held.heldSince()) {
+        for (GroupingKey rival : rivals.ofComing(named, key, held)) {
+            GroupFamily other = groups.held(rival, named.name());
+            if (other.heldSince() < held.heldSince()) {
                 return collectedBefore(named.name(), held.family(), other.family(), rival);
             }
         }

@@ -8,16 +8,16 @@ import java.util.List;
 /**
  * A group in the {@link Trash}.
  *
- * @param families sorted by name
  * @param deletion sequence number of the command that deleted it
  * @param deletedAtNanos Unix nanoseconds
  */
-public record DeletedGroup(Group group, List<GroupFamily> families, long deletion, long deletedAtNanos) {
+public record DeletedGroup(Group group, long deletion, long deletedAtNanos) {
     private static final long GROUP_BYTES = 400;
     private static final long FAMILY_BYTES = 100;
 
-    public DeletedGroup {
-        families = List.copyOf(families);
+    /** Returns the families, sorted by name. */
+    public List<GroupFamily> families() {
+        return group.families().all();
     }
 
     public GroupingKey key() {
@@ -35,7 +35,7 @@ public record DeletedGroup(Group group, List<GroupFamily> families, long deletio
         long bytes = GROUP_BYTES
                 + 2L * key().encoded().length
                 + (group.failure().timeNanos() == 0 ? 0 : Group.Failure.REASON_LENGTH_MAX);
-        for (GroupFamily held : families) {
+        for (GroupFamily held : families()) {
             FamilyMetadata metadata = held.family().metadata();
             bytes += FAMILY_BYTES
                     + held.family().metrics().length
@@ -49,7 +49,7 @@ public record DeletedGroup(Group group, List<GroupFamily> families, long deletio
     /** Returns the part of this group in the state hash. */
     long hash() {
         long hash = Hash64.mix(Hash64.mix(group.hash(), deletion), deletedAtNanos);
-        for (GroupFamily held : families) {
+        for (GroupFamily held : families()) {
             hash = Hash64.mix(hash, held.hash(key()));
         }
         return hash;

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,7 @@ final class DuplicateSeries {
     private static final long SERIES_STEPS = 2;
     private static final long TRIAL_STEPS_MIN = 64;
 
+    private final GroupsDelta groups;
     private final WorkBudget effort;
 
     /** The label name sets for which the remembered results below are valid. */
@@ -44,17 +46,21 @@ final class DuplicateSeries {
     private final Map<List<String>, List<LabelNameSets.Contained>> containedByNames =
             new TreeMap<>(LabelNameSets.BY_NAMES);
 
-    private DuplicateSeries(WorkBudget effort) {
+    /** Encoding the labels of a time series takes much longer than comparing them, so a leaf keeps them. They depend on its keys alone. */
+    private record TimeSeries(List<GroupFamily> families) {}
+
+    private DuplicateSeries(GroupsDelta groups, WorkBudget effort) {
+        this.groups = groups;
         this.effort = effort;
     }
 
     /** Creates a search for a command that is refused if its comparisons would delay others too long. */
-    static DuplicateSeries limited() {
-        return new DuplicateSeries(new WorkBudget(WORK_MAX));
+    static DuplicateSeries limited(GroupsDelta groups) {
+        return new DuplicateSeries(groups, new WorkBudget(WORK_MAX));
     }
 
-    static DuplicateSeries unlimited() {
-        return new DuplicateSeries(WorkBudget.unlimited());
+    static DuplicateSeries unlimited(GroupsDelta groups) {
+        return new DuplicateSeries(groups, WorkBudget.unlimited());
     }
 
     /**
@@ -66,13 +72,13 @@ final class DuplicateSeries {
     }
 
     /** Returns the sorted keys of the groups other than {@code key} that have a series of {@code held} with the same type. */
-    List<GroupingKey> ofComing(SharedFamily named, LabelNameSets sets, GroupingKey key, GroupFamily held) {
-        return of(named, sets, key, held, effort);
+    List<GroupingKey> ofComing(SharedFamily named, GroupingKey key, GroupFamily held) {
+        return of(named, key, held, effort);
     }
 
     /** Like {@link #ofComing}, for data that a group no longer has. It cannot be refused, so the search has no limit. */
-    List<GroupingKey> ofGoing(SharedFamily named, LabelNameSets sets, GroupingKey key, GroupFamily held) {
-        return of(named, sets, key, held, WorkBudget.unlimited());
+    List<GroupingKey> ofGoing(SharedFamily named, GroupingKey key, GroupFamily held) {
+        return of(named, key, held, WorkBudget.unlimited());
     }
 
     /**
@@ -81,35 +87,30 @@ final class DuplicateSeries {
      *
      * @param counts whether the search has the limit of {@link #ofComing}
      */
-    List<GroupingKey> ofOtherTypes(
-            SharedFamily named, LabelNameSets sets, GroupingKey key, GroupFamily held, boolean counts) {
+    List<GroupingKey> ofOtherTypes(SharedFamily named, GroupingKey key, GroupFamily held, boolean counts) {
         MetricType type = held.family().type();
         List<GroupingKey> twins = new ArrayList<>();
         for (SharedFamily.Holders other : named.holders()) {
             if (other.type() != type && other.type().fits(type)) {
-                twins.addAll(of(other.byKey(), sets, key, held, counts ? effort : WorkBudget.unlimited()));
+                twins.addAll(of(other.byKey(), key, held, counts ? effort : WorkBudget.unlimited()));
             }
         }
         return twins;
     }
 
-    private List<GroupingKey> of(
-            SharedFamily named, LabelNameSets sets, GroupingKey key, GroupFamily held, WorkBudget total) {
-        return of(named.holdersOf(held.family().type()), sets, key, held, total);
+    private List<GroupingKey> of(SharedFamily named, GroupingKey key, GroupFamily held, WorkBudget total) {
+        return of(named.holdersOf(held.family().type()), key, held, total);
     }
 
     private List<GroupingKey> of(
-            SortedTree<GroupingKey, GroupFamily> holders,
-            LabelNameSets sets,
-            GroupingKey key,
-            GroupFamily held,
-            WorkBudget total) {
+            SortedTree<GroupingKey, Integer> holders, GroupingKey key, GroupFamily held, WorkBudget total) {
         if (total.isExceeded()) {
             return List.of();
         }
         if (holders.isEmpty() || (holders.size() == 1 && holders.get(key) != null)) {
             return List.of();
         }
+        LabelNameSets sets = groups.labelNameSets();
         List<String> names = key.names();
         if (sets.hasOnly(names)) {
             return List.of();
@@ -130,7 +131,7 @@ final class DuplicateSeries {
 
     /** Looks up each group that can have one of the series. Returns null if that is too much work. */
     private @Nullable List<GroupingKey> byLookUp(
-            SortedTree<GroupingKey, GroupFamily> holders, GroupFamily held, WorkBudget trial) {
+            SortedTree<GroupingKey, Integer> holders, GroupFamily held, WorkBudget trial) {
         Map<GroupingKey, Set<ByteBuffer>> seriesByCandidate = new TreeMap<>();
         List<String> knownNames = List.of();
         List<LabelNameSets.Contained> sets = List.of();
@@ -158,8 +159,7 @@ final class DuplicateSeries {
         }
         List<GroupingKey> rivals = new ArrayList<>();
         seriesByCandidate.forEach((candidate, series) -> {
-            GroupFamily other = holders.get(candidate);
-            if (other != null && holdsAny(other, series, trial)) {
+            if (holdsAny(groups.held(candidate, held.name()), series, trial)) {
                 rivals.add(candidate);
             }
         });
@@ -178,22 +178,39 @@ final class DuplicateSeries {
         return found;
     }
 
-    private static List<GroupingKey> byScan(
-            SortedTree<GroupingKey, GroupFamily> holders, GroupingKey key, GroupFamily held, WorkBudget total) {
+    private List<GroupingKey> byScan(
+            SortedTree<GroupingKey, Integer> holders, GroupingKey key, GroupFamily held, WorkBudget total) {
         Set<ByteBuffer> series = new HashSet<>();
         for (MetricCursor metric = held.family().cursor(); metric.nextMetric(); ) {
             total.spend(SERIES_STEPS, labelBytes(metric));
             series.add(encodedLabels(metric));
         }
         List<GroupingKey> rivals = new ArrayList<>();
-        for (Leaf<GroupingKey, GroupFamily> leaf : holders) {
+        for (Leaf<GroupingKey, Integer> leaf : holders) {
+            if (total.isExceeded()) {
+                break;
+            }
+            List<GroupFamily> others = seriesIn(leaf, held.name());
             for (int i = 0; i < leaf.size(); i++) {
-                if (!leaf.key(i).equals(key) && holdsAny(leaf.value(i), series, total)) {
+                if (!leaf.key(i).equals(key) && holdsAny(others.get(i), series, total)) {
                     rivals.add(leaf.key(i));
                 }
             }
         }
         return rivals;
+    }
+
+    /** Returns the families of the groups in a leaf of the index. Their values may be outdated. */
+    private List<GroupFamily> seriesIn(Leaf<GroupingKey, Integer> leaf, String name) {
+        return TimeFamilies.reserves(name)
+                ? leaf.derived(TimeSeries.class, same -> new TimeSeries(familiesIn(same, name))).families
+                : familiesIn(leaf, name);
+    }
+
+    private List<GroupFamily> familiesIn(Leaf<GroupingKey, Integer> leaf, String name) {
+        return groups.byKey().valuesFor(leaf).stream()
+                .map(group -> Objects.requireNonNull(group.family(name)))
+                .toList();
     }
 
     /** Returns whether {@code held} has one of the series. Returns false if the limit is exceeded. */

@@ -4,15 +4,16 @@ import dev.quorumgate.model.GroupingKey;
 import dev.quorumgate.model.Hash64;
 import dev.quorumgate.model.Utf16;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * One group: its times and the names of its families. {@link SharedFamily} has the families themselves, by name.
+ * One group: its times and its families.
  *
  * @param since sequence number of the command that created the group
  * @param pushTimeNanos time of the last successful push in Unix nanoseconds; 0 for never
  * @param failure time and reason of the last failed push
  * @param sources the hosts that last replaced the group
- * @param familyNames sorted names of the families, without those of {@link TimeFamilies}
+ * @param families the pushed families, without those of {@link TimeFamilies}
  * @param renewedNanos reading of the {@link ExpiryClock} at the last push, restore or expiry; 0 if expiry was off
  * @param isExpired whether the metrics have expired, and only the times are left
  */
@@ -22,7 +23,7 @@ public record Group(
         long pushTimeNanos,
         Failure failure,
         RecentPushers sources,
-        List<String> familyNames,
+        GroupFamilies families,
         long renewedNanos,
         boolean isExpired) {
     /**
@@ -42,13 +43,36 @@ public record Group(
         }
     }
 
-    public Group {
-        familyNames = List.copyOf(familyNames);
+    /** Returns the sorted names of the pushed families. */
+    public List<String> familyNames() {
+        return families.names();
+    }
+
+    /** Returns the family with this name, which may be one of {@link TimeFamilies}; null if the group has none. */
+    public @Nullable GroupFamily family(String name) {
+        if (name.equals(TimeFamilies.PUSH_TIME.name())) {
+            return new GroupFamily(TimeFamilies.pushTime(key, pushTimeNanos), since, 0);
+        }
+        if (name.equals(TimeFamilies.FAILURE_TIME.name())) {
+            return new GroupFamily(TimeFamilies.failureTime(key, failure.timeNanos), since, 0);
+        }
+        return families.get(name);
+    }
+
+    /**
+     * Returns a number that changes when the metrics of this family change, and is quicker to get than they are. It may also change with other
+     * families. The group must have the family.
+     */
+    public long fingerprint(String name) {
+        if (name.equals(TimeFamilies.PUSH_TIME.name())) {
+            return pushTimeNanos;
+        }
+        return name.equals(TimeFamilies.FAILURE_TIME.name()) ? failure.timeNanos : families.fingerprint(name);
     }
 
     /** Returns whether the group has the result of a push. Otherwise it only records a failure or an expired push. */
     public boolean wasPushed() {
-        return !isExpired && (pushTimeNanos != 0 || !familyNames.isEmpty());
+        return !isExpired && (pushTimeNanos != 0 || families.size() > 0);
     }
 
     /** Returns whether the last push succeeded; also true if there was no push. */
@@ -56,21 +80,20 @@ public record Group(
         return failure.timeNanos <= pushTimeNanos;
     }
 
-    /** Returns the same group with another instance of an equal list of names. */
-    Group withNames(List<String> equalNames) {
-        return new Group(key, since, pushTimeNanos, failure, sources, equalNames, renewedNanos, isExpired);
+    Group with(GroupFamilies next) {
+        return new Group(key, since, pushTimeNanos, failure, sources, next, renewedNanos, isExpired);
     }
 
     Group with(Failure next) {
-        return new Group(key, since, pushTimeNanos, next, sources, familyNames, renewedNanos, isExpired);
+        return new Group(key, since, pushTimeNanos, next, sources, families, renewedNanos, isExpired);
     }
 
     Group renewed(long nanos) {
-        return new Group(key, since, pushTimeNanos, failure, sources, familyNames, nanos, isExpired);
+        return new Group(key, since, pushTimeNanos, failure, sources, families, nanos, isExpired);
     }
 
     Group expired(long nanos) {
-        return new Group(key, since, pushTimeNanos, failure, sources, List.of(), nanos, true);
+        return new Group(key, since, pushTimeNanos, failure, sources, GroupFamilies.none(), nanos, true);
     }
 
     /**

@@ -7,38 +7,52 @@ import dev.quorumgate.model.MetricCursor;
 import dev.quorumgate.model.MetricFamily;
 import java.util.Objects;
 
-/**
- * A metric family of one group. Immutable. It has the fields of the family instead of a {@link MetricFamily}, because there are millions of
- * them, and each further object costs memory and time of the garbage collector.
- */
+/** A metric family of one group. Immutable. */
 public final class GroupFamily {
     private final FamilyMetadata metadata;
     private final byte[] metrics;
     private final int metricCount;
+    private final long metricsHash;
     private final long heldSince;
     private final long pushedAtNanos;
-    private final int earlierRivals;
 
-    public GroupFamily(MetricFamily family, long heldSince, long pushedAtNanos, int earlierRivals) {
-        this(family.metadata(), family, heldSince, pushedAtNanos, earlierRivals);
-    }
-
-    /** @param shared equals the metadata of the family */
-    GroupFamily(FamilyMetadata shared, MetricFamily family, long heldSince, long pushedAtNanos, int earlierRivals) {
-        this.metadata = shared;
+    public GroupFamily(MetricFamily family, long heldSince, long pushedAtNanos) {
+        this.metadata = family.metadata();
         this.metrics = family.metrics();
         this.metricCount = family.metricCount();
+        this.metricsHash = Hash64.of(metrics);
         this.heldSince = heldSince;
         this.pushedAtNanos = pushedAtNanos;
-        this.earlierRivals = earlierRivals;
+    }
+
+    private GroupFamily(GroupFamily values, FamilyMetadata metadata, long heldSince) {
+        this.metadata = metadata;
+        this.metrics = values.metrics;
+        this.metricCount = values.metricCount;
+        this.metricsHash = values.metricsHash;
+        this.heldSince = heldSince;
+        this.pushedAtNanos = values.pushedAtNanos;
     }
 
     public MetricFamily family() {
         return MetricFamily.ofCanonical(metadata, metrics, metricCount);
     }
 
+    public String name() {
+        return metadata.name();
+    }
+
     FamilyMetadata metadata() {
         return metadata;
+    }
+
+    /** Returns the metrics in canonical form. The caller must not change the array. */
+    byte[] metrics() {
+        return metrics;
+    }
+
+    int metricCount() {
+        return metricCount;
     }
 
     /** Returns the sequence number of the command since which the group has the family with this type. */
@@ -51,26 +65,9 @@ public final class GroupFamily {
         return pushedAtNanos;
     }
 
-    /**
-     * Returns the number of other groups that have had one of its series for longer, which is above 0 only after unchecked pushes. This is
-     * derived data: neither stored nor part of the hash.
-     */
-    public int earlierRivals() {
-        return earlierRivals;
-    }
-
-    /** Returns whether the family is not exposed, because another group has equal series. */
-    public boolean isWithheld() {
-        return earlierRivals > 0;
-    }
-
-    GroupFamily withRivals(int change) {
-        return change == 0 ? this : new GroupFamily(family(), heldSince, pushedAtNanos, earlierRivals + change);
-    }
-
-    /** Returns the same entry with another instance of equal metadata. */
-    GroupFamily with(FamilyMetadata shared) {
-        return new GroupFamily(shared, family(), heldSince, pushedAtNanos, earlierRivals);
+    /** Returns the same values with another instance of equal metadata, and with another {@link #heldSince}. */
+    GroupFamily with(FamilyMetadata shared, long since) {
+        return new GroupFamily(this, shared, since);
     }
 
     /** Returns whether both have the same type and the same series, whatever their values are. */
@@ -80,25 +77,28 @@ public final class GroupFamily {
                 && MetricCursor.haveSameLabels(metrics, other.metrics);
     }
 
-    /** Returns the part of this entry in the state hash. */
+    /** See {@link Group#fingerprint}. It includes the time, so that no client can choose it. */
+    long fingerprint() {
+        return Hash64.mix(metricsHash, pushedAtNanos);
+    }
+
+    /** Returns the part of this family in the state hash. */
     long hash(GroupingKey key) {
-        long hash = Hash64.mix(key.hash64(), metadata.hash64());
-        hash = Hash64.mix(hash, Hash64.of(metrics));
+        long hash = Hash64.mix(Hash64.mix(key.hash64(), metadata.hash64()), metricsHash);
         return Hash64.mix(Hash64.mix(hash, heldSince), pushedAtNanos);
     }
 
     @Override
     public boolean equals(Object other) {
         return other instanceof GroupFamily held
-                && family().equals(held.family())
                 && heldSince == held.heldSince
                 && pushedAtNanos == held.pushedAtNanos
-                && earlierRivals == held.earlierRivals;
+                && family().equals(held.family());
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(family(), heldSince, pushedAtNanos, earlierRivals);
+        return Objects.hash(metadata, metricsHash, heldSince, pushedAtNanos);
     }
 
     @Override

@@ -13,7 +13,8 @@ import java.util.Optional;
  * All groups as of one log entry: the view. It is immutable and shares structure with the views before and after it. Readers may
  * keep it as long as they like.
  *
- * <p>Groups are stored by key and their families by name, because scrapes are sorted by name.
+ * <p>Groups are stored by key, with their families. An index has the keys for each family name, because scrapes are sorted by name. A push
+ * that only has new values does not change the index.
  */
 public final class Groups {
     /** The view before the first log entry. */
@@ -96,7 +97,7 @@ public final class Groups {
         return byKey;
     }
 
-    /** Returns all families by name, including those of {@link TimeFamilies}. */
+    /** Returns the index of all family names, including those of {@link TimeFamilies}. */
     public SortedTree<String, SharedFamily> byName() {
         return byName;
     }
@@ -125,10 +126,6 @@ public final class Groups {
         return client.mayAll(right) ? this : PartialView.of(this, key -> client.may(right, key));
     }
 
-    static long seriesOf(List<GroupFamily> families) {
-        return families.stream().mapToLong(held -> held.family().metricCount()).sum();
-    }
-
     /** Returns whether the job has a group. */
     public boolean hasJob(String job) {
         return hasJob(byKey, job);
@@ -143,17 +140,15 @@ public final class Groups {
         return labelNameSets;
     }
 
-    /** Returns the pushed families of a group, sorted by name. */
-    public List<GroupFamily> families(Group group) {
-        return group.familyNames().stream()
-                .flatMap(name -> family(group.key(), name).stream())
-                .toList();
-    }
-
     /** Returns the family of a group with this name. */
     public Optional<GroupFamily> family(GroupingKey key, String name) {
+        return Optional.ofNullable(byKey.get(key)).map(group -> group.family(name));
+    }
+
+    /** Returns whether the family of a group is not exposed, because another group has had equal series for longer. */
+    public boolean isWithheld(GroupingKey key, String name) {
         SharedFamily named = byName.get(name);
-        return named == null ? Optional.empty() : Optional.ofNullable(named.heldBy(key));
+        return named != null && named.earlierRivals(key) > 0;
     }
 
     /**
@@ -166,9 +161,8 @@ public final class Groups {
             return 0;
         }
         long digest = group.hash();
-        for (String name : group.familyNames()) {
-            Optional<GroupFamily> held = family(key, name);
-            digest = Hash64.mix(digest, held.isPresent() ? held.get().hash(key) : 0);
+        for (GroupFamily held : group.families().all()) {
+            digest = Hash64.mix(digest, held.hash(key));
         }
         return digest;
     }

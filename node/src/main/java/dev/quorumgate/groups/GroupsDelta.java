@@ -1,8 +1,8 @@
 package dev.quorumgate.groups;
 
+import dev.quorumgate.model.FamilyMetadata;
 import dev.quorumgate.model.GroupingKey;
 import dev.quorumgate.model.MetricFamily;
-import dev.quorumgate.model.MetricType;
 import dev.quorumgate.tree.SortedTree;
 import dev.quorumgate.tree.TreePath;
 import java.util.ArrayList;
@@ -12,42 +12,27 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The next view while it is being built. It has references to immutable trees, which each write replaces, and updates all derived data (hash,
- * counts, withheld families). For one thread.
+ * The next view while it is being built. It has references to immutable trees, which each write replaces, and updates all derived data: the
+ * hash, the counts and the index of names. For one thread.
  */
 final class GroupsDelta {
-    private final boolean untypedFits;
+    private final NameIndexDelta names;
     private SortedTree<GroupingKey, Group> byKey;
-    private SortedTree<String, SharedFamily> byName;
     private LabelNameSets labelNameSets;
 
-    /**
-     * The results of the latest searches, as hints for the next ones. The names of a push are often neighbours, and a group has the same place
-     * in all families that the same groups push.
-     */
-    private @Nullable TreePath<String, ?> lastName;
-
+    /** The result of the latest search, as a hint for the next one. A push looks up its group several times. */
     private @Nullable TreePath<GroupingKey, ?> lastGroup;
-    private @Nullable TreePath<GroupingKey, ?> lastHolder;
 
+    /** Without the changes to {@link #names}. */
     private long stateHash;
+
     private long seriesCount;
     private ActiveRules rules;
-    private DuplicateSeries rivals = DuplicateSeries.unlimited();
-
-    /** Families that were added since the savepoint and are not exposed. */
-    private final List<MetricFamily> unexposed = new ArrayList<>();
-
-    /** Families of other groups that a write has hidden. They may be exposed again since. */
-    private final List<FamilyId> outrivaled = new ArrayList<>();
-
-    /** Identifies a family of a group. */
-    record FamilyId(GroupingKey key, String name) {}
 
     /** Everything that {@link #restore} restores. */
     record Savepoint(
             SortedTree<GroupingKey, Group> byKey,
-            SortedTree<String, SharedFamily> byName,
+            NameIndexDelta.Savepoint names,
             LabelNameSets labelNameSets,
             long stateHash,
             long seriesCount,
@@ -55,23 +40,18 @@ final class GroupsDelta {
 
     /** @param untypedFits see {@link Batch#untypedFits} */
     GroupsDelta(Groups base, boolean untypedFits) {
-        this.untypedFits = untypedFits;
         this.byKey = base.byKey();
-        this.byName = base.byName();
         this.labelNameSets = base.labelNameSets();
         this.stateHash = base.position().stateHash()
                 - base.history().hash()
                 - base.rules().hash();
         this.rules = base.rules();
         this.seriesCount = base.seriesCount();
+        this.names = new NameIndexDelta(this, base.byName(), untypedFits);
     }
 
-    boolean untypedFits() {
-        return untypedFits;
-    }
-
-    SortedTree<String, SharedFamily> byName() {
-        return byName;
+    NameIndexDelta names() {
+        return names;
     }
 
     LabelNameSets labelNameSets() {
@@ -96,7 +76,7 @@ final class GroupsDelta {
         rules = unused;
         byKey.forEachEntry((key, group) -> {
             if (rules.document().limits(key)) {
-                rules = rules.counting(key, count(group), Groups.seriesOf(familiesOf(group)));
+                rules = rules.counting(key, count(group), group.families().seriesCount());
             }
         });
     }
@@ -110,8 +90,17 @@ final class GroupsDelta {
     }
 
     Optional<MetricFamily> family(GroupingKey key, String name) {
-        return Optional.ofNullable(find(named(name), key))
-                .map(found -> found.held().family());
+        return Optional.ofNullable(group(key)).map(group -> group.family(name)).map(GroupFamily::family);
+    }
+
+    /** Returns a family that the group must have. */
+    GroupFamily held(GroupingKey key, String name) {
+        Group group = byKey.get(key);
+        GroupFamily held = group == null ? null : group.family(name);
+        if (held == null) {
+            throw new IllegalStateException("group " + key + " does not hold '" + name + "'");
+        }
+        return held;
     }
 
     @Nullable
@@ -122,84 +111,33 @@ final class GroupsDelta {
     private TreePath<GroupingKey, Group> groupSlot(GroupingKey key) {
         TreePath<GroupingKey, Group> slot = byKey.slotNear(key, lastGroup);
         lastGroup = slot;
-        lastHolder = slot;
         return slot;
     }
 
-    private SharedFamily.@Nullable Found find(SharedFamily named, GroupingKey key) {
-        SharedFamily.Found found = named.find(key, lastHolder);
-        if (found != null) {
-            lastHolder = found.slot();
-        }
-        return found;
-    }
-
-    /** Returns the families of a group, without what was derived from other groups. */
-    List<GroupFamily> familiesOf(Group group) {
-        List<GroupFamily> families = new ArrayList<>(group.familyNames().size());
-        for (String name : group.familyNames()) {
-            GroupFamily held =
-                    Objects.requireNonNull(find(named(name), group.key())).held();
-            families.add(held.withRivals(-held.earlierRivals()));
-        }
-        return families;
-    }
-
     Groups view(long appliedIndex, long sequence, long timeNanos, History history) {
+        long hash = stateHash + names.hashChange() + history.hash() + rules.hash();
         return new Groups(
-                new Groups.Position(appliedIndex, sequence, timeNanos, stateHash + history.hash() + rules.hash()),
+                new Groups.Position(appliedIndex, sequence, timeNanos, hash),
                 seriesCount,
                 byKey,
-                byName,
+                names.byName(),
                 labelNameSets,
                 history,
                 rules);
     }
 
-    /**
-     * Begins a command. If comparisons are limited, the caller must check {@link #isTooMuchToCompare}, and restore the delta if
-     * it is true.
-     */
-    void limitComparisons(boolean limited) {
-        rivals = limited ? DuplicateSeries.limited() : DuplicateSeries.unlimited();
-    }
-
-    /** Returns whether the families that were added since the command began need too many comparisons. */
-    boolean isTooMuchToCompare() {
-        return rivals.isExceeded();
-    }
-
     Savepoint savepoint() {
-        outrivaled.clear();
-        unexposed.clear();
-        return new Savepoint(byKey, byName, labelNameSets, stateHash, seriesCount, rules);
+        return new Savepoint(byKey, names.savepoint(), labelNameSets, stateHash, seriesCount, rules);
     }
 
     /** Returns to the savepoint, and removes the limit on comparisons. */
     void restore(Savepoint savepoint) {
-        rivals = DuplicateSeries.unlimited();
+        names.restore(savepoint.names);
         byKey = savepoint.byKey;
-        byName = savepoint.byName;
         labelNameSets = savepoint.labelNameSets;
         stateHash = savepoint.stateHash;
         seriesCount = savepoint.seriesCount;
         rules = savepoint.rules;
-    }
-
-    /** Returns the families that were added since the last savepoint and are not exposed. */
-    List<MetricFamily> unexposed() {
-        return List.copyOf(unexposed);
-    }
-
-    /** Returns the families of other groups that were exposed at {@code savepoint} and are withheld now. */
-    List<FamilyId> newlyWithheld(Savepoint savepoint) {
-        if (outrivaled.isEmpty()) {
-            return List.of();
-        }
-        return outrivaled.stream()
-                .filter(id -> isWithheld(byName, id) && !isWithheld(savepoint.byName, id))
-                .distinct()
-                .toList();
     }
 
     /** Describes the number that has grown beyond a limit since {@code before}; null if there is none. */
@@ -218,284 +156,124 @@ final class GroupsDelta {
         return null;
     }
 
-    /** Adds or replaces a group with its two times. Its other families are added one by one. */
-    void putGroup(Group given) {
-        GroupingKey key = given.key();
+    /**
+     * Adds or replaces a group, and changes its families.
+     *
+     * @param group has the families from before the change
+     * @param written sorted families that take the place of those with their names; their {@link GroupFamily#heldSince} is ignored
+     * @param removed sorted names of other families of the group
+     */
+    void write(Group group, List<GroupFamily> written, List<String> removed, long sequence) {
+        GroupingKey key = group.key();
+        @Nullable GroupFamily[] old = new GroupFamily[written.size()];
+        List<GroupFamily> next = new ArrayList<>(written.size());
+        for (int i = 0; i < old.length; i++) {
+            old[i] = group.families().get(written.get(i).name());
+            next.add(successor(old[i], written.get(i), sequence));
+        }
+        putGroup(group.with(group.families().with(next, removed)));
+        for (String name : removed) {
+            removeFamily(key, Objects.requireNonNull(group.families().get(name)));
+        }
+        // Beyond the limit, everything is taken back.
+        for (int i = 0; i < old.length && !names.isTooMuchToCompare(); i++) {
+            account(key, old[i], next.get(i));
+            names.put(key, old[i], next.get(i), sequence);
+        }
+    }
+
+    /** Returns {@code written} as it is stored in place of {@code old}. Equal metadata is stored once. */
+    private GroupFamily successor(@Nullable GroupFamily old, GroupFamily written, long sequence) {
+        FamilyMetadata pushed = written.metadata();
+        if (old == null || old.metadata().type() != pushed.type()) {
+            return written.with(names.shared(pushed), sequence);
+        }
+        return written.with(old.metadata().equals(pushed) ? old.metadata() : names.shared(pushed), old.heldSince());
+    }
+
+    /** Adds or replaces a group with its two times. Unless this class calls it, the other families must be unchanged. */
+    void putGroup(Group group) {
+        GroupingKey key = group.key();
         TreePath<GroupingKey, Group> slot = groupSlot(key);
         Group old = slot.value();
-        Group group = old != null && old.familyNames() == given.familyNames()
-                ? given
-                : given.withNames(shared(given.familyNames()));
         if (old == null) {
             labelNameSets = labelNameSets.with(key);
+            seriesCount += TimeFamilies.EACH;
         } else {
             stateHash -= old.hash();
         }
         stateHash += group.hash();
         rules = rules.counting(key, count(group) - count(old), 0);
         byKey = slot.with(group);
-        long pushTime = group.pushTimeNanos();
-        if (old == null || old.pushTimeNanos() != pushTime) {
-            putTime(TimeFamilies.pushTime(key, pushTime), group);
+        if (old == null || old.pushTimeNanos() != group.pushTimeNanos()) {
+            putTime(TimeFamilies.PUSH_TIME, old, group);
         }
-        long failureTime = group.failure().timeNanos();
-        if (old == null || old.failure().timeNanos() != failureTime) {
-            putTime(TimeFamilies.failureTime(key, failureTime), group);
+        if (old == null || old.failure().timeNanos() != group.failure().timeNanos()) {
+            putTime(TimeFamilies.FAILURE_TIME, old, group);
         }
     }
 
-    /** Removes a group with its two times. Its other families must have been removed before. */
-    private void removeGroup(Group group) {
+    private void putTime(FamilyMetadata time, @Nullable Group old, Group group) {
+        if (old == null || !names.exposes(group.key(), time)) {
+            GroupFamily before = old == null ? null : old.family(time.name());
+            names.put(group.key(), before, held(group.key(), time.name()), group.since());
+        }
+    }
+
+    /** Removes the families of a group, and keeps its times. */
+    void expire(Group group, long renewedNanos) {
+        removeFamilies(group);
+        putGroup(group.expired(renewedNanos));
+    }
+
+    void remove(Group group) {
         GroupingKey key = group.key();
-        withdraw(key, TimeFamilies.PUSH_TIME.name());
-        withdraw(key, TimeFamilies.FAILURE_TIME.name());
+        removeFamilies(group);
+        names.remove(key, held(key, TimeFamilies.PUSH_TIME.name()));
+        names.remove(key, held(key, TimeFamilies.FAILURE_TIME.name()));
+        seriesCount -= TimeFamilies.EACH;
         stateHash -= group.hash();
         rules = rules.counting(key, -count(group), 0);
         byKey = byKey.without(key);
         labelNameSets = labelNameSets.without(key);
     }
 
-    /** Removes a group with all its families. */
-    void removeWithFamilies(Group group) {
-        for (String name : group.familyNames()) {
-            remove(group.key(), name);
-        }
-        removeGroup(group);
+    private void removeFamilies(Group group) {
+        group.families().all().forEach(held -> removeFamily(group.key(), held));
+    }
+
+    private void removeFamily(GroupingKey key, GroupFamily old) {
+        account(key, old, null);
+        names.remove(key, old);
     }
 
     /** Removes everything, at no cost: the empty trees exist already, and the hash of nothing is 0. */
     void clear() {
         byKey = Groups.EMPTY.byKey();
-        byName = Groups.EMPTY.byName();
+        names.clear();
         labelNameSets = Groups.EMPTY.labelNameSets();
         stateHash = Groups.EMPTY.position().stateHash();
         seriesCount = 0;
         rules = ActiveRules.unused(rules.document(), rules.version(), rules.clock());
     }
 
-    /** Makes {@code family} the family of an existing group under its name. */
-    void place(GroupingKey key, MetricFamily family, long sequence, long timeNanos) {
-        SharedFamily named = named(family.name());
-        SharedFamily.Found old = find(named, key);
-        long heldSince = sequence;
-        if (old != null) {
-            stateHash -= old.held().hash(key);
-            heldSince =
-                    old.held().metadata().type() == family.type() ? old.held().heldSince() : sequence;
-        }
-        GroupFamily next = new GroupFamily(named.shared(family.metadata(), old), family, heldSince, timeNanos, 0);
-        stateHash += next.hash(key);
-        rules = rules.counting(
-                key,
-                0,
-                family.metricCount() - (old == null ? 0 : old.held().family().metricCount()));
-        exchange(named, key, old, next, sequence);
-    }
-
-    /** Removes the family with this name from a group that has it. */
-    void remove(GroupingKey key, String name) {
-        GroupFamily old = withdraw(key, name);
-        stateHash -= old.hash(key);
-        rules = rules.counting(key, 0, -old.family().metricCount());
-    }
-
-    /** Restores a stored name, before the groups that have it. */
-    void restoreName(SharedFamily named) {
-        stateHash += named.hash();
-        expose(named);
-    }
-
-    /** Restores a stored family. */
-    void restoreFamily(GroupingKey key, GroupFamily held) {
-        SharedFamily named = named(held.family().name());
-        GroupFamily next = held.with(named.shared(held.metadata(), null));
-        stateHash += next.hash(key);
-        seriesCount += next.family().metricCount();
-        List<GroupingKey> found = rivals.ofComing(named, labelNameSets, key, next);
-        GroupFamily placed = next.withRivals(earlier(named, found, next));
-        putNamed(
-                named,
-                outrival(named, found, placed, +1)
-                        .withTwins(twins(named, key, next, false))
-                        .with(key, placed, placed.heldSince()));
-    }
-
-    /** Returns the same names as instances that the view already has, because most groups have the same few names. */
-    private List<String> shared(List<String> names) {
-        return names.stream()
-                .map(name -> {
-                    SharedFamily named = byName.get(name);
-                    return named == null ? name : named.name();
-                })
+    /** Restores a stored group with its families, after their names. */
+    void restoreGroup(Group group) {
+        List<GroupFamily> families = group.families().all().stream()
+                .map(held -> held.with(names.shared(held.metadata()), held.heldSince()))
                 .toList();
-    }
-
-    private void putTime(MetricFamily family, Group group) {
-        SharedFamily named = named(family.name());
-        SharedFamily.Found old = find(named, group.key());
-        GroupFamily next = new GroupFamily(named.shared(family.metadata(), old), family, group.since(), 0, 0);
-        exchange(named, group.key(), old, next, group.since());
-    }
-
-    /** Returns the family with this name, or an empty one if no group has it. */
-    private SharedFamily named(String name) {
-        TreePath<String, SharedFamily> slot = byName.slotNear(name, lastName);
-        lastName = slot;
-        SharedFamily named = slot.value();
-        return named == null ? SharedFamily.empty(name) : named;
-    }
-
-    /** Replaces {@code old} by {@code next}, and records whether it is not exposed. */
-    private void exchange(
-            SharedFamily named, GroupingKey key, SharedFamily.@Nullable Found old, GroupFamily next, long sequence) {
-        boolean isSameSeries = old != null && old.held().hasSeriesOf(next);
-        if (old != null && isSameSeries && !old.held().isWithheld() && named.isExposedAs(next.metadata())) {
-            // The usual push only has new values.
-            byName = byName.slotNear(named.name(), lastName).with(named.replacing(old, next));
-            return;
-        }
-        GroupFamily placed;
-        SharedFamily after;
-        if (old != null && isSameSeries) {
-            placed = next.withRivals(old.held().earlierRivals());
-            after = named.replacing(old, placed);
-        } else {
-            SharedFamily without = old == null ? named : relinquished(named, key, old.held(), next);
-            List<GroupingKey> found = rivals.ofComing(without, labelNameSets, key, next);
-            placed = next.withRivals(earlier(without, found, next));
-            after = outrival(without, found, placed, +1)
-                    .withTwins(twins(without, key, next, untypedFits))
-                    .with(key, placed, sequence);
-        }
-        MetricFamily family = next.family();
-        seriesCount +=
-                family.metricCount() - (old == null ? 0 : old.held().family().metricCount());
-        SharedFamily put = putNamed(named, after.described(family.metadata()));
-        if (placed.isWithheld()
-                || put.isWithheld()
-                || !isExposed(put, family.type())
-                || (untypedFits && put.isTornApartSince(named))) {
-            unexposed.add(family);
+        putGroup(group.with(GroupFamilies.of(families)));
+        for (GroupFamily held : families) {
+            account(group.key(), null, held);
+            names.restoreFamily(group.key(), held);
         }
     }
 
-    /** Applies the rules of the batch. */
-    private boolean isExposed(SharedFamily named, MetricType type) {
-        return untypedFits ? named.exposes(type) : named.holders().get(0).type() == type;
-    }
-
-    /** Removes the claims of {@code old}, which {@code next} is about to replace if it has the same type. */
-    private SharedFamily relinquished(SharedFamily named, GroupingKey key, GroupFamily old, GroupFamily next) {
-        SharedFamily relinquished = unclaimed(named, key, old);
-        return old.family().type() == next.family().type()
-                ? relinquished
-                : relinquished.without(key, old.family().type());
-    }
-
-    /** Returns how many of {@code found} have had a series of {@code held} for longer. */
-    private static int earlier(SharedFamily named, List<GroupingKey> found, GroupFamily held) {
-        int earlier = 0;
-        for (GroupingKey rival : found) {
-            earlier += isEarlier(named, rival, held) ? 1 : 0;
-        }
-        return earlier;
-    }
-
-    /** Removes the family with this name from the group, and returns it. */
-    private GroupFamily withdraw(GroupingKey key, String name) {
-        SharedFamily before = named(name);
-        GroupFamily old = before.heldBy(key);
-        if (old == null) {
-            throw new IllegalStateException("group " + key + " does not hold '" + name + "'");
-        }
-        putNamed(before, unclaimed(before, key, old).without(key, old.family().type()));
-        seriesCount -= old.family().metricCount();
-        return old;
-    }
-
-    /** Removes the claims of {@code old} on its series. */
-    private SharedFamily unclaimed(SharedFamily named, GroupingKey key, GroupFamily old) {
-        return outrival(named, rivals.ofGoing(named, labelNameSets, key, old), old, -1)
-                .withTwins(-twins(named, key, old, false));
-    }
-
-    /** Returns how many groups have a series of {@code held} with another type that fits. */
-    private int twins(SharedFamily named, GroupingKey key, GroupFamily held, boolean counts) {
-        return rivals.ofOtherTypes(named, labelNameSets, key, held, counts).size();
-    }
-
-    /**
-     * Updates the groups in {@code found} that have had a series of {@code held} for a shorter time: a rival is added (+1) or
-     * removed (-1).
-     */
-    private SharedFamily outrival(SharedFamily named, List<GroupingKey> found, GroupFamily held, int change) {
-        SharedFamily adjusted = named;
-        for (GroupingKey rival : found) {
-            GroupFamily other = adjusted.heldBy(rival);
-            if (other != null && !isEarlier(adjusted, rival, held)) {
-                adjusted = adjusted.with(rival, other.withRivals(change), 0);
-                outrivaled.add(new FamilyId(rival, named.name()));
-            }
-        }
-        return adjusted;
-    }
-
-    private static boolean isEarlier(SharedFamily named, GroupingKey rival, GroupFamily held) {
-        GroupFamily other = named.heldBy(rival);
-        return other != null && other.heldSince() < held.heldSince();
-    }
-
-    private static boolean isWithheld(SortedTree<String, SharedFamily> byName, FamilyId id) {
-        SharedFamily named = byName.get(id.name);
-        GroupFamily held = named == null ? null : named.heldBy(id.key);
-        return held != null && held.isWithheld();
-    }
-
-    /**
-     * Replaces {@code before} by {@code after}, and removes it from the view if no group has it any more.
-     *
-     * @return the family as it is in the view now
-     */
-    private SharedFamily putNamed(SharedFamily before, SharedFamily after) {
-        SharedFamily put = after;
-        if (before.isExposedLike(after)) {
-            byName = byName.slotNear(after.name(), lastName).with(after);
-        } else {
-            if (!before.isEmpty()) {
-                collide(before, -1);
-                byName = byName.without(before.name());
-            }
-            if (!after.isEmpty()) {
-                put = expose(after);
-            }
-        }
-        if (before.differsInRecord(after)) {
-            stateHash += (after.isEmpty() ? 0 : after.hash()) - (before.isEmpty() ? 0 : before.hash());
-        }
-        return put;
-    }
-
-    private SharedFamily expose(SharedFamily named) {
-        SharedFamily exposed = named.withEarlierCollisions(earlierCollisions(named));
-        byName = byName.with(named.name(), exposed);
-        collide(named, +1);
-        return exposed;
-    }
-
-    private int earlierCollisions(SharedFamily named) {
-        int earlier = 0;
-        for (SharedFamily other : NameClashes.of(named, byName)) {
-            earlier += NameClashes.precedes(other, named) ? 1 : 0;
-        }
-        return earlier;
-    }
-
-    /** Updates the later names that collide with {@code named}: it is added (+1) or removed (-1). */
-    private void collide(SharedFamily named, int change) {
-        for (SharedFamily other : NameClashes.of(named, byName)) {
-            if (NameClashes.precedes(named, other)) {
-                byName = byName.with(other.name(), other.withEarlierCollisions(other.earlierCollisions() + change));
-            }
-        }
+    /** Updates the hash and the counts for a family that is added, replaced or removed. */
+    private void account(GroupingKey key, @Nullable GroupFamily old, @Nullable GroupFamily next) {
+        long series = (next == null ? 0 : next.metricCount()) - (old == null ? 0L : old.metricCount());
+        stateHash += (next == null ? 0 : next.hash(key)) - (old == null ? 0 : old.hash(key));
+        seriesCount += series;
+        rules = rules.counting(key, 0, series);
     }
 }

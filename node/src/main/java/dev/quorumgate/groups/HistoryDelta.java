@@ -60,7 +60,7 @@ final class HistoryDelta {
             if (!group.wasPushed() && earlier != null && earlier.group().wasPushed()) {
                 continue; // the mere record of a refused push must not replace metrics
             }
-            DeletedGroup deleted = new DeletedGroup(group, groups.familiesOf(group), sequence, timeNanos);
+            DeletedGroup deleted = new DeletedGroup(group, sequence, timeNanos);
             long bytes = deleted.bytes();
             if (bytes <= room) {
                 room -= bytes;

@@ -21,7 +21,7 @@ final class PartialView {
             for (int i = 0; i < leaf.size(); i++) {
                 keys.add(leaf.key(i));
                 names.addAll(leaf.value(i).familyNames());
-                series += TimeFamilies.EACH + Groups.seriesOf(view.families(leaf.value(i)));
+                series += TimeFamilies.EACH + leaf.value(i).families().seriesCount();
             }
         }
         if (!keys.isEmpty()) {

@@ -30,7 +30,7 @@ final class PushCheck {
     }
 
     private @Nullable Refusal refusal(GroupingKey key) {
-        if (delta.isTooMuchToCompare()) {
+        if (delta.names().isTooMuchToCompare()) {
             return new Refusal(Outcome.Cause.INCONSISTENT, DuplicateSeries.TOO_MUCH);
         }
         String excess = delta.excess(before, limits);
@@ -40,17 +40,19 @@ final class PushCheck {
         Refusal byRule = delta.rules()
                 .excess(
                         before.rules(),
-                        () -> Groups.seriesOf(delta.familiesOf(Objects.requireNonNull(delta.group(key)))));
+                        () -> Objects.requireNonNull(delta.group(key))
+                                .families()
+                                .seriesCount());
         return byRule == null && checksConsistency ? conflicts(key) : byRule;
     }
 
     private @Nullable Refusal conflicts(GroupingKey key) {
         Reasons conflicts = new Reasons();
-        ConflictMessages messages = new ConflictMessages(delta.byName(), delta.labelNameSets(), delta.untypedFits());
-        for (MetricFamily family : delta.unexposed()) {
+        ConflictMessages messages = new ConflictMessages(delta);
+        for (MetricFamily family : delta.names().unexposed()) {
             conflicts.add(() -> messages.of(key, family));
         }
-        for (GroupsDelta.FamilyId other : delta.newlyWithheld(before)) {
+        for (NameIndexDelta.FamilyId other : delta.names().newlyWithheld(before.names())) {
             conflicts.add(() -> messages.takenFrom(key, other.key(), other.name()));
         }
         return conflicts.isEmpty() ? null : new Refusal(Outcome.Cause.INCONSISTENT, conflicts.text());

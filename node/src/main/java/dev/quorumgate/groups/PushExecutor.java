@@ -144,9 +144,10 @@ final class PushExecutor {
             return;
         }
         GroupsDelta.Savepoint before = delta.savepoint();
-        delta.putGroup(new Group(command.key(), sequence, 0, failure, RecentPushers.NONE, List.of(), renewal, false));
+        delta.putGroup(new Group(
+                command.key(), sequence, 0, failure, RecentPushers.NONE, GroupFamilies.none(), renewal, false));
         // A twin of this key ({job="a"} and {job="a",instance=""}) may have the same two time series already.
-        if (!delta.unexposed().isEmpty()) {
+        if (!delta.names().unexposed().isEmpty()) {
             delta.restore(before);
         }
     }

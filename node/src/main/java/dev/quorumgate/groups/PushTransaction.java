@@ -3,11 +3,8 @@ package dev.quorumgate.groups;
 import dev.quorumgate.model.CodePointOrder;
 import dev.quorumgate.model.GroupingKey;
 import dev.quorumgate.model.MetricFamily;
-import java.util.Collections;
-import java.util.HashSet;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,20 +40,16 @@ final class PushTransaction {
         PushCheck check = new PushCheck(delta, command.checked(), command.limits());
         Group old = deleted.group();
         Group failed = delta.group(old.key());
-        delta.putGroup(new Group(
+        Group restored = new Group(
                 old.key(),
                 failed == null ? sequence : failed.since(),
                 old.pushTimeNanos(),
                 failed == null ? old.failure() : failed.failure(),
                 old.sources(),
-                old.familyNames(),
+                GroupFamilies.none(),
                 delta.rules().renewal(),
-                old.isExpired()));
-        for (GroupFamily held : deleted.families()) {
-            if (!delta.isTooMuchToCompare()) {
-                delta.place(old.key(), held.family(), sequence, held.pushedAtNanos());
-            }
-        }
+                old.isExpired());
+        delta.write(restored, old.families().all(), List.of(), sequence);
         return check.finish(old.key());
     }
 
@@ -70,29 +63,26 @@ final class PushTransaction {
         RecentPushers sources = old == null ? RecentPushers.NONE : old.sources();
         // It is normal that several sources add to one group (POST).
         RecentPushers sourcesNow = push.scope() == Command.Scope.GROUP ? sources.with(push.source()) : sources;
-        List<String> oldNames = old == null ? List.of() : old.familyNames();
-        List<String> names = namesAfter(oldNames);
-
-        delta.putGroup(new Group(
-                key,
-                since,
-                pushedAtNanos,
-                failure,
-                sourcesNow,
-                names,
-                delta.rules().renewal(),
-                false));
-        if (names != oldNames) {
-            removeOthers(key, oldNames, names);
-        }
+        GroupFamilies families = old == null ? GroupFamilies.none() : old.families();
+        List<GroupFamily> written = new ArrayList<>(push.families().size());
         for (MetricFamily family : push.families()) {
-            if (delta.isTooMuchToCompare()) {
-                break; // everything is taken back
-            }
             if (family.metricCount() > 0) {
-                delta.place(key, family, sequence, pushedAtNanos);
+                written.add(new GroupFamily(family, sequence, pushedAtNanos));
             }
         }
+        delta.write(
+                new Group(
+                        key,
+                        since,
+                        pushedAtNanos,
+                        failure,
+                        sourcesNow,
+                        families,
+                        delta.rules().renewal(),
+                        false),
+                written,
+                push.scope() == Command.Scope.GROUP ? others(families, written) : emptied(families),
+                sequence);
         return key;
     }
 
@@ -112,48 +102,32 @@ final class PushTransaction {
                 : new Group.Failure(failedAtNanos, "refused by the gateway that it was imported from", push.source());
     }
 
-    private void removeOthers(GroupingKey key, List<String> oldNames, List<String> names) {
-        Set<String> kept = new HashSet<>(names);
-        for (String name : oldNames) {
-            if (!kept.contains(name)) {
-                delta.remove(key, name);
+    /** Returns the names of the stored families that a PUT does not write. */
+    private static List<String> others(GroupFamilies stored, List<GroupFamily> written) {
+        List<String> others = new ArrayList<>();
+        int next = 0;
+        for (String name : stored.names()) {
+            while (next < written.size()
+                    && CodePointOrder.INSTANCE.compare(written.get(next).name(), name) < 0) {
+                next++;
             }
-        }
-    }
-
-    /** Returns the sorted names that the group has after the push; the same list instance if nothing changes. */
-    private List<String> namesAfter(List<String> oldNames) {
-        if (push.scope() == Command.Scope.GROUP
-                ? isEach(oldNames, push.families())
-                : hasAll(oldNames, push.families())) {
-            return oldNames; // the usual case; and a group may have many names beside those of the push
-        }
-        Set<String> names = new TreeSet<>(CodePointOrder.INSTANCE);
-        if (push.scope() == Command.Scope.NAMED_FAMILIES) {
-            names.addAll(oldNames);
-        }
-        for (MetricFamily family : push.families()) {
-            if (family.metricCount() > 0) {
-                names.add(family.name());
+            if (next < written.size() && written.get(next).name().equals(name)) {
+                next++;
             } else {
-                names.remove(family.name());
+                others.add(name);
             }
         }
-        List<String> after = List.copyOf(names);
-        return after.equals(oldNames) ? oldNames : after;
+        return others;
     }
 
-    private static boolean isEach(List<String> sortedNames, List<MetricFamily> families) {
-        boolean isSame = sortedNames.size() == families.size();
-        for (int i = 0; isSame && i < families.size(); i++) {
-            isSame = families.get(i).metricCount() > 0 && families.get(i).name().equals(sortedNames.get(i));
+    /** Returns the names of the stored families that a POST has without metrics. */
+    private List<String> emptied(GroupFamilies stored) {
+        List<String> emptied = new ArrayList<>();
+        for (MetricFamily family : push.families()) {
+            if (family.metricCount() == 0 && stored.get(family.name()) != null) {
+                emptied.add(family.name());
+            }
         }
-        return isSame;
-    }
-
-    private static boolean hasAll(List<String> sortedNames, List<MetricFamily> families) {
-        return families.stream()
-                .allMatch(family -> family.metricCount() > 0
-                        && Collections.binarySearch(sortedNames, family.name(), CodePointOrder.INSTANCE) >= 0);
+        return emptied;
     }
 }

@@ -1,7 +1,5 @@
 package dev.quorumgate.groups;
 
-import dev.quorumgate.model.GroupingKey;
-import dev.quorumgate.model.MetricFamily;
 import dev.quorumgate.model.MetricType;
 import dev.quorumgate.tree.Leaf;
 import java.util.ArrayList;
@@ -9,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Builds a view from stored records: first all names, then each group followed by its families. Derived data is computed again.
+ * Builds a view from stored records: first all names, then the groups. Derived data is computed again.
  * For one thread, and for one use.
  */
 public final class Restorer {
@@ -27,14 +25,18 @@ public final class Restorer {
             latestSequence = Math.max(latestSequence, each.since);
             holders.add(SharedFamily.Holders.none(each.type, each.since));
         }
-        delta.restoreName(SharedFamily.restored(name, help, unit, holders));
+        delta.names().restoreName(SharedFamily.restored(name, help, unit, holders));
     }
 
     public void group(Group group) {
         latestSequence = Math.max(latestSequence, group.since());
         latestNanos = Math.max(
                 latestNanos, Math.max(group.pushTimeNanos(), group.failure().timeNanos()));
-        delta.putGroup(group);
+        for (GroupFamily held : group.families().all()) {
+            latestSequence = Math.max(latestSequence, held.heldSince());
+            latestNanos = Math.max(latestNanos, held.pushedAtNanos());
+        }
+        delta.restoreGroup(group);
     }
 
     public void job(String job, PushHistory pushes) {
@@ -45,7 +47,7 @@ public final class Restorer {
         history = history.with(history.trash().with(group));
     }
 
-    /** Must follow all groups and their families. */
+    /** Must follow all groups. */
     public void rules(Rules document, long version, ExpiryClock clock) {
         delta.setRules(ActiveRules.unused(document, version, clock));
     }
@@ -58,19 +60,13 @@ public final class Restorer {
         history = history.with(history.batches().with(sender));
     }
 
-    public void family(GroupingKey key, MetricFamily family, long heldSince, long pushedAtNanos) {
-        latestSequence = Math.max(latestSequence, heldSince);
-        latestNanos = Math.max(latestNanos, pushedAtNanos);
-        delta.restoreFamily(key, new GroupFamily(family, heldSince, pushedAtNanos, 0));
-    }
-
     /**
      * Returns the view, if it is the one that was stored.
      *
      * @throws IllegalStateException if records are missing, superfluous or changed; the message names them if possible
      */
     public Groups finish(Groups.Position stored) {
-        for (Leaf<String, SharedFamily> leaf : delta.byName()) {
+        for (Leaf<String, SharedFamily> leaf : delta.names().byName()) {
             for (int i = 0; i < leaf.size(); i++) {
                 for (SharedFamily.Holders holders : leaf.value(i).holders()) {
                     if (holders.byKey().isEmpty()) {

@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One family name across all groups. Immutable.
+ * One family name across all groups: its metadata, and the keys of the groups that have it. Immutable.
  *
  * <p>All groups have a name with the same type, or some of them without a stated type, unless there were unchecked pushes. Then
  * the type that came first is exposed, and the others are withheld until it is gone.
@@ -24,22 +24,26 @@ public final class SharedFamily {
      * The groups that have the name with one type.
      *
      * @param since sequence number of the command that introduced the type
-     * @param byKey the families of these groups; empty only while a store is being loaded
-     * @param rivalled number of these groups that are withheld because others have had their series for longer
+     * @param byKey for each of these groups, the number of other groups that have had one of its series for longer. A family with such
+     *     rivals is withheld, which happens only after unchecked pushes. The tree is empty only while a store is being loaded
+     * @param rivalled number of these groups that have such rivals
      */
-    public record Holders(MetricType type, long since, SortedTree<GroupingKey, GroupFamily> byKey, int rivalled) {
+    public record Holders(MetricType type, long since, SortedTree<GroupingKey, Integer> byKey, int rivalled) {
         static Holders none(MetricType type, long since) {
             return new Holders(type, since, SortedTree.empty(Comparator.naturalOrder()), 0);
         }
 
-        /** Returns a copy with other holders. {@code before} and {@code after} are the changes in them. */
-        Holders with(
-                SortedTree<GroupingKey, GroupFamily> next, @Nullable GroupFamily before, @Nullable GroupFamily after) {
-            return new Holders(type, since, next, rivalled - count(before) + count(after));
+        Holders with(GroupingKey key, int rivals) {
+            TreePath<GroupingKey, Integer> slot = byKey.slot(key);
+            return new Holders(type, since, slot.with(rivals), rivalled - count(slot.value()) + count(rivals));
         }
 
-        private static int count(@Nullable GroupFamily held) {
-            return held != null && held.isWithheld() ? 1 : 0;
+        Holders without(GroupingKey key) {
+            return new Holders(type, since, byKey.without(key), rivalled - count(byKey.get(key)));
+        }
+
+        private static int count(@Nullable Integer rivals) {
+            return rivals != null && rivals > 0 ? 1 : 0;
         }
     }
 
@@ -159,7 +163,7 @@ public final class SharedFamily {
     /** Returns the families of some groups, for readers. They are exposed or withheld as in the whole view. */
     SharedFamily filter(Predicate<GroupingKey> isKept) {
         List<Holders> kept = holders.stream()
-                .map(each -> each.with(each.byKey.filter(isKept), null, null))
+                .map(each -> new Holders(each.type, each.since, each.byKey.filter(isKept), each.rivalled))
                 .toList();
         SharedFamily part = new SharedFamily(name, help, unit, kept, twins, earlierCollisions, recentMetadata);
         return part.exposed().stream().allMatch(each -> each.byKey.isEmpty()) ? part.withEarlierCollisions(1) : part;
@@ -169,82 +173,53 @@ public final class SharedFamily {
         return holders.isEmpty();
     }
 
-    /**
-     * The family of a group under the name, with its place.
-     *
-     * @param position position of its type among the holders
-     */
-    record Found(GroupFamily held, int position, TreePath<GroupingKey, GroupFamily> slot) {}
-
-    @Nullable
-    Found find(GroupingKey key, @Nullable TreePath<GroupingKey, ?> hint) {
-        for (int i = 0; i < holders.size(); i++) {
-            TreePath<GroupingKey, GroupFamily> slot = holders.get(i).byKey.slotNear(key, hint);
-            GroupFamily held = slot.value();
-            if (held != null) {
-                return new Found(held, i, slot);
+    /** Returns the number of other groups that have had a series of this group for longer. */
+    int earlierRivals(GroupingKey key) {
+        for (Holders each : holders) {
+            Integer rivals = each.rivalled == 0 ? null : each.byKey.get(key);
+            if (rivals != null) {
+                return rivals;
             }
         }
-        return null;
-    }
-
-    /** Returns the family of a group under the name; null if it has none. */
-    public @Nullable GroupFamily heldBy(GroupingKey key) {
-        Found found = find(key, null);
-        return found == null ? null : found.held;
-    }
-
-    /** Returns a copy with {@code next}, which has the same type, in place of the entry that was found in this instance. */
-    SharedFamily replacing(Found found, GroupFamily next) {
-        Holders same = holders.get(found.position);
-        Holders updated = same.with(found.slot.with(next), found.held, next);
-        List<Holders> all = holders.size() == 1 ? List.of(updated) : replaced(found.position, updated);
-        return new SharedFamily(name, help, unit, all, twins, earlierCollisions, next.metadata());
-    }
-
-    private List<Holders> replaced(int position, Holders updated) {
-        List<Holders> all = new ArrayList<>(holders);
-        all.set(position, updated);
-        return List.copyOf(all);
+        return 0;
     }
 
     /** Returns the groups that have the name with {@code type}; an empty tree if there are none. */
-    public SortedTree<GroupingKey, GroupFamily> holdersOf(MetricType type) {
+    SortedTree<GroupingKey, Integer> holdersOf(MetricType type) {
         int position = positionOf(type);
         return position < 0 ? SortedTree.empty(Comparator.naturalOrder()) : holders.get(position).byKey;
     }
 
     /** Returns an instance of equal metadata that others use already, if there is one. */
-    FamilyMetadata shared(FamilyMetadata pushed, @Nullable Found before) {
-        if (before != null && before.held.metadata().equals(pushed)) {
-            return before.held.metadata();
-        }
+    FamilyMetadata shared(FamilyMetadata pushed) {
         return recentMetadata != null && recentMetadata.equals(pushed) ? recentMetadata : pushed;
     }
 
-    /** Returns a copy in which {@code key} has {@code held}. If the group had the name before, the type must be the same. */
-    SharedFamily with(GroupingKey key, GroupFamily held, long sequence) {
+    /**
+     * Returns a copy in which the group has the name, with this number of earlier rivals. If it had the name before, the type must be the same.
+     *
+     * @param sequence becomes {@link Holders#since} if the type is new
+     */
+    SharedFamily with(GroupingKey key, FamilyMetadata metadata, int rivals, long sequence) {
         List<Holders> next = new ArrayList<>(holders);
-        int position = positionOf(held.family().type());
+        int position = positionOf(metadata.type());
         if (position < 0) {
             position = next.size();
-            next.add(Holders.none(held.family().type(), sequence));
+            next.add(Holders.none(metadata.type(), sequence));
         }
-        Holders same = next.get(position);
-        next.set(position, same.with(same.byKey.with(key, held), same.byKey.get(key), held));
-        return new SharedFamily(name, help, unit, List.copyOf(next), twins, earlierCollisions, held.metadata());
+        next.set(position, next.get(position).with(key, rivals));
+        return new SharedFamily(name, help, unit, List.copyOf(next), twins, earlierCollisions, metadata);
     }
 
     /** Returns a copy without the entry of {@code key} with {@code type}. */
     SharedFamily without(GroupingKey key, MetricType type) {
         List<Holders> next = new ArrayList<>(holders);
         int position = positionOf(type);
-        Holders same = next.get(position);
-        SortedTree<GroupingKey, GroupFamily> rest = same.byKey.without(key);
-        if (rest.isEmpty()) {
+        Holders rest = next.get(position).without(key);
+        if (rest.byKey.isEmpty()) {
             next.remove(position);
         } else {
-            next.set(position, same.with(rest, same.byKey.get(key), null));
+            next.set(position, rest);
         }
         return new SharedFamily(name, help, unit, List.copyOf(next), twins, earlierCollisions, recentMetadata);
     }
@@ -253,7 +228,7 @@ public final class SharedFamily {
     SharedFamily described(FamilyMetadata pushed) {
         Optional<String> newHelp = latest(help, pushed.help());
         Optional<String> newUnit = latest(unit, pushed.unit());
-        return new SharedFamily(name, newHelp, newUnit, holders, twins, earlierCollisions, recentMetadata);
+        return new SharedFamily(name, newHelp, newUnit, holders, twins, earlierCollisions, pushed);
     }
 
     /** Returns whether the name is exposed, has only the pushed type, and keeps its HELP text and unit after the push. */

@@ -66,7 +66,7 @@ public record RulesPreview(List<Match> rules, Map<Effect, List<GroupingKey>> aff
                     rule,
                     groups.size(),
                     groups.stream()
-                            .mapToLong(group -> GroupSize.of(view, group).series())
+                            .mapToLong(group -> GroupSize.of(group).series())
                             .sum());
             matches.add(match);
             if (match.isAtLimit()) {

@@ -2,25 +2,23 @@ package dev.quorumgate.scrape;
 
 import dev.quorumgate.exposition.write.Escaping;
 import dev.quorumgate.exposition.write.OpenMetricsRules;
-import dev.quorumgate.groups.GroupFamily;
 import dev.quorumgate.groups.SharedFamily;
-import dev.quorumgate.model.GroupingKey;
 import dev.quorumgate.model.MetricFamily;
 import dev.quorumgate.model.MetricType;
-import dev.quorumgate.tree.Leaf;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.StreamSupport;
 
 /**
  * One family of an answer: one of the node, a pushed one, or both together. At least one of them is present.
  *
  * @param name the name for the scraper
+ * @param leaves the pushed metrics, in the order of the scrape
  */
-record ExposedFamily(String name, Optional<MetricFamily> own, Optional<SharedFamily> pushed) {
+record ExposedFamily(
+        String name, Optional<MetricFamily> own, Optional<SharedFamily> pushed, List<RenderedLeaf> leaves) {
     ExposedFamily named(String newName) {
-        return new ExposedFamily(newName, own, pushed);
+        return new ExposedFamily(newName, own, pushed, leaves);
     }
 
     MetricType type() {
@@ -37,16 +35,6 @@ record ExposedFamily(String name, Optional<MetricFamily> own, Optional<SharedFam
     Optional<String> unit() {
         Optional<String> unit = own.isPresent() ? own.get().metadata().unit() : pushed.flatMap(SharedFamily::unit);
         return unit.filter(text -> OpenMetricsRules.allowUnit(name, type(), text));
-    }
-
-    /** Returns the pushed metrics, in the order of the scrape. */
-    Iterable<Leaf<GroupingKey, GroupFamily>> leaves() {
-        List<SharedFamily.Holders> holders = pushed.map(SharedFamily::exposed).orElse(List.of());
-        return holders.size() == 1
-                ? holders.get(0).byKey()
-                : () -> holders.stream()
-                        .flatMap(each -> StreamSupport.stream(each.byKey().spliterator(), false))
-                        .iterator();
     }
 
     /** Returns the names of all its samples, and its own name. */
@@ -70,8 +58,8 @@ record ExposedFamily(String name, Optional<MetricFamily> own, Optional<SharedFam
         if (pushed.isPresent() && !pushed.get().name().equals(name)) {
             return true;
         }
-        for (Leaf<GroupingKey, GroupFamily> leaf : leaves()) {
-            if (RenderedLeaf.of(leaf).hasForeignLabels()) {
+        for (RenderedLeaf leaf : leaves) {
+            if (leaf.hasForeignLabels()) {
                 return true;
             }
         }
@@ -83,8 +71,8 @@ record ExposedFamily(String name, Optional<MetricFamily> own, Optional<SharedFam
         if (own.isPresent() && !OpenMetricsRules.allowValues(own.get())) {
             return false;
         }
-        for (Leaf<GroupingKey, GroupFamily> leaf : leaves()) {
-            if (!RenderedLeaf.of(leaf).isAllowedInOpenMetrics(type())) {
+        for (RenderedLeaf leaf : leaves) {
+            if (!leaf.isAllowedInOpenMetrics(type())) {
                 return false;
             }
         }

@@ -33,7 +33,7 @@ record Exposure(List<ExposedFamily> families, int hiddenFamilies) {
         for (Leaf<String, SharedFamily> leaf : groups.byName()) {
             for (int i = 0; i < leaf.size(); i++) {
                 if (!leaf.value(i).isWithheld()) {
-                    merge.add(leaf.value(i));
+                    merge.add(leaf.value(i), RenderedLeaf.of(groups, leaf.value(i)));
                 }
             }
         }
@@ -87,7 +87,7 @@ record Exposure(List<ExposedFamily> families, int hiddenFamilies) {
         }
 
         /** Adds a pushed family. They must be added in the order of their names. */
-        void add(SharedFamily pushed) {
+        void add(SharedFamily pushed, List<RenderedLeaf> leaves) {
             String name = pushed.name();
             addOwnBefore(Optional.of(name));
             MetricFamily same = ownLeft.get(name);
@@ -99,13 +99,13 @@ record Exposure(List<ExposedFamily> families, int hiddenFamilies) {
                 same = null;
             }
             hasForeignNames |= !Escaping.UNDERSCORES.metricName(name).equals(name);
-            families.add(new ExposedFamily(name, Optional.ofNullable(same), Optional.of(pushed)));
+            families.add(new ExposedFamily(name, Optional.ofNullable(same), Optional.of(pushed), leaves));
         }
 
         /** Adds the families of the node whose names come before {@code name}, or all remaining ones. */
         void addOwnBefore(Optional<String> name) {
             for (MetricFamily own : before(name).values()) {
-                families.add(new ExposedFamily(own.name(), Optional.of(own), Optional.empty()));
+                families.add(new ExposedFamily(own.name(), Optional.of(own), Optional.empty(), List.of()));
             }
             if (name.isPresent()) {
                 ownLeft = ownLeft.tailMap(name.get(), true);

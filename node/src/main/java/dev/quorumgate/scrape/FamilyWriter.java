@@ -2,10 +2,7 @@ package dev.quorumgate.scrape;
 
 import dev.quorumgate.exposition.write.ExpositionFormat;
 import dev.quorumgate.exposition.write.TextDialect;
-import dev.quorumgate.groups.GroupFamily;
-import dev.quorumgate.model.GroupingKey;
 import dev.quorumgate.model.MetricFamily;
-import dev.quorumgate.tree.Leaf;
 import java.io.IOException;
 import java.util.List;
 
@@ -18,8 +15,7 @@ interface FamilyWriter {
      * Writes a family: its metadata, then the metrics of {@code rendered}, which are rendered each time, then those of
      * {@code leaves}.
      */
-    void write(ExposedFamily family, List<MetricFamily> rendered, Iterable<Leaf<GroupingKey, GroupFamily>> leaves)
-            throws IOException;
+    void write(ExposedFamily family, List<MetricFamily> rendered, List<RenderedLeaf> leaves) throws IOException;
 
     /** Ends the answer. */
     void end() throws IOException;

@@ -2,10 +2,7 @@ package dev.quorumgate.scrape;
 
 import dev.quorumgate.exposition.ByteBuilder;
 import dev.quorumgate.exposition.write.ProtobufTextEncoder;
-import dev.quorumgate.groups.GroupFamily;
-import dev.quorumgate.model.GroupingKey;
 import dev.quorumgate.model.MetricFamily;
-import dev.quorumgate.tree.Leaf;
 import java.io.IOException;
 import java.util.List;
 
@@ -21,15 +18,13 @@ final class ProtobufTextWriter implements FamilyWriter {
     }
 
     @Override
-    public void write(
-            ExposedFamily family, List<MetricFamily> rendered, Iterable<Leaf<GroupingKey, GroupFamily>> leaves)
-            throws IOException {
+    public void write(ExposedFamily family, List<MetricFamily> rendered, List<RenderedLeaf> leaves) throws IOException {
         encoder.appendHeader(family.name(), family.help(), family.unit(), family.type());
         for (MetricFamily each : rendered) {
             writeMetrics(each.metrics());
         }
-        for (Leaf<GroupingKey, GroupFamily> leaf : leaves) {
-            writeMetrics(RenderedLeaf.of(leaf).protobuf(family.type()).plain());
+        for (RenderedLeaf leaf : leaves) {
+            writeMetrics(leaf.protobuf(family.type()).plain());
         }
         encoder.appendEnd();
     }

@@ -2,10 +2,7 @@ package dev.quorumgate.scrape;
 
 import dev.quorumgate.exposition.ByteBuilder;
 import dev.quorumgate.exposition.write.ProtobufEncoder;
-import dev.quorumgate.groups.GroupFamily;
-import dev.quorumgate.model.GroupingKey;
 import dev.quorumgate.model.MetricFamily;
-import dev.quorumgate.tree.Leaf;
 import java.io.IOException;
 import java.util.List;
 
@@ -19,15 +16,13 @@ final class ProtobufWriter implements FamilyWriter {
     }
 
     @Override
-    public void write(
-            ExposedFamily family, List<MetricFamily> rendered, Iterable<Leaf<GroupingKey, GroupFamily>> leaves)
-            throws IOException {
+    public void write(ExposedFamily family, List<MetricFamily> rendered, List<RenderedLeaf> leaves) throws IOException {
         long metricBytes = 0;
         for (MetricFamily each : rendered) {
             metricBytes += each.metrics().length;
         }
-        for (Leaf<GroupingKey, GroupFamily> leaf : leaves) {
-            metricBytes += RenderedLeaf.of(leaf).protobuf(family.type()).length();
+        for (RenderedLeaf leaf : leaves) {
+            metricBytes += leaf.protobuf(family.type()).length();
         }
         part.clear();
         ProtobufEncoder.appendHeader(part, family.name(), family.help(), family.unit(), family.type(), metricBytes);
@@ -39,8 +34,8 @@ final class ProtobufWriter implements FamilyWriter {
             }
         }
         sink.write(part);
-        for (Leaf<GroupingKey, GroupFamily> leaf : leaves) {
-            sink.write(RenderedLeaf.of(leaf).protobuf(family.type()));
+        for (RenderedLeaf leaf : leaves) {
+            sink.write(leaf.protobuf(family.type()));
         }
     }
 

@@ -5,54 +5,66 @@ import dev.quorumgate.exposition.write.FamilyEscaper;
 import dev.quorumgate.exposition.write.OpenMetricsRules;
 import dev.quorumgate.exposition.write.TextDialect;
 import dev.quorumgate.exposition.write.TextEncoder;
-import dev.quorumgate.groups.GroupFamily;
+import dev.quorumgate.groups.Group;
+import dev.quorumgate.groups.Groups;
+import dev.quorumgate.groups.SharedFamily;
 import dev.quorumgate.model.GroupingKey;
+import dev.quorumgate.model.Hash64;
 import dev.quorumgate.model.MetricCursor;
 import dev.quorumgate.model.MetricFamily;
 import dev.quorumgate.model.MetricType;
 import dev.quorumgate.tree.Leaf;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Objects;
 
 /**
- * The metrics of one leaf of a family, in the forms that were requested so far, with unescaped names. It is kept with the leaf.
- * Calls may overlap: one renders the lines, and others wait for them. Otherwise thirty scrapes of a state that has just changed
- * would need thirty times the memory.
+ * The metrics of one family in adjacent groups of a view, with unescaped names. What is rendered is kept in a {@link LeafCache}. Scrapes of the
+ * same values may overlap: one renders the lines, and others wait for them. Otherwise thirty scrapes of a state that has just changed would need
+ * thirty times the memory.
  */
 final class RenderedLeaf {
-    private final Leaf<GroupingKey, GroupFamily> leaf;
-    private volatile @Nullable Text text;
-    private volatile @Nullable Text openMetrics;
-    private @Nullable Chunk protobuf;
-    private @Nullable MetricType protobufType;
-    private volatile @Nullable Boolean foreignLabels;
-    private volatile @Nullable Allowed allowedInOpenMetrics;
+    private final Groups view;
+    private final String name;
+    private final Leaf<GroupingKey, Integer> leaf;
+    private final LeafCache.Entry kept;
 
-    /** Whether OpenMetrics allows the values if they are exposed with this type. */
-    private record Allowed(MetricType type, boolean inOpenMetrics) {}
-
-    /**
-     * Lines in one dialect.
-     *
-     * @param isCommon whether the other dialect has exactly the same lines
-     */
-    private record Text(Chunk lines, boolean isCommon) {}
-
-    private RenderedLeaf(Leaf<GroupingKey, GroupFamily> leaf) {
+    private RenderedLeaf(Groups view, String name, Leaf<GroupingKey, Integer> leaf) {
+        this.view = view;
+        this.name = name;
         this.leaf = leaf;
+        this.kept = leaf.derived(LeafCache.class, any -> new LeafCache())
+                .entryFor(
+                        view.position().stateHash(),
+                        () -> fingerprint(view.byKey().valuesFor(leaf), name));
     }
 
-    static RenderedLeaf of(Leaf<GroupingKey, GroupFamily> leaf) {
-        return leaf.derived(RenderedLeaf.class, RenderedLeaf::new);
+    /** Returns the exposed metrics of a family, in the order of the scrape. */
+    static List<RenderedLeaf> of(Groups view, SharedFamily family) {
+        List<RenderedLeaf> leaves = new ArrayList<>();
+        for (SharedFamily.Holders holders : family.exposed()) {
+            for (Leaf<GroupingKey, Integer> leaf : holders.byKey()) {
+                leaves.add(new RenderedLeaf(view, family.name(), leaf));
+            }
+        }
+        return leaves;
     }
 
-    /** Returns the families of the leaf that are exposed. */
+    private static long fingerprint(List<Group> groups, String name) {
+        long hash = 0;
+        for (Group group : groups) {
+            hash = Hash64.mix(hash, group.fingerprint(name));
+        }
+        return hash;
+    }
+
+    /** Returns the families that are exposed: those without earlier rivals. */
     List<MetricFamily> families() {
+        List<Group> groups = view.byKey().valuesFor(leaf);
         List<MetricFamily> families = new ArrayList<>(leaf.size());
         for (int i = 0; i < leaf.size(); i++) {
-            if (!leaf.value(i).isWithheld()) {
-                families.add(leaf.value(i).family());
+            if (leaf.value(i) == 0) {
+                families.add(Objects.requireNonNull(groups.get(i).family(name)).family());
             }
         }
         return families;
@@ -64,25 +76,42 @@ final class RenderedLeaf {
      * @param scratch may be overwritten; a buffer for each leaf would be most of the garbage of a scrape
      */
     Chunk text(TextDialect dialect, ByteBuilder scratch) {
-        boolean isOpen = dialect == TextDialect.OPENMETRICS;
-        Text known = isOpen ? openMetrics : text;
-        return (known == null ? made(isOpen, scratch) : known).lines;
+        ChunkForms lines = keptText(dialect, scratch).lines();
+        return new Chunk(lines, () -> {
+            ByteBuilder again = new ByteBuilder(lines.length());
+            render(dialect, again);
+            return again.toByteArray();
+        });
     }
 
-    private synchronized Text made(boolean isOpen, ByteBuilder scratch) {
-        Text known = isOpen ? openMetrics : text;
-        if (known == null) {
-            Text other = isOpen ? text : openMetrics;
-            known = other != null && other.isCommon
-                    ? other
-                    : render(isOpen ? TextDialect.OPENMETRICS : TextDialect.PROMETHEUS, scratch);
-            if (isOpen) {
-                openMetrics = known;
-            } else {
-                text = known;
+    private LeafCache.Text keptText(TextDialect dialect, ByteBuilder scratch) {
+        boolean isOpen = dialect == TextDialect.OPENMETRICS;
+        synchronized (kept) {
+            LeafCache.Text known = isOpen ? kept.openMetrics : kept.text;
+            LeafCache.Text other = isOpen ? kept.text : kept.openMetrics;
+            if (known == null) {
+                known = other != null && other.isCommon() ? other : newText(dialect, scratch);
+                if (isOpen) {
+                    kept.openMetrics = known;
+                } else {
+                    kept.text = known;
+                }
             }
+            return known;
         }
-        return known;
+    }
+
+    private LeafCache.Text newText(TextDialect dialect, ByteBuilder scratch) {
+        scratch.clear();
+        TextEncoder encoder = render(dialect, scratch);
+        kept.foreignLabels = encoder.hasQuotedLabels();
+        return new LeafCache.Text(ChunkForms.rendered(scratch.toByteArray()), !encoder.dependsOnDialect());
+    }
+
+    private TextEncoder render(TextDialect dialect, ByteBuilder out) {
+        TextEncoder encoder = new TextEncoder(out, name, dialect);
+        families().forEach(encoder::append);
+        return encoder;
     }
 
     /**
@@ -90,42 +119,34 @@ final class RenderedLeaf {
      *
      * @param type the exposed type, which must fit that of the metrics
      */
-    synchronized Chunk protobuf(MetricType type) {
-        Chunk known = protobuf;
-        if (known == null || protobufType != type) {
-            int length = 0;
-            for (int i = 0; i < leaf.size(); i++) {
-                length +=
-                        leaf.value(i).isWithheld() ? 0 : leaf.value(i).family().metrics().length;
+    Chunk protobuf(MetricType type) {
+        synchronized (kept) {
+            if (kept.protobuf == null || kept.protobufType != type) {
+                kept.protobuf = ChunkForms.of(families().stream()
+                        .mapToInt(each -> each.metrics().length)
+                        .sum());
+                kept.protobufType = type;
             }
-            int total = length;
-            known = Chunk.of(total, () -> metrics(total, type));
-            protobuf = known;
-            protobufType = type;
+            int length = kept.protobuf.length();
+            return new Chunk(kept.protobuf, () -> metrics(length, type));
         }
-        return known;
+    }
+
+    private byte[] metrics(int length, MetricType type) {
+        ByteBuilder out = new ByteBuilder(length);
+        families().forEach(family -> out.append(family.as(type).metrics()));
+        return out.array();
     }
 
     /** Returns whether a label has a name that is not plain. */
     boolean hasForeignLabels() {
-        Boolean known = foreignLabels;
+        Boolean known = kept.foreignLabels;
         if (known == null) {
-            known = findForeignLabels();
-            foreignLabels = known;
+            MetricCursor cursor = new MetricCursor();
+            known = families().stream().anyMatch(family -> FamilyEscaper.hasForeignLabels(cursor.restart(family)));
+            kept.foreignLabels = known;
         }
         return known;
-    }
-
-    private boolean findForeignLabels() {
-        MetricCursor cursor = new MetricCursor();
-        for (int i = 0; i < leaf.size(); i++) {
-            if (!leaf.value(i).isWithheld()
-                    && FamilyEscaper.hasForeignLabels(
-                            cursor.restart(leaf.value(i).family()))) {
-                return true;
-            }
-        }
-        return false;
     }
 
     /**
@@ -134,39 +155,12 @@ final class RenderedLeaf {
      * @param type the exposed type, which must fit that of the metrics
      */
     boolean isAllowedInOpenMetrics(MetricType type) {
-        Allowed known = allowedInOpenMetrics;
-        if (known == null || known.type != type) {
-            known = new Allowed(
+        LeafCache.Allowed known = kept.allowedInOpenMetrics;
+        if (known == null || known.type() != type) {
+            known = new LeafCache.Allowed(
                     type, families().stream().allMatch(family -> OpenMetricsRules.allowValues(family.as(type))));
-            allowedInOpenMetrics = known;
+            kept.allowedInOpenMetrics = known;
         }
-        return known.inOpenMetrics;
-    }
-
-    private Text render(TextDialect dialect, ByteBuilder out) {
-        out.clear();
-        TextEncoder encoder = new TextEncoder(out, leaf.value(0).family().name(), dialect);
-        for (int i = 0; i < leaf.size(); i++) {
-            if (!leaf.value(i).isWithheld()) {
-                encoder.append(leaf.value(i).family());
-            }
-        }
-        foreignLabels = encoder.hasQuotedLabels();
-        int length = out.length();
-        return new Text(
-                Chunk.rendered(
-                        out.toByteArray(),
-                        () -> render(dialect, new ByteBuilder(length)).lines.plain()),
-                !encoder.dependsOnDialect());
-    }
-
-    private byte[] metrics(int length, MetricType type) {
-        ByteBuilder out = new ByteBuilder(length);
-        for (int i = 0; i < leaf.size(); i++) {
-            if (!leaf.value(i).isWithheld()) {
-                out.append(leaf.value(i).family().as(type).metrics());
-            }
-        }
-        return out.array();
+        return known.inOpenMetrics();
     }
 }

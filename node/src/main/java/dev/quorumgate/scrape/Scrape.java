@@ -2,11 +2,8 @@ package dev.quorumgate.scrape;
 
 import dev.quorumgate.exposition.write.ExpositionFormat;
 import dev.quorumgate.exposition.write.FamilyEscaper;
-import dev.quorumgate.groups.GroupFamily;
 import dev.quorumgate.groups.Groups;
-import dev.quorumgate.model.GroupingKey;
 import dev.quorumgate.model.MetricFamily;
-import dev.quorumgate.tree.Leaf;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
@@ -67,8 +64,8 @@ public final class Scrape {
     private void writeEscaped(ExposedFamily family, FamilyWriter writer) throws IOException {
         List<MetricFamily> unescaped = new ArrayList<>();
         family.own().ifPresent(unescaped::add);
-        for (Leaf<GroupingKey, GroupFamily> leaf : family.leaves()) {
-            unescaped.addAll(RenderedLeaf.of(leaf).families());
+        for (RenderedLeaf leaf : family.leaves()) {
+            unescaped.addAll(leaf.families());
         }
         FamilyEscaper escaper = new FamilyEscaper(family.name(), format.escaping());
         unescaped.forEach(escaper::reserve);

@@ -3,10 +3,7 @@ package dev.quorumgate.scrape;
 import dev.quorumgate.exposition.ByteBuilder;
 import dev.quorumgate.exposition.write.TextDialect;
 import dev.quorumgate.exposition.write.TextEncoder;
-import dev.quorumgate.groups.GroupFamily;
-import dev.quorumgate.model.GroupingKey;
 import dev.quorumgate.model.MetricFamily;
-import dev.quorumgate.tree.Leaf;
 import java.io.IOException;
 import java.util.List;
 
@@ -22,9 +19,7 @@ final class TextWriter implements FamilyWriter {
     }
 
     @Override
-    public void write(
-            ExposedFamily family, List<MetricFamily> rendered, Iterable<Leaf<GroupingKey, GroupFamily>> leaves)
-            throws IOException {
+    public void write(ExposedFamily family, List<MetricFamily> rendered, List<RenderedLeaf> leaves) throws IOException {
         part.clear();
         dialect.appendHeader(part, family.name(), family.help(), family.unit(), family.type());
         if (!rendered.isEmpty()) {
@@ -35,8 +30,8 @@ final class TextWriter implements FamilyWriter {
             }
         }
         sink.write(part);
-        for (Leaf<GroupingKey, GroupFamily> leaf : leaves) {
-            sink.write(RenderedLeaf.of(leaf).text(dialect, part));
+        for (RenderedLeaf leaf : leaves) {
+            sink.write(leaf.text(dialect, part));
         }
     }
 

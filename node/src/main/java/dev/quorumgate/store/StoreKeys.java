@@ -86,10 +86,6 @@ final class StoreKeys {
         return key;
     }
 
-    static byte[] family(GroupingKey group, String name) {
-        return family(group(group), name);
-    }
-
     /** @param prefix key of a group or of a deleted group */
     static byte[] family(byte[] prefix, String name) {
         byte[] text = name.getBytes(StandardCharsets.UTF_8);

@@ -3,6 +3,7 @@ package dev.quorumgate.store;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.quorumgate.groups.DeletedGroup;
 import dev.quorumgate.groups.Group;
+import dev.quorumgate.groups.GroupFamilies;
 import dev.quorumgate.groups.GroupFamily;
 import dev.quorumgate.groups.Groups;
 import dev.quorumgate.groups.Restorer;
@@ -94,15 +95,11 @@ public final class StoreLoader {
                 families.add(StoreRecords.familyOf(
                         StoreKeys.familyNameOf(groupKey, records.key()), FamilyRecord.parseFrom(records.value())));
             }
-            List<String> names =
-                    families.stream().map(held -> held.family().name()).toList();
-            Group group = StoreRecords.groupOf(StoreKeys.groupOf(groupKey), record, names);
+            Group group = StoreRecords.groupOf(StoreKeys.groupOf(groupKey), record, GroupFamilies.of(families));
             if (groupKey[0] == StoreKeys.DELETED) {
-                restorer.deleted(new DeletedGroup(group, families, record.getDeletion(), record.getDeletedAtNanos()));
+                restorer.deleted(new DeletedGroup(group, record.getDeletion(), record.getDeletedAtNanos()));
             } else {
                 restorer.group(group);
-                families.forEach(
-                        held -> restorer.family(group.key(), held.family(), held.heldSince(), held.pushedAtNanos()));
             }
         }
     }

@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.quorumgate.groups.DeletedGroup;
 import dev.quorumgate.groups.Group;
+import dev.quorumgate.groups.GroupFamilies;
 import dev.quorumgate.groups.GroupFamily;
 import dev.quorumgate.groups.Groups;
 import dev.quorumgate.groups.PushHistory;
@@ -149,14 +150,14 @@ final class StoreRecords {
                 .setExpired(group.isExpired());
     }
 
-    static Group groupOf(GroupingKey key, GroupRecord record, List<String> familyNames) {
+    static Group groupOf(GroupingKey key, GroupRecord record, GroupFamilies families) {
         return new Group(
                 key,
                 record.getSince(),
                 record.getPushTimeNanos(),
                 new Group.Failure(record.getFailureTimeNanos(), record.getFailureReason(), record.getFailureSource()),
                 new RecentPushers(record.getLastHost(), record.getHostBefore(), record.getHostReturns()),
-                familyNames,
+                families,
                 record.getRenewedNanos(),
                 record.getExpired());
     }
@@ -182,8 +183,7 @@ final class StoreRecords {
         return new GroupFamily(
                 MetricFamily.ofCanonical(metadata, record.getMetrics().toByteArray()),
                 record.getHeldSince(),
-                record.getPushedAtNanos(),
-                0);
+                record.getPushedAtNanos());
     }
 
     private static MetricType type(int number, String name) {

@@ -1,18 +1,11 @@
 package dev.quorumgate.store;
 
-import dev.quorumgate.groups.GroupFamily;
+import dev.quorumgate.groups.Group;
+import dev.quorumgate.groups.GroupFamilies;
 import dev.quorumgate.groups.Groups;
 import dev.quorumgate.groups.History;
-import dev.quorumgate.groups.SharedFamily;
-import dev.quorumgate.groups.TimeFamilies;
-import dev.quorumgate.model.GroupingKey;
-import dev.quorumgate.model.MetricType;
-import dev.quorumgate.tree.SortedTree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.Comparator;
-import java.util.LinkedHashSet;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -61,17 +54,15 @@ final class ViewWriter {
     }
 
     private void writeChanges(Groups before, Groups after) {
-        after.byKey()
-                .visitDifferences(
-                        before.byKey(),
-                        (key, old, now) -> put(StoreKeys.group(key), now == null ? null : StoreRecords.group(now)));
         after.byName().visitDifferences(before.byName(), (name, old, now) -> {
             if (old == null || now == null || now.differsInRecord(old)) {
                 put(StoreKeys.name(name), now == null ? null : StoreRecords.name(now));
             }
-            if (!TimeFamilies.reserves(name)) {
-                writeFamilies(name, old, now);
-            }
+        });
+        after.byKey().visitDifferences(before.byKey(), (group, old, now) -> {
+            byte[] key = StoreKeys.group(group);
+            put(key, now == null ? null : StoreRecords.group(now));
+            writeFamilies(key, old, now);
         });
     }
 
@@ -92,37 +83,22 @@ final class ViewWriter {
                         (id, old, now) -> put(StoreKeys.sender(id), now == null ? null : RuleRecords.sender(now)));
         after.trash().byKey().visitDifferences(before.trash().byKey(), (group, old, now) -> {
             byte[] key = StoreKeys.deleted(group);
-            if (old != null) {
-                old.group().familyNames().forEach(name -> put(StoreKeys.family(key, name), null));
-            }
             put(key, now == null ? null : StoreRecords.deleted(now));
-            if (now != null) {
-                now.families()
-                        .forEach(held -> put(StoreKeys.family(key, held.family().name()), StoreRecords.family(held)));
-            }
+            writeFamilies(key, old == null ? null : old.group(), now == null ? null : now.group());
         });
     }
 
-    private void writeFamilies(String name, @Nullable SharedFamily before, @Nullable SharedFamily after) {
-        Set<MetricType> types = new LinkedHashSet<>();
-        for (SharedFamily each : new SharedFamily[] {before, after}) {
-            if (each != null) {
-                each.holders().forEach(holders -> types.add(holders.type()));
-            }
-        }
-        for (MetricType type : types) {
-            families(after, type).visitDifferences(families(before, type), (key, old, now) -> {
-                if (now != null) {
-                    put(StoreKeys.family(key, name), StoreRecords.family(now));
-                } else if (after == null || after.heldBy(key) == null) { // it could also have got another type
-                    put(StoreKeys.family(key, name), null);
-                }
-            });
-        }
+    /** @param groupKey key of the record of a group or of a deleted group */
+    private void writeFamilies(byte[] groupKey, @Nullable Group before, @Nullable Group after) {
+        familiesOf(after)
+                .visitDifferences(
+                        familiesOf(before),
+                        (name, old, now) ->
+                                put(StoreKeys.family(groupKey, name), now == null ? null : StoreRecords.family(now)));
     }
 
-    private static SortedTree<GroupingKey, GroupFamily> families(@Nullable SharedFamily named, MetricType type) {
-        return named == null ? SortedTree.empty(Comparator.naturalOrder()) : named.holdersOf(type);
+    private static GroupFamilies familiesOf(@Nullable Group group) {
+        return group == null ? GroupFamilies.none() : group.families();
     }
 
     private void put(byte[] key, byte @Nullable [] value) {

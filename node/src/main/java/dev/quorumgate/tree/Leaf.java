@@ -153,6 +153,16 @@ public final class Leaf<K, V> extends Node<K, V> {
         return new Leaf<>(Arrays.copyOfRange(keys, from, to), Arrays.copyOfRange(values, from, to));
     }
 
+    /** Returns the position of this very instance, from {@code first} on; -1 if it is not there. It reads no key, which would be a cache miss. */
+    int positionOfInstance(K key, int first) {
+        for (int position = first; position < keys.length; position++) {
+            if (keys[position] == key) {
+                return position;
+            }
+        }
+        return -1;
+    }
+
     /** Returns the position of {@code key}, or -1 minus the position where it would be inserted. */
     int position(K key, Comparator<? super K> order) {
         int low = 0;

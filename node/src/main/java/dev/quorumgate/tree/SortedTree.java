@@ -1,9 +1,11 @@
 package dev.quorumgate.tree;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.Iterator;
+import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
@@ -83,6 +85,30 @@ public final class SortedTree<K, V> implements Iterable<Leaf<K, V>> {
      */
     public TreePath<K, V> slotNear(K key, @Nullable TreePath<K, ?> hint) {
         return hint == null ? slot(key) : TreePath.near(hint, order, root, key);
+    }
+
+    /**
+     * Returns the values for the keys in a leaf of another tree. This is quick if both trees have the same instances of the keys.
+     *
+     * @throws NoSuchElementException if this tree lacks one of them
+     */
+    public List<V> valuesFor(Leaf<K, ?> keys) {
+        List<V> values = new ArrayList<>(keys.size());
+        Leaf<K, V> leaf = null;
+        int position = -1;
+        for (int i = 0; i < keys.size(); i++) {
+            position = leaf == null ? -1 : leaf.positionOfInstance(keys.key(i), position + 1);
+            if (position < 0) {
+                TreePath<K, V> slot = slot(keys.key(i));
+                leaf = slot.leaf();
+                position = slot.position();
+            }
+            if (leaf == null || position < 0) {
+                throw new NoSuchElementException("the tree does not hold " + keys.key(i));
+            }
+            values.add(leaf.value(position));
+        }
+        return values;
     }
 
     /** Returns this map without {@code key}; this instance if it does not have the key. */

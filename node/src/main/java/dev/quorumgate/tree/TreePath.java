@@ -70,6 +70,15 @@ public final class TreePath<K, V> {
         return leaf == null || position < 0 ? null : leaf.value(position);
     }
 
+    @Nullable
+    Leaf<K, V> leaf() {
+        return leaf;
+    }
+
+    int position() {
+        return position;
+    }
+
     /** Returns the tree with {@code value} for the key. */
     public SortedTree<K, V> with(V value) {
         if (root == null) {

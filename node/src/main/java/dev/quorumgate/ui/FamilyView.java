@@ -1,6 +1,7 @@
 package dev.quorumgate.ui;
 
 import dev.quorumgate.groups.GroupFamily;
+import dev.quorumgate.groups.Groups;
 import dev.quorumgate.model.GroupingKey;
 import dev.quorumgate.model.Label;
 import dev.quorumgate.model.MetricCursor;
@@ -40,7 +41,7 @@ public record FamilyView(
     /**
      * @param room how many lines the series may take; the last series may exceed it
      */
-    static FamilyView of(GroupFamily held, GroupingKey key, int room) {
+    static FamilyView of(Groups view, GroupFamily held, GroupingKey key, int room) {
         MetricFamily family = held.family();
         List<SeriesView> series = new ArrayList<>();
         int left = room;
@@ -57,7 +58,7 @@ public record FamilyView(
                 Format.instant(held.pushedAtNanos()),
                 series,
                 family.metricCount(),
-                held.isWithheld());
+                view.isWithheld(key, held.name()));
     }
 
     /**

@@ -76,12 +76,12 @@ public record GroupRow(
                 GroupAddress.jobFirst(group.key()),
                 Format.instantOrNever(group.pushTimeNanos()),
                 failing.of(group).map(Failure::of),
-                group.familyNames().size(),
-                GroupSize.of(view, group),
+                group.families().size(),
+                GroupSize.of(group),
                 group.familyNames().stream()
                         .limit(previewed)
                         .flatMap(name -> view.family(group.key(), name).stream())
-                        .map(held -> FamilyView.of(held, group.key(), 1))
+                        .map(held -> FamilyView.of(view, held, group.key(), 1))
                         .toList());
     }
 }

@@ -50,9 +50,9 @@ public record GroupView(
     static GroupView of(Groups view, Group group, FailingGroups failing, NameRules names) {
         List<FamilyView> families = new ArrayList<>();
         int room = LINES_MAX;
-        List<GroupFamily> held = view.families(group);
+        List<GroupFamily> held = group.families().all();
         for (GroupFamily each : held.subList(0, Math.min(held.size(), FAMILIES_MAX))) {
-            FamilyView family = FamilyView.of(each, group.key(), Math.min(room, LINES_PER_FAMILY_MAX));
+            FamilyView family = FamilyView.of(view, each, group.key(), Math.min(room, LINES_PER_FAMILY_MAX));
             room -= family.lines();
             families.add(family);
         }
@@ -65,7 +65,7 @@ public record GroupView(
                         .map(GroupRow.Failure::of),
                 Stream.of(TimeFamilies.PUSH_TIME, TimeFamilies.FAILURE_TIME)
                         .flatMap(time -> view.family(group.key(), time.name()).stream())
-                        .map(time -> FamilyView.of(time, group.key(), 1))
+                        .map(time -> FamilyView.of(view, time, group.key(), 1))
                         .toList(),
                 group.sources().last(),
                 group.sources().rival(),
@@ -75,9 +75,9 @@ public record GroupView(
     }
 
     /** All of a group in the text format. */
-    public static byte[] text(Groups view, Group group) {
+    public static byte[] text(Group group) {
         ByteBuilder text = new ByteBuilder(4096);
-        appendText(text, view.families(group), Integer.MAX_VALUE);
+        appendText(text, group.families().all(), Integer.MAX_VALUE);
         return text.toByteArray();
     }
 

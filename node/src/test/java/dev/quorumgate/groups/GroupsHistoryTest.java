@@ -95,9 +95,9 @@ class GroupsHistoryTest {
         AtomicLong withheld = new AtomicLong();
         groups.byName()
                 .forEachEntry((name, named) -> named.holders()
-                        .forEach(holders -> holders.byKey().forEachEntry((key, held) -> {
+                        .forEach(holders -> holders.byKey().forEachEntry((key, rivals) -> {
                             boolean isExposed =
-                                    !named.isWithheld() && named.exposed().contains(holders) && !held.isWithheld();
+                                    !named.isWithheld() && named.exposed().contains(holders) && rivals == 0;
                             withheld.addAndGet(isExposed ? 0 : 1);
                         })));
         return withheld.get();

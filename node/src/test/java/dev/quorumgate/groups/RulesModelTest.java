@@ -48,7 +48,7 @@ class RulesModelTest {
         List<String> lines = new ArrayList<>();
         view.byKey()
                 .forEachEntry((key, group) -> lines.add(key + " " + group.pushTimeNanos() + " "
-                        + NaiveRules.series(view.families(group).stream()
+                        + NaiveRules.series(group.families().all().stream()
                                 .map(GroupFamily::family)
                                 .toList())));
         return lines;

@@ -21,11 +21,12 @@ public final class Views {
                     + named.earlierCollisions());
             for (SharedFamily.Holders holders : named.holders()) {
                 lines.add("  " + holders.type() + " since " + holders.since());
-                holders.byKey()
-                        .forEachEntry((key, held) -> lines.add("    " + key + " " + held.heldSince() + " "
-                                + held.pushedAtNanos() + " rivals=" + held.earlierRivals() + " "
-                                + held.family().metadata() + " "
-                                + Arrays.toString(held.family().metrics())));
+                holders.byKey().forEachEntry((key, rivals) -> {
+                    GroupFamily held = groups.family(key, name).orElseThrow();
+                    lines.add("    " + key + " " + held.heldSince() + " " + held.pushedAtNanos() + " rivals=" + rivals
+                            + " " + held.family().metadata() + " "
+                            + Arrays.toString(held.family().metrics()));
+                });
             }
         });
         groups.history().jobs().forEachEntry((job, pushes) -> lines.add("job " + job + " " + pushes));
@@ -42,9 +43,9 @@ public final class Views {
         groups.byName().forEachEntry((name, named) -> {
             if (!named.isWithheld()) {
                 for (SharedFamily.Holders holders : named.exposed()) {
-                    holders.byKey().forEachEntry((key, held) -> {
-                        if (!held.isWithheld()) {
-                            addSeries(series, held, named.type());
+                    holders.byKey().forEachEntry((key, rivals) -> {
+                        if (rivals == 0) {
+                            addSeries(series, groups.family(key, name).orElseThrow(), named.type());
                         }
                     });
                 }
@@ -70,13 +71,7 @@ public final class Views {
                         named.holders().stream()
                                 .map(each -> new Restorer.HeldType(each.type(), each.since()))
                                 .toList()));
-        view.byKey().forEachEntry((key, group) -> {
-            restorer.group(group);
-            for (String name : group.familyNames()) {
-                GroupFamily held = view.family(key, name).orElseThrow();
-                restorer.family(key, held.family(), held.heldSince(), held.pushedAtNanos());
-            }
-        });
+        view.byKey().forEachEntry((key, group) -> restorer.group(group));
         view.history().jobs().forEachEntry(restorer::job);
         view.history().trash().byKey().forEachEntry((key, group) -> restorer.deleted(group));
         restorer.rules(

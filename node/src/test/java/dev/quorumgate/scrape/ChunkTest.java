@@ -13,7 +13,7 @@ class ChunkTest {
 
     private final Deflater deflater = Piece.newDeflater();
     private final AtomicInteger renderings = new AtomicInteger();
-    private final Chunk chunk = Chunk.rendered(TEXT, () -> {
+    private final Chunk chunk = new Chunk(ChunkForms.rendered(TEXT), () -> {
         renderings.incrementAndGet();
         return TEXT.clone();
     });

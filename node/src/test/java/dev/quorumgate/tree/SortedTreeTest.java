@@ -1,6 +1,7 @@
 package dev.quorumgate.tree;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -69,6 +70,30 @@ class SortedTreeTest {
             });
             assertThat(updated).as("version %d, updated", i).isEqualTo(expected);
         }
+    }
+
+    @Test
+    void findsTheValuesForTheKeysOfAnotherTree() {
+        Random random = new Random(1);
+        SortedTree<String, Integer> all = SortedTree.empty(Comparator.naturalOrder());
+        SortedTree<String, Integer> some = all;
+        for (int i = 0; i < 3000; i++) {
+            String key = "k" + i;
+            all = all.with(key, i);
+            if (random.nextInt(3) == 0) {
+                some = some.with(random.nextBoolean() ? key : "k" + i, i); // the same instance, or an equal one
+            }
+        }
+
+        for (Leaf<String, Integer> leaf : some) {
+            assertThat(all.valuesFor(leaf))
+                    .isEqualTo(IntStream.range(0, leaf.size())
+                            .mapToObj(leaf::value)
+                            .toList());
+        }
+        Leaf<String, Integer> first = some.iterator().next();
+        SortedTree<String, Integer> lacking = all.without(first.key(1));
+        assertThatThrownBy(() -> lacking.valuesFor(first)).hasMessage("the tree does not hold " + first.key(1));
     }
 
     @Test

@@ -126,7 +126,7 @@ public final class PageRoutes {
             }
             Answer.contentType(exchange, Answer.PLAIN_TEXT);
             exchange.setHeader("X-Content-Type-Options", "nosniff");
-            out.write(GroupView.text(groups, group.get()));
+            out.write(GroupView.text(group.get()));
         });
     }
 

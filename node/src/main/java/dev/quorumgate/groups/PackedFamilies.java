@@ -1,0 +1,161 @@
+package dev.quorumgate.groups;
+
+import dev.quorumgate.model.CodePointOrder;
+import dev.quorumgate.model.FamilyMetadata;
+import dev.quorumgate.model.Hash64;
+import dev.quorumgate.model.MetricFamily;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The families of a usual group, in one array. The garbage collector copies each object that a push leaves behind, so objects for each family
+ * would make pushes slow once there are many groups. A family is unpacked whenever it is read.
+ *
+ * <p>The array has a header for each family, and then their metrics. Families often begin with the same bytes, the grouping labels. So each one
+ * leaves out the prefix that it has in common with the first family. This layout is never written to disk.
+ */
+final class PackedFamilies extends GroupFamilies {
+    static final PackedFamilies EMPTY = new PackedFamilies(new FamilyMetadata[0], new byte[0], 0);
+
+    /** These limits keep a push of a single family cheap, which copies all others. Positions then fit into two bytes. */
+    static final int FAMILIES_MAX = 64;
+
+    static final int METRIC_BYTES_MAX = 16 << 10;
+
+    // The fields of a header.
+    private static final int HELD_SINCE = 0;
+    private static final int PUSHED_AT = HELD_SINCE + Long.BYTES;
+    private static final int METRIC_COUNT = PUSHED_AT + Long.BYTES;
+    private static final int PREFIX_LENGTH = METRIC_COUNT + Character.BYTES;
+    private static final int END = PREFIX_LENGTH + Character.BYTES;
+    private static final int HEADER_BYTES = END + Character.BYTES;
+
+    private final FamilyMetadata[] metadata;
+    private final byte[] packed;
+    private final long fingerprint;
+
+    private PackedFamilies(FamilyMetadata[] metadata, byte[] packed, long fingerprint) {
+        this.metadata = metadata;
+        this.packed = packed;
+        this.fingerprint = fingerprint;
+    }
+
+    static boolean canHold(List<GroupFamily> families) {
+        long bytes = 0;
+        for (GroupFamily family : families) {
+            bytes += family.metrics().length;
+        }
+        return families.size() <= FAMILIES_MAX && bytes <= METRIC_BYTES_MAX;
+    }
+
+    @Override
+    public int size() {
+        return metadata.length;
+    }
+
+    @Override
+    public List<String> names() {
+        List<String> names = new ArrayList<>(size());
+        for (FamilyMetadata each : metadata) {
+            names.add(each.name());
+        }
+        return names;
+    }
+
+    @Override
+    public List<GroupFamily> all() {
+        List<GroupFamily> all = new ArrayList<>(size());
+        for (int i = 0; i < size(); i++) {
+            all.add(unpack(i));
+        }
+        return all;
+    }
+
+    @Override
+    public @Nullable GroupFamily get(String name) {
+        for (int i = 0; i < metadata.length; i++) {
+            if (metadata[i].name().equals(name)) {
+                return unpack(i);
+            }
+        }
+        return null;
+    }
+
+    @Override
+    GroupFamilies with(List<GroupFamily> written, List<String> removed) {
+        List<GroupFamily> all = size() == 0 || hasNamesOf(written) ? written : merged(written, removed);
+        return canHold(all) ? pack(all) : FamilyTree.EMPTY.with(all, List.of());
+    }
+
+    @Override
+    long fingerprint(String name) {
+        return fingerprint;
+    }
+
+    private boolean hasNamesOf(List<GroupFamily> families) {
+        boolean isSame = families.size() == size();
+        for (int i = 0; isSame && i < size(); i++) {
+            isSame = metadata[i].name().equals(families.get(i).name());
+        }
+        return isSame;
+    }
+
+    private List<GroupFamily> merged(List<GroupFamily> written, List<String> removed) {
+        SortedMap<String, GroupFamily> byName = new TreeMap<>(CodePointOrder.INSTANCE);
+        all().forEach(family -> byName.put(family.name(), family));
+        removed.forEach(byName::remove);
+        written.forEach(family -> byName.put(family.name(), family));
+        return List.copyOf(byName.values());
+    }
+
+    private PackedFamilies pack(List<GroupFamily> families) {
+        FamilyMetadata[] described = new FamilyMetadata[families.size()];
+        int[] prefixes = new int[families.size()];
+        int length = families.size() * HEADER_BYTES;
+        for (int i = 0; i < families.size(); i++) {
+            byte[] metrics = families.get(i).metrics();
+            described[i] = families.get(i).metadata();
+            prefixes[i] = i == 0 ? 0 : commonPrefix(families.get(0).metrics(), metrics);
+            length += metrics.length - prefixes[i];
+        }
+        ByteBuffer out = ByteBuffer.allocate(length).position(families.size() * HEADER_BYTES);
+        long hash = 0;
+        for (int i = 0; i < families.size(); i++) {
+            GroupFamily family = families.get(i);
+            int header = i * HEADER_BYTES;
+            out.put(family.metrics(), prefixes[i], family.metrics().length - prefixes[i])
+                    .putLong(header + HELD_SINCE, family.heldSince())
+                    .putLong(header + PUSHED_AT, family.pushedAtNanos())
+                    .putChar(header + METRIC_COUNT, (char) family.metricCount())
+                    .putChar(header + PREFIX_LENGTH, (char) prefixes[i])
+                    .putChar(header + END, (char) out.position());
+            hash = Hash64.mix(hash, family.fingerprint());
+        }
+        return new PackedFamilies(Arrays.equals(described, metadata) ? metadata : described, out.array(), hash);
+    }
+
+    private static int commonPrefix(byte[] first, byte[] other) {
+        int mismatch = Arrays.mismatch(first, other);
+        return mismatch < 0 ? other.length : mismatch;
+    }
+
+    private GroupFamily unpack(int position) {
+        ByteBuffer in = ByteBuffer.wrap(packed);
+        int header = position * HEADER_BYTES;
+        int first = size() * HEADER_BYTES;
+        int start = position == 0 ? first : in.getChar(header - HEADER_BYTES + END);
+        int prefix = in.getChar(header + PREFIX_LENGTH);
+        byte[] metrics = new byte[prefix + in.getChar(header + END) - start];
+        System.arraycopy(packed, first, metrics, 0, prefix);
+        System.arraycopy(packed, start, metrics, prefix, metrics.length - prefix);
+        return new GroupFamily(
+                MetricFamily.ofCanonical(metadata[position], metrics, in.getChar(header + METRIC_COUNT)),
+                in.getLong(header + HELD_SINCE),
+                in.getLong(header + PUSHED_AT));
+    }
+}
