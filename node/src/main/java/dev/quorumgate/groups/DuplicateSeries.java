@@ -3,6 +3,7 @@ package dev.quorumgate.groups;
 import dev.quorumgate.model.GroupingKey;
 import dev.quorumgate.model.Label;
 import dev.quorumgate.model.MetricCursor;
+import dev.quorumgate.model.MetricFamily;
 import dev.quorumgate.model.MetricType;
 import dev.quorumgate.tree.Leaf;
 import dev.quorumgate.tree.SortedTree;
@@ -11,7 +12,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +47,7 @@ final class DuplicateSeries {
             new TreeMap<>(LabelNameSets.BY_NAMES);
 
     /** Encoding the labels of a time series takes much longer than comparing them, so a leaf keeps them. They depend on its keys alone. */
-    private record TimeSeries(List<GroupFamily> families) {}
+    private record TimeSeries(List<MetricFamily> families) {}
 
     private DuplicateSeries(GroupsDelta groups, WorkBudget effort) {
         this.groups = groups;
@@ -159,7 +159,7 @@ final class DuplicateSeries {
         }
         List<GroupingKey> rivals = new ArrayList<>();
         seriesByCandidate.forEach((candidate, series) -> {
-            if (holdsAny(groups.held(candidate, held.name()), series, trial)) {
+            if (holdsAny(groups.held(candidate, held.name()).family(), series, trial)) {
                 rivals.add(candidate);
             }
         });
@@ -190,7 +190,7 @@ final class DuplicateSeries {
             if (total.isExceeded()) {
                 break;
             }
-            List<GroupFamily> others = seriesIn(leaf, held.name());
+            List<MetricFamily> others = seriesIn(leaf, held.name());
             for (int i = 0; i < leaf.size(); i++) {
                 if (!leaf.key(i).equals(key) && holdsAny(others.get(i), series, total)) {
                     rivals.add(leaf.key(i));
@@ -201,21 +201,21 @@ final class DuplicateSeries {
     }
 
     /** Returns the families of the groups in a leaf of the index. Their values may be outdated. */
-    private List<GroupFamily> seriesIn(Leaf<GroupingKey, Integer> leaf, String name) {
+    private List<MetricFamily> seriesIn(Leaf<GroupingKey, Integer> leaf, String name) {
         return TimeFamilies.reserves(name)
                 ? leaf.derived(TimeSeries.class, same -> new TimeSeries(familiesIn(same, name))).families
                 : familiesIn(leaf, name);
     }
 
-    private List<GroupFamily> familiesIn(Leaf<GroupingKey, Integer> leaf, String name) {
+    private List<MetricFamily> familiesIn(Leaf<GroupingKey, Integer> leaf, String name) {
         return groups.byKey().valuesFor(leaf).stream()
-                .map(group -> Objects.requireNonNull(group.family(name)))
+                .map(group -> group.metrics(name))
                 .toList();
     }
 
     /** Returns whether {@code held} has one of the series. Returns false if the limit is exceeded. */
-    private static boolean holdsAny(GroupFamily held, Set<ByteBuffer> series, WorkBudget effort) {
-        for (MetricCursor metric = held.family().cursor(); metric.nextMetric(); ) {
+    private static boolean holdsAny(MetricFamily held, Set<ByteBuffer> series, WorkBudget effort) {
+        for (MetricCursor metric = held.cursor(); metric.nextMetric(); ) {
             if (!effort.spend(SERIES_STEPS, labelBytes(metric))) {
                 return false;
             }

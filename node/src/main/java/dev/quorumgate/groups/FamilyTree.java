@@ -1,6 +1,7 @@
 package dev.quorumgate.groups;
 
 import dev.quorumgate.model.CodePointOrder;
+import dev.quorumgate.model.MetricFamily;
 import dev.quorumgate.tree.SortedTree;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +40,13 @@ final class FamilyTree extends GroupFamilies {
     @Override
     public @Nullable GroupFamily get(String name) {
         return byName.get(name);
+    }
+
+    @Override
+    @Nullable
+    MetricFamily metrics(String name) {
+        GroupFamily family = byName.get(name);
+        return family == null ? null : family.family();
     }
 
     @Override

@@ -2,8 +2,10 @@ package dev.quorumgate.groups;
 
 import dev.quorumgate.model.GroupingKey;
 import dev.quorumgate.model.Hash64;
+import dev.quorumgate.model.MetricFamily;
 import dev.quorumgate.model.Utf16;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,13 +52,18 @@ public record Group(
 
     /** Returns the family with this name, which may be one of {@link TimeFamilies}; null if the group has none. */
     public @Nullable GroupFamily family(String name) {
+        return TimeFamilies.reserves(name) ? new GroupFamily(metrics(name), since, 0) : families.get(name);
+    }
+
+    /** Returns the metrics of a family that the group must have. */
+    public MetricFamily metrics(String name) {
         if (name.equals(TimeFamilies.PUSH_TIME.name())) {
-            return new GroupFamily(TimeFamilies.pushTime(key, pushTimeNanos), since, 0);
+            return TimeFamilies.pushTime(key, pushTimeNanos);
         }
         if (name.equals(TimeFamilies.FAILURE_TIME.name())) {
-            return new GroupFamily(TimeFamilies.failureTime(key, failure.timeNanos), since, 0);
+            return TimeFamilies.failureTime(key, failure.timeNanos);
         }
-        return families.get(name);
+        return Objects.requireNonNull(families.metrics(name), name);
     }
 
     /**

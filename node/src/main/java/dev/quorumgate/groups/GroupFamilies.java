@@ -1,6 +1,7 @@
 package dev.quorumgate.groups;
 
 import dev.quorumgate.model.CodePointOrder;
+import dev.quorumgate.model.MetricFamily;
 import dev.quorumgate.tree.SortedTree;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,9 @@ public abstract sealed class GroupFamilies permits PackedFamilies, FamilyTree {
 
     /** Returns the family with this name; null if there is none. */
     public abstract @Nullable GroupFamily get(String name);
+
+    /** Like {@link #get}, for readers of many groups that need only the metrics. */
+    abstract @Nullable MetricFamily metrics(String name);
 
     /** Returns a copy without the names in {@code removed}, and with the families in {@code written}, which are sorted. */
     abstract GroupFamilies with(List<GroupFamily> written, List<String> removed);

@@ -17,9 +17,13 @@ public final class GroupFamily {
     private final long pushedAtNanos;
 
     public GroupFamily(MetricFamily family, long heldSince, long pushedAtNanos) {
-        this.metadata = family.metadata();
-        this.metrics = family.metrics();
-        this.metricCount = family.metricCount();
+        this(family.metadata(), family.metrics(), family.metricCount(), heldSince, pushedAtNanos);
+    }
+
+    GroupFamily(FamilyMetadata metadata, byte[] metrics, int metricCount, long heldSince, long pushedAtNanos) {
+        this.metadata = metadata;
+        this.metrics = metrics;
+        this.metricCount = metricCount;
         this.metricsHash = Hash64.of(metrics);
         this.heldSince = heldSince;
         this.pushedAtNanos = pushedAtNanos;

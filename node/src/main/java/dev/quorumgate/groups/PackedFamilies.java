@@ -4,12 +4,17 @@ import dev.quorumgate.model.CodePointOrder;
 import dev.quorumgate.model.FamilyMetadata;
 import dev.quorumgate.model.Hash64;
 import dev.quorumgate.model.MetricFamily;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +39,14 @@ final class PackedFamilies extends GroupFamilies {
     private static final int PREFIX_LENGTH = METRIC_COUNT + Character.BYTES;
     private static final int END = PREFIX_LENGTH + Character.BYTES;
     private static final int HEADER_BYTES = END + Character.BYTES;
+
+    // These read without the garbage of a buffer for each family.
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+    private static final VarHandle CHARS = MethodHandles.byteArrayViewVarHandle(char[].class, ByteOrder.BIG_ENDIAN);
+
+    /** Never changes a result. */
+    private static final AtomicReferenceArray<WeakReference<FamilyMetadata[]>> recent =
+            new AtomicReferenceArray<>(1024);
 
     private final FamilyMetadata[] metadata;
     private final byte[] packed;
@@ -78,12 +91,17 @@ final class PackedFamilies extends GroupFamilies {
 
     @Override
     public @Nullable GroupFamily get(String name) {
-        for (int i = 0; i < metadata.length; i++) {
-            if (metadata[i].name().equals(name)) {
-                return unpack(i);
-            }
-        }
-        return null;
+        int position = positionOf(name);
+        return position < 0 ? null : unpack(position);
+    }
+
+    @Override
+    @Nullable
+    MetricFamily metrics(String name) {
+        int position = positionOf(name);
+        return position < 0
+                ? null
+                : MetricFamily.ofCanonical(metadata[position], metricsAt(position), countAt(position));
     }
 
     @Override
@@ -95,6 +113,15 @@ final class PackedFamilies extends GroupFamilies {
     @Override
     long fingerprint(String name) {
         return fingerprint;
+    }
+
+    private int positionOf(String name) {
+        for (int i = 0; i < metadata.length; i++) {
+            if (metadata[i].name().equals(name)) {
+                return i;
+            }
+        }
+        return -1;
     }
 
     private boolean hasNamesOf(List<GroupFamily> families) {
@@ -136,7 +163,19 @@ final class PackedFamilies extends GroupFamilies {
                     .putChar(header + END, (char) out.position());
             hash = Hash64.mix(hash, family.fingerprint());
         }
-        return new PackedFamilies(Arrays.equals(described, metadata) ? metadata : described, out.array(), hash);
+        return new PackedFamilies(Arrays.equals(described, metadata) ? metadata : shared(described), out.array(), hash);
+    }
+
+    /** Returns an equal array that other groups use already, if one is known. A scrape then has one cache miss less for each family. */
+    private static FamilyMetadata[] shared(FamilyMetadata[] described) {
+        int slot = Math.floorMod(Arrays.hashCode(described), recent.length());
+        WeakReference<FamilyMetadata[]> reference = recent.get(slot);
+        FamilyMetadata[] known = reference == null ? null : reference.get();
+        if (known != null && Arrays.equals(known, described)) {
+            return known;
+        }
+        recent.set(slot, new WeakReference<>(described));
+        return described;
     }
 
     private static int commonPrefix(byte[] first, byte[] other) {
@@ -145,17 +184,31 @@ final class PackedFamilies extends GroupFamilies {
     }
 
     private GroupFamily unpack(int position) {
-        ByteBuffer in = ByteBuffer.wrap(packed);
+        int header = position * HEADER_BYTES;
+        return new GroupFamily(
+                metadata[position],
+                metricsAt(position),
+                countAt(position),
+                (long) LONGS.get(packed, header + HELD_SINCE),
+                (long) LONGS.get(packed, header + PUSHED_AT));
+    }
+
+    private byte[] metricsAt(int position) {
         int header = position * HEADER_BYTES;
         int first = size() * HEADER_BYTES;
-        int start = position == 0 ? first : in.getChar(header - HEADER_BYTES + END);
-        int prefix = in.getChar(header + PREFIX_LENGTH);
-        byte[] metrics = new byte[prefix + in.getChar(header + END) - start];
+        int start = position == 0 ? first : charAt(header - HEADER_BYTES + END);
+        int prefix = charAt(header + PREFIX_LENGTH);
+        byte[] metrics = new byte[prefix + charAt(header + END) - start];
         System.arraycopy(packed, first, metrics, 0, prefix);
         System.arraycopy(packed, start, metrics, prefix, metrics.length - prefix);
-        return new GroupFamily(
-                MetricFamily.ofCanonical(metadata[position], metrics, in.getChar(header + METRIC_COUNT)),
-                in.getLong(header + HELD_SINCE),
-                in.getLong(header + PUSHED_AT));
+        return metrics;
+    }
+
+    private int countAt(int position) {
+        return charAt(position * HEADER_BYTES + METRIC_COUNT);
+    }
+
+    private int charAt(int offset) {
+        return (char) CHARS.get(packed, offset);
     }
 }

@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
  * fingerprint of them. Calls may overlap.
  */
 final class LeafCache {
+    /** Whether a label has a name that is not plain. Other labels would be in another leaf. */
+    volatile @Nullable Boolean foreignLabels;
+
     private @Nullable Entry entry;
     private long fingerprint;
 
@@ -29,7 +32,6 @@ final class LeafCache {
         @Nullable
         MetricType protobufType;
 
-        volatile @Nullable Boolean foreignLabels;
         volatile @Nullable Allowed allowedInOpenMetrics;
     }
 

@@ -16,7 +16,6 @@ import dev.quorumgate.model.MetricType;
 import dev.quorumgate.tree.Leaf;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * The metrics of one family in adjacent groups of a view, with unescaped names. What is rendered is kept in a {@link LeafCache}. Scrapes of the
@@ -27,16 +26,16 @@ final class RenderedLeaf {
     private final Groups view;
     private final String name;
     private final Leaf<GroupingKey, Integer> leaf;
+    private final LeafCache cache;
     private final LeafCache.Entry kept;
 
     private RenderedLeaf(Groups view, String name, Leaf<GroupingKey, Integer> leaf) {
         this.view = view;
         this.name = name;
         this.leaf = leaf;
-        this.kept = leaf.derived(LeafCache.class, any -> new LeafCache())
-                .entryFor(
-                        view.position().stateHash(),
-                        () -> fingerprint(view.byKey().valuesFor(leaf), name));
+        this.cache = leaf.derived(LeafCache.class, any -> new LeafCache());
+        this.kept = cache.entryFor(
+                view.position().stateHash(), () -> fingerprint(view.byKey().valuesFor(leaf), name));
     }
 
     /** Returns the exposed metrics of a family, in the order of the scrape. */
@@ -64,7 +63,7 @@ final class RenderedLeaf {
         List<MetricFamily> families = new ArrayList<>(leaf.size());
         for (int i = 0; i < leaf.size(); i++) {
             if (leaf.value(i) == 0) {
-                families.add(Objects.requireNonNull(groups.get(i).family(name)).family());
+                families.add(groups.get(i).metrics(name));
             }
         }
         return families;
@@ -104,7 +103,7 @@ final class RenderedLeaf {
     private LeafCache.Text newText(TextDialect dialect, ByteBuilder scratch) {
         scratch.clear();
         TextEncoder encoder = render(dialect, scratch);
-        kept.foreignLabels = encoder.hasQuotedLabels();
+        cache.foreignLabels = encoder.hasQuotedLabels();
         return new LeafCache.Text(ChunkForms.rendered(scratch.toByteArray()), !encoder.dependsOnDialect());
     }
 
@@ -140,11 +139,11 @@ final class RenderedLeaf {
 
     /** Returns whether a label has a name that is not plain. */
     boolean hasForeignLabels() {
-        Boolean known = kept.foreignLabels;
+        Boolean known = cache.foreignLabels;
         if (known == null) {
             MetricCursor cursor = new MetricCursor();
             known = families().stream().anyMatch(family -> FamilyEscaper.hasForeignLabels(cursor.restart(family)));
-            kept.foreignLabels = known;
+            cache.foreignLabels = known;
         }
         return known;
     }

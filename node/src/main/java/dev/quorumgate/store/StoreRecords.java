@@ -163,10 +163,11 @@ final class StoreRecords {
     }
 
     static byte[] family(GroupFamily held) {
-        FamilyMetadata metadata = held.family().metadata();
+        MetricFamily family = held.family();
+        FamilyMetadata metadata = family.metadata();
         FamilyRecord.Builder record = FamilyRecord.newBuilder()
                 .setType(metadata.type().number())
-                .setMetrics(UnsafeByteOperations.unsafeWrap(held.family().metrics()))
+                .setMetrics(UnsafeByteOperations.unsafeWrap(family.metrics()))
                 .setHeldSince(held.heldSince())
                 .setPushedAtNanos(held.pushedAtNanos());
         metadata.help().ifPresent(record::setHelp);

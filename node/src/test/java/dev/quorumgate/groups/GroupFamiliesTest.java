@@ -93,7 +93,10 @@ class GroupFamiliesTest {
                         .mapToLong(GroupFamily::metricCount)
                         .sum());
         assertThat(families.get("absent")).isNull();
-        expected.forEach((name, family) -> assertThat(families.get(name)).isEqualTo(family));
+        expected.forEach((name, family) -> {
+            assertThat(families.get(name)).isEqualTo(family);
+            assertThat(families.metrics(name)).isEqualTo(family.family());
+        });
     }
 
     /** Returns a family that often begins like others, or has the same metrics. */
