@@ -105,6 +105,9 @@ final class Batcher implements CommandLog, AutoCloseable {
         /** Cancels an attempt whose clients have all disconnected, if that can still keep the batch out of the log. */
         default void withdraw(CompletableFuture<ProposeResult> attempt) {}
 
+        /** Ends an attempt whose timeout has passed, unless it ends by itself. */
+        default void endOverdue(CompletableFuture<ProposeResult> attempt) {}
+
         /** Ends hopeless attempts. Called several times a second while there are commands. */
         default void look() {}
 
@@ -139,6 +142,8 @@ final class Batcher implements CommandLog, AutoCloseable {
         Duration patience = RaftSettings.TRY_TIMEOUT;
 
         CompletableFuture<ProposeResult> attempt = new CompletableFuture<>();
+        Moment attemptBegun = Moment.now();
+        Duration attemptTimeout = Duration.ZERO;
 
         String lastReason = "";
 
@@ -267,9 +272,11 @@ final class Batcher implements CommandLog, AutoCloseable {
     }
 
     private void send(Sent batch) {
+        batch.attemptBegun = clock.get();
+        batch.attemptTimeout = patience(batch);
         CompletableFuture<ProposeResult> sent;
         try {
-            sent = sender.send(batch.proposal, patience(batch));
+            sent = sender.send(batch.proposal, batch.attemptTimeout);
         } catch (RuntimeException e) {
             sent = CompletableFuture.failedFuture(e);
         }
@@ -444,6 +451,9 @@ final class Batcher implements CommandLog, AutoCloseable {
                     .toList();
             if (!open.isEmpty() && open.stream().noneMatch(each -> each.isWanted.getAsBoolean())) {
                 sender.withdraw(batch.attempt); // it might still succeed, after newer pushes
+            }
+            if (batch.attemptBegun.until(now).compareTo(batch.attemptTimeout) >= 0) {
+                sender.endOverdue(batch.attempt);
             }
         }
         sender.look();

@@ -4,7 +4,6 @@ import dev.quorumgate.cluster.Member;
 import dev.quorumgate.concurrent.Futures;
 import dev.quorumgate.concurrent.Moment;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -46,11 +45,6 @@ final class LeaderPath implements Batcher.Sender {
 
     private volatile @Nullable Moment relayRefused;
 
-    private final List<OwnAttempt> ownAttempts = new ArrayList<>();
-
-    /** A batch that this node has proposed as the leader. */
-    private record OwnAttempt(CompletableFuture<ProposeResult> result, Moment begun, Duration timeout) {}
-
     LeaderPath(Division division, PeerLink link, LocalProposer proposer) {
         this.division = division;
         this.link = link;
@@ -65,29 +59,24 @@ final class LeaderPath implements Batcher.Sender {
         }
         lastLeader = leader;
         return leader.get().id().equals(division.self())
-                ? proposeHere(proposal, timeout)
+                ? proposer.propose(proposal)
                 : watched(leader, link.propose(leader.get(), proposal, false, timeout));
     }
 
-    /** {@link #look} ends the attempt in time, because a timer for each batch would wake another thread. */
-    private CompletableFuture<ProposeResult> proposeHere(Proposal proposal, Duration timeout) {
-        ownAttempts.removeIf(attempt -> attempt.result.isDone());
-        CompletableFuture<ProposeResult> result = proposer.propose(proposal);
-        ownAttempts.add(new OwnAttempt(result, Moment.now(), timeout));
-        return result;
+    /** Calls to other nodes have a deadline. Attempts of this leader have none, because a timer for each batch would wake another thread. */
+    @Override
+    public void endOverdue(CompletableFuture<ProposeResult> attempt) {
+        if (!underWay.containsKey(attempt)) {
+            attempt.complete(new ProposeResult.Unknown("this node leads and could not reach a majority"));
+        }
     }
 
     /**
-     * Ends overdue attempts of this leader. Cancels batches that were sent to a leader that this node does not hear from any more, because their response may
-     * never arrive. Also cancels batches that were forwarded, once there is a leader again.
+     * Cancels batches that were sent to a leader that this node does not hear from any more, because their response may never arrive. Also
+     * cancels batches that were forwarded, once there is a leader again.
      */
     @Override
     public void look() {
-        for (OwnAttempt attempt : ownAttempts) {
-            if (attempt.begun.isPast(attempt.timeout)) {
-                attempt.result.complete(new ProposeResult.Unknown("this node leads and could not reach a majority"));
-            }
-        }
         if (underWay.isEmpty()) {
             return;
         }

@@ -70,6 +70,42 @@ class BatcherTest {
     }
 
     @Test
+    void sendsABatchAgainWhenItsAttemptIsOverdue() throws Exception {
+        AtomicReference<Moment> now = new AtomicReference<>(new Moment(0, 0));
+        AtomicInteger sweeps = new AtomicInteger();
+        batcher.close();
+        batcher = new Batcher(COMMAND_BYTES_MAX, Duration.ofSeconds(30), now::get, new Batcher.Sender() {
+            @Override
+            public CompletableFuture<ProposeResult> send(Proposal proposal, Duration timeout) {
+                Sent attempt = new Sent(proposal, new CompletableFuture<>());
+                sent.add(attempt);
+                return attempt.result();
+            }
+
+            @Override
+            public void endOverdue(CompletableFuture<ProposeResult> attempt) {
+                attempt.complete(new ProposeResult.Unknown("overdue"));
+            }
+
+            @Override
+            public void look() {
+                sweeps.incrementAndGet();
+            }
+        });
+        CompletableFuture<Outcome> outcome = batcher.append(delete("a"));
+        Sent first = next();
+        await().until(() -> sweeps.get() >= 2);
+        assertThat(first.result()).isNotDone();
+
+        now.set(new Moment(0, RaftSettings.TRY_TIMEOUT.toMillis()));
+
+        Sent second = next();
+        second.accept();
+        assertThat(second.proposal().id()).isEqualTo(first.proposal().id());
+        assertThat(outcome.get(60, TimeUnit.SECONDS)).isEqualTo(Outcome.ACCEPTED);
+    }
+
+    @Test
     void batchesCommandsThatArriveMeanwhile() throws Exception {
         List<Sent> underWay = fillThePipe();
         List<CompletableFuture<Outcome>> waiting = new ArrayList<>();
