@@ -5,6 +5,7 @@ import dev.quorumgate.concurrent.Futures;
 import dev.quorumgate.groups.Groups;
 import dev.quorumgate.groups.GroupsReader;
 import dev.quorumgate.groups.Permissions;
+import dev.quorumgate.groups.ReadUnavailableException;
 import dev.quorumgate.groups.Right;
 import dev.quorumgate.http.server.Exchange;
 import dev.quorumgate.http.server.RequestException;
@@ -13,6 +14,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Predicate;
 
 /**
@@ -66,13 +68,15 @@ public final class AccessControl {
                 .thenApply(view -> permissions(exchange, view))
                 .handleAsync(
                         (client, failure) -> {
-                            if (failure != null) {
-                                throw new RequestException(
-                                        503,
-                                        "not stored: the access rules cannot be confirmed: "
-                                                + Futures.cause(failure).getMessage());
+                            if (failure == null) {
+                                return client;
                             }
-                            return client;
+                            Throwable cause = Futures.cause(failure);
+                            throw cause instanceof ReadUnavailableException
+                                    ? new RequestException(
+                                            503,
+                                            "not stored: the access rules cannot be confirmed: " + cause.getMessage())
+                                    : new CompletionException(cause);
                         },
                         exchange.pool());
     }

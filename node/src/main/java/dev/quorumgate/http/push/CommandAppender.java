@@ -43,20 +43,25 @@ public record CommandAppender(CommandLog log, PauseWatch pauses, Duration held) 
     /** The end of a connection that is on its way behind the request arrives within this time. */
     private static final long END_ARRIVES_MILLIS = 100;
 
-    /** Appends a command. The future completes on any thread, and fails with {@link RequestException}. */
+    /** Appends a command. The future completes on an HTTP thread, and fails with {@link RequestException}. */
     public CompletableFuture<Outcome> append(Exchange exchange, Command command) {
         Command.Request request = new Command.Request(command, exchange.userNames(), IdempotencyKeyHeader.of(exchange));
         return AuditLog.watch(exchange.actor(), command, appended(exchange, request), exchange.pool())
-                .handle((outcome, failure) -> {
-                    if (failure != null) {
-                        throw refusal(
-                                Futures.cause(failure), request.idempotencyKey().isPresent());
-                    }
-                    if (outcome instanceof Outcome.Rejected rejected && rejected.cause() == Outcome.Cause.DENIED) {
-                        throw PushReader.refusal(rejected);
-                    }
-                    return outcome;
-                });
+                // The thread that completes the outcome serves all commands, and must be free for the next batch.
+                .handleAsync(
+                        (outcome, failure) -> {
+                            if (failure != null) {
+                                throw refusal(
+                                        Futures.cause(failure),
+                                        request.idempotencyKey().isPresent());
+                            }
+                            if (outcome instanceof Outcome.Rejected rejected
+                                    && rejected.cause() == Outcome.Cause.DENIED) {
+                                throw PushReader.refusal(rejected);
+                            }
+                            return outcome;
+                        },
+                        exchange.pool());
     }
 
     private CompletableFuture<Outcome> appended(Exchange exchange, Command command) {

@@ -20,12 +20,9 @@ public final class DeleteHandler implements Route {
     @Override
     public CompletableFuture<Void> handle(Exchange exchange, RequestPath path) {
         GroupingKey key = GroupingKeyPath.parse(path, names);
-        return log.delete(exchange, key)
-                .thenAcceptAsync(
-                        outcome -> {
-                            HintHeader.add(exchange, key, outcome);
-                            exchange.respond(202);
-                        },
-                        exchange.pool());
+        return log.delete(exchange, key).thenAccept(outcome -> {
+            HintHeader.add(exchange, key, outcome);
+            exchange.respond(202);
+        });
     }
 }

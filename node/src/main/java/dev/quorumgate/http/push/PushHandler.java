@@ -35,18 +35,15 @@ public final class PushHandler implements Route {
         GroupingKey key = GroupingKeyPath.parse(path, reader.names());
         return reader.command(exchange, key, scope)
                 .thenCompose(command -> appender.append(exchange, command))
-                // The thread that completes the outcome serves all pushes, and must be free for the next batch.
-                .handleAsync(
-                        (outcome, failure) -> {
-                            if (failure != null) {
-                                throw Futures.cause(failure) instanceof RequestException refusal
-                                        ? refusal.with("group", key.asMap())
-                                        : new CompletionException(Futures.cause(failure));
-                            }
-                            answer(exchange, key, outcome);
-                            return null;
-                        },
-                        exchange.pool());
+                .handle((outcome, failure) -> {
+                    if (failure != null) {
+                        throw Futures.cause(failure) instanceof RequestException refusal
+                                ? refusal.with("group", key.asMap())
+                                : new CompletionException(Futures.cause(failure));
+                    }
+                    answer(exchange, key, outcome);
+                    return null;
+                });
     }
 
     private void answer(Exchange exchange, GroupingKey key, Outcome outcome) {

@@ -63,7 +63,7 @@ public final class MultiPushHandler implements Route {
             return log.append(
                             exchange,
                             last instanceof Command.RecordFailure ? last : new Command.PushGroups(pushes(commands)))
-                    .thenAcceptAsync(outcome -> answer(exchange, commands, outcome), exchange.pool());
+                    .thenAccept(outcome -> answer(exchange, commands, outcome));
         });
     }
 

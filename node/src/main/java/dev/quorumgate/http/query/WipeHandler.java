@@ -32,7 +32,6 @@ public final class WipeHandler implements Route {
 
     @Override
     public CompletableFuture<Void> handle(Exchange exchange, RequestPath path) {
-        return log.append(exchange, new Command.Wipe())
-                .thenAcceptAsync(outcome -> exchange.respond(202), exchange.pool());
+        return log.append(exchange, new Command.Wipe()).thenAccept(outcome -> exchange.respond(202));
     }
 }
