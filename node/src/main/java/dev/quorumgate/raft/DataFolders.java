@@ -17,6 +17,11 @@ final class DataFolders {
         return storage.resolve("raft");
     }
 
+    /** The folder of a Raft group in which Ratis keeps the log and the configuration. */
+    static Path current(Path group) {
+        return group.resolve("current");
+    }
+
     /** Where Ratis moves the data of a cluster that this node was removed from. */
     static Path removed(Path storage) {
         return storage.resolve("removed");

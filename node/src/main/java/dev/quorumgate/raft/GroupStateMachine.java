@@ -64,8 +64,8 @@ final class GroupStateMachine extends BaseStateMachine {
     private volatile Groups view = Groups.EMPTY;
     private static final long SPARE_BYTES = 1 << 20;
 
-    /** Replaced groups stay on the heap until the store is updated, and may take several times their size in the log. */
-    private static final long STORE_LAG_BYTES_MAX = Runtime.getRuntime().maxMemory() / 128;
+    /** Replaced groups stay on the heap until the store is updated, and large ones may take twice their size in the log. */
+    private static final long STORE_LAG_BYTES_MAX = Runtime.getRuntime().maxMemory() / 64;
 
     private final AtomicLong logBytesSinceUpdate = new AtomicLong();
     private final AtomicLong logBytesSinceSnapshot = new AtomicLong();
@@ -237,7 +237,7 @@ final class GroupStateMachine extends BaseStateMachine {
             applied.advance(index);
             appliedMark.entryApplied(index);
             logBytesSinceSnapshot.addAndGet(data.size());
-            if (logBytesSinceUpdate.addAndGet(data.size()) > STORE_LAG_BYTES_MAX && !store.isFlushing()) {
+            if (logBytesSinceUpdate.addAndGet(data.size()) > STORE_LAG_BYTES_MAX && !store.isBusy()) {
                 updateStore();
             }
             return CompletableFuture.completedFuture(Message.EMPTY);
@@ -290,9 +290,6 @@ final class GroupStateMachine extends BaseStateMachine {
 
     /** Writes to disk now what a snapshot would otherwise write while pushes wait for it. */
     void prepareSnapshot() {
-        if (noSnapshotBecause.isPresent()) {
-            return; // it is tried again each second, and probably fails again
-        }
         updateStore();
         try {
             requireRoom();

@@ -3,11 +3,9 @@ package dev.quorumgate.raft;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,12 +29,9 @@ final class HeldSegments {
     /** Opens the oldest files of the log, in place of those that are open now. A failure only costs time. */
     void hold() {
         release();
-        try (Stream<Path> files = Files.list(folder)) {
-            List<LogSegmentFile> oldest = files.flatMap(file -> LogSegmentFile.of(file).stream())
-                    .sorted()
-                    .limit(FILES_MAX)
-                    .toList();
-            for (LogSegmentFile segment : oldest) {
+        try {
+            List<LogSegmentFile> all = LogSegmentFile.in(folder);
+            for (LogSegmentFile segment : all.subList(0, Math.min(all.size(), FILES_MAX))) {
                 held.add(FileChannel.open(segment.path()));
             }
         } catch (IOException | UncheckedIOException e) {

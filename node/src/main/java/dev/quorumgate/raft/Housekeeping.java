@@ -56,9 +56,8 @@ final class Housekeeping implements AutoCloseable {
         this.settings = settings;
         this.removal = removal;
         this.senders = senders;
-        this.segments = new HeldSegments(DataFolders.raft(settings.storage())
-                .resolve(division.groupId().getUuid().toString())
-                .resolve(SnapshotSeed.CURRENT));
+        this.segments = new HeldSegments(DataFolders.current(DataFolders.raft(settings.storage())
+                .resolve(division.groupId().getUuid().toString())));
         this.indexOfLastRound = stateMachine.applied().get();
         thread.every(1000, this::round);
     }
@@ -121,8 +120,14 @@ final class Housekeeping implements AutoCloseable {
     }
 
     private void prepareSnapshot() {
-        segments.hold();
-        stateMachine.prepareSnapshot();
+        if (stateMachine.noSnapshotBecause().isPresent()) {
+            segments.release();
+            stateMachine
+                    .updateStore(); // nothing more, because the snapshot is tried each second and probably fails again
+        } else {
+            segments.hold();
+            stateMachine.prepareSnapshot();
+        }
     }
 
     /** Deletes the part of the log that neither a restart nor a member that was away for a moment needs. */

@@ -29,7 +29,7 @@ final class LiveStore {
     @GuardedBy("this")
     private boolean isClosed = true;
 
-    private volatile boolean isFlushing;
+    private volatile boolean isBusy;
     private volatile long writtenIndex;
     private volatile long bytes;
 
@@ -68,20 +68,13 @@ final class LiveStore {
     /** Writes the memory of the database to disk. Does nothing if the database is closed or broken. */
     synchronized void flush() throws IOException {
         if (store != null && !isBroken) {
-            isBroken = true;
-            isFlushing = true;
-            try {
-                store.flush();
-            } finally {
-                isFlushing = false;
-            }
-            isBroken = false;
+            use(store, GroupStore::flush);
         }
     }
 
-    /** Whether a write would now wait for the disk. */
-    boolean isFlushing() {
-        return isFlushing;
+    /** Whether a write would now wait for another one. */
+    boolean isBusy() {
+        return isBusy;
     }
 
     /** Writes the view as a snapshot to {@code target}, which must not exist. */
@@ -101,11 +94,20 @@ final class LiveStore {
             open(Optional.empty());
         }
         GroupStore opened = Objects.requireNonNull(store);
-        isBroken = true;
-        write.to(opened);
-        isBroken = false;
+        use(opened, write);
         writtenIndex = view.position().appliedIndex();
         bytes = opened.bytes();
+    }
+
+    private synchronized void use(GroupStore opened, Write write) throws IOException {
+        isBroken = true;
+        isBusy = true;
+        try {
+            write.to(opened);
+        } finally {
+            isBusy = false;
+        }
+        isBroken = false;
     }
 
     /** The number of bytes that a snapshot writes to disk: those in memory, or all if the database must be rebuilt. */

@@ -1,10 +1,14 @@
 package dev.quorumgate.raft;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * A file of Ratis's log, parsed from its name.
@@ -34,6 +38,13 @@ record LogSegmentFile(Path path, long first, long last) implements Comparable<Lo
         return open.matches()
                 ? Optional.of(new LogSegmentFile(path, Long.parseLong(open.group(1)), Long.MAX_VALUE))
                 : Optional.empty();
+    }
+
+    /** Returns the segments in a folder, the oldest one first. */
+    static List<LogSegmentFile> in(Path folder) throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.flatMap(file -> of(file).stream()).sorted().toList();
+        }
     }
 
     /** The path of a closed segment that ends with the entry {@code end}. */

@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
 /**
@@ -56,11 +55,7 @@ public final class OfflineLog {
         if (!Files.isDirectory(current)) {
             return new OfflineLog(List.of());
         }
-        try (Stream<Path> files = Files.list(current)) {
-            return new OfflineLog(files.flatMap(file -> LogSegmentFile.of(file).stream())
-                    .sorted()
-                    .toList());
-        }
+        return new OfflineLog(LogSegmentFile.in(current));
     }
 
     /** Reads the whole log. */

@@ -119,6 +119,6 @@ public final class OfflineRaft {
     }
 
     private Path current() {
-        return group.resolve(SnapshotSeed.CURRENT);
+        return DataFolders.current(group);
     }
 }

@@ -200,9 +200,9 @@ final class RatisStart {
         Path group = DataFolders.raft(settings.storage()).resolve(clusterId.toString());
         new AppliedMark(group).allowEmptyLog();
         // This is deleted first: a configuration without a log and a snapshot would look like lost data.
-        Files.deleteIfExists(group.resolve(SnapshotSeed.CURRENT).resolve(SnapshotSeed.CONFIGURATION));
+        Files.deleteIfExists(DataFolders.current(group).resolve(SnapshotSeed.CONFIGURATION));
         WorkingCopy.delete(group.resolve("sm"));
-        try (Stream<Path> files = Files.list(group.resolve("current"))) {
+        try (Stream<Path> files = Files.list(DataFolders.current(group))) {
             for (Path file : files.filter(each -> !each.endsWith("raft-meta")).toList()) {
                 WorkingCopy.delete(file);
             }

@@ -28,9 +28,8 @@ import org.apache.ratis.util.SizeInBytes;
  */
 public final class SnapshotSeed {
     /** The names of Ratis's files. */
-    static final String CURRENT = "current";
-
     static final String SNAPSHOTS = "sm";
+
     static final String CONFIGURATION = "raft-meta.conf";
     private static final String LOCK = "in_use.lock";
 
@@ -53,7 +52,7 @@ public final class SnapshotSeed {
         Files.createDirectories(group);
         format(group, term);
         new AppliedMark(group).allowEmptyLog();
-        writeConfiguration(group.resolve(CURRENT).resolve(CONFIGURATION), members, term, index);
+        writeConfiguration(DataFolders.current(group).resolve(CONFIGURATION), members, term, index);
         Path target = Checkpoints.folderOf(group.resolve(SNAPSHOTS), term, index);
         snapshot.writeTo(target);
         syncAll(DataFolders.raft(storage));

@@ -23,8 +23,8 @@ public final class StoredConfiguration {
      * @throws IOException if the file is unreadable; the message names it
      */
     public static Optional<Configuration> read(Path storage, String clusterId) throws IOException {
-        Path file =
-                DataFolders.raft(storage).resolve(clusterId).resolve("current").resolve("raft-meta.conf");
+        Path file = DataFolders.current(DataFolders.raft(storage).resolve(clusterId))
+                .resolve(SnapshotSeed.CONFIGURATION);
         if (clusterId.isEmpty() || !Files.exists(file)) {
             return Optional.empty();
         }
