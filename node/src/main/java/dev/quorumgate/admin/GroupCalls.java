@@ -57,7 +57,7 @@ final class GroupCalls {
         GroupQuery query = GroupQuery.of(selector(request.getSelector()), request.getSort(), Math.max(1, limit));
         Groups view = view(deadline);
         for (Group group : GroupPage.of(view, query).groups()) {
-            out.send(summary(view, group));
+            out.send(summary(group));
         }
     }
 
@@ -72,8 +72,8 @@ final class GroupCalls {
                             : ""));
         }
         return GetGroupReply.newBuilder()
-                .setSummary(summary(view, group))
-                .setExposition(text(view, group))
+                .setSummary(summary(group))
+                .setExposition(text(group))
                 .build();
     }
 
@@ -86,7 +86,7 @@ final class GroupCalls {
         List<Group> matching = new Selection(selector, Selection.STEPS_MAX).from(view.byKey());
         DeleteGroupsReply.Builder reply = DeleteGroupsReply.newBuilder().setGroups(matching.size());
         if (request.getDryRun()) {
-            matching.stream().limit(NAMED_MAX).forEach(group -> reply.addMatching(summary(view, group)));
+            matching.stream().limit(NAMED_MAX).forEach(group -> reply.addMatching(summary(group)));
             return reply.build();
         }
         OptionalLong expected =
@@ -140,7 +140,7 @@ final class GroupCalls {
         return SelectorParser.selector(text.isEmpty() ? List.of() : List.of(text));
     }
 
-    static GroupSummary summary(Groups view, Group group) {
+    static GroupSummary summary(Group group) {
         return summary(group, GroupSize.of(group));
     }
 
@@ -158,7 +158,7 @@ final class GroupCalls {
                 .build();
     }
 
-    private static String text(Groups view, Group group) throws IOException {
+    private static String text(Group group) throws IOException {
         List<MetricFamily> families =
                 group.families().all().stream().map(GroupFamily::family).toList();
         ByteArrayOutputStream text = new ByteArrayOutputStream();

@@ -20,13 +20,11 @@ public final class GroupsV2 {
     private static final String APPLIED_INDEX = "applied_index";
 
     private final JsonGenerator json;
-    private final Groups view;
     private final NameRules names;
     private final Timestamps timestamps = new Timestamps(ZoneOffset.UTC);
 
-    private GroupsV2(JsonGenerator json, Groups view, NameRules names) {
+    private GroupsV2(JsonGenerator json, NameRules names) {
         this.json = json;
-        this.view = view;
         this.names = names;
     }
 
@@ -39,7 +37,7 @@ public final class GroupsV2 {
     public static JsonDocument list(Groups view, GroupQuery query, NameRules names) throws TooMuchToMatchException {
         GroupPage page = GroupPage.of(view, query);
         return JsonDocument.of(json -> {
-            GroupsV2 groups = new GroupsV2(json, view, names);
+            GroupsV2 groups = new GroupsV2(json, names);
             json.writeStartObject();
             json.writeName("groups").writeStartArray();
             for (Group group : page.groups()) {
@@ -62,7 +60,7 @@ public final class GroupsV2 {
      */
     public static JsonDocument one(Groups view, Group group, boolean values, NameRules names) {
         return JsonDocument.of(json -> {
-            GroupsV2 groups = new GroupsV2(json, view, names);
+            GroupsV2 groups = new GroupsV2(json, names);
             json.writeStartObject();
             groups.writeSummary(group);
             json.writeName("families").writeStartArray();

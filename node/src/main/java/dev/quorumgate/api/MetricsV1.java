@@ -7,6 +7,7 @@ import dev.quorumgate.groups.TimeFamilies;
 import dev.quorumgate.model.CodePointOrder;
 import dev.quorumgate.model.MetricFamily;
 import java.time.ZoneId;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import tools.jackson.core.JsonGenerator;
@@ -20,21 +21,19 @@ public final class MetricsV1 {
     private static final String LAST_PUSH_SUCCESSFUL = "last_push_successful";
 
     private final JsonGenerator json;
-    private final Groups groups;
     private final Timestamps timestamps;
 
-    private MetricsV1(JsonGenerator json, Groups groups, ZoneId zone) {
+    private MetricsV1(JsonGenerator json, ZoneId zone) {
         this.json = json;
-        this.groups = groups;
         this.timestamps = new Timestamps(zone);
     }
 
     /** Returns all groups of a view, with times in {@code zone}. */
     public static JsonDocument of(Groups groups, ZoneId zone) {
-        return EnvelopeV1.of(json -> new MetricsV1(json, groups, zone).writeGroups());
+        return EnvelopeV1.of(json -> new MetricsV1(json, zone).writeGroups(groups));
     }
 
-    private void writeGroups() {
+    private void writeGroups(Groups groups) {
         json.writeStartArray();
         groups.byKey().forEachEntry((key, group) -> write(group));
         json.writeEndArray();
@@ -53,7 +52,8 @@ public final class MetricsV1 {
                 case LABELS -> MetricJson.writeLabels(json, group.key().labels());
                 case LAST_PUSH_SUCCESSFUL -> json.writeBooleanProperty(key, group.isLastPushSuccessful());
                 default ->
-                    groups.family(group.key(), key).ifPresent(held -> write(held.family(), writtenAt(group, held)));
+                    Optional.ofNullable(group.family(key))
+                            .ifPresent(held -> write(held.family(), writtenAt(group, held)));
             }
         }
         json.writeEndObject();

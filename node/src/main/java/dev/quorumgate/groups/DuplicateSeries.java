@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -190,9 +191,9 @@ final class DuplicateSeries {
             if (total.isExceeded()) {
                 break;
             }
-            List<MetricFamily> others = seriesIn(leaf, held.name());
+            IntFunction<MetricFamily> others = seriesIn(leaf, held.name());
             for (int i = 0; i < leaf.size(); i++) {
-                if (!leaf.key(i).equals(key) && holdsAny(others.get(i), series, total)) {
+                if (!leaf.key(i).equals(key) && holdsAny(others.apply(i), series, total)) {
                     rivals.add(leaf.key(i));
                 }
             }
@@ -200,17 +201,22 @@ final class DuplicateSeries {
         return rivals;
     }
 
-    /** Returns the families of the groups in a leaf of the index. Their values may be outdated. */
-    private List<MetricFamily> seriesIn(Leaf<GroupingKey, Integer> leaf, String name) {
-        return TimeFamilies.reserves(name)
-                ? leaf.derived(TimeSeries.class, same -> new TimeSeries(familiesIn(same, name))).families
-                : familiesIn(leaf, name);
+    /**
+     * Returns the family for each position in a leaf of the index. Its values may be outdated. They are read on demand, because the group that
+     * is being changed may have lost the family already.
+     */
+    private IntFunction<MetricFamily> seriesIn(Leaf<GroupingKey, Integer> leaf, String name) {
+        if (TimeFamilies.reserves(name)) {
+            return leaf.derived(TimeSeries.class, same -> timeSeriesIn(same, name)).families::get;
+        }
+        List<Group> holders = groups.byKey().valuesFor(leaf);
+        return position -> holders.get(position).metrics(name);
     }
 
-    private List<MetricFamily> familiesIn(Leaf<GroupingKey, Integer> leaf, String name) {
-        return groups.byKey().valuesFor(leaf).stream()
+    private TimeSeries timeSeriesIn(Leaf<GroupingKey, Integer> leaf, String name) {
+        return new TimeSeries(groups.byKey().valuesFor(leaf).stream()
                 .map(group -> group.metrics(name))
-                .toList();
+                .toList());
     }
 
     /** Returns whether {@code held} has one of the series. Returns false if the limit is exceeded. */

@@ -17,7 +17,7 @@ public abstract sealed class GroupFamilies permits PackedFamilies, FamilyTree {
         return PackedFamilies.EMPTY;
     }
 
-    /** @param sorted families with unique names, in the order of the names */
+    /** Returns these families, which must have unique names and be sorted by them. */
     public static GroupFamilies of(List<GroupFamily> sorted) {
         return none().with(sorted, List.of());
     }
@@ -50,9 +50,6 @@ public abstract sealed class GroupFamilies permits PackedFamilies, FamilyTree {
      * some that are unchanged.
      */
     public void visitDifferences(GroupFamilies before, SortedTree.Differing<String, GroupFamily> visitor) {
-        if (before == this) {
-            return;
-        }
         List<GroupFamily> old = before.all();
         int next = 0;
         for (GroupFamily now : all()) {
@@ -67,7 +64,7 @@ public abstract sealed class GroupFamilies permits PackedFamilies, FamilyTree {
                     visitor.differs(passed.name(), passed, null);
                 }
             }
-            if (!now.equals(same)) {
+            if (same == null || !now.equals(same)) {
                 visitor.differs(now.name(), same, now);
             }
         }

@@ -81,9 +81,9 @@ public final class GroupFamily {
                 && MetricCursor.haveSameLabels(metrics, other.metrics);
     }
 
-    /** See {@link Group#fingerprint}. It includes the time, so that no client can choose it. */
+    /** See {@link Group#fingerprint}. The metrics lack the name, and values may move from one family of a group to another. */
     long fingerprint() {
-        return Hash64.mix(metricsHash, pushedAtNanos);
+        return Hash64.mix(Hash64.mix(metadata.hash64(), metricsHash), pushedAtNanos);
     }
 
     /** Returns the part of this family in the state hash. */

@@ -191,7 +191,7 @@ final class GroupsDelta {
         return written.with(old.metadata().equals(pushed) ? old.metadata() : names.shared(pushed), old.heldSince());
     }
 
-    /** Adds or replaces a group with its two times. Unless this class calls it, the other families must be unchanged. */
+    /** Adds or replaces a group with its two times. Other classes must pass the families that the group has already. */
     void putGroup(Group group) {
         GroupingKey key = group.key();
         TreePath<GroupingKey, Group> slot = groupSlot(key);

@@ -12,7 +12,7 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.SortedMap;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
@@ -133,7 +133,7 @@ final class PackedFamilies extends GroupFamilies {
     }
 
     private List<GroupFamily> merged(List<GroupFamily> written, List<String> removed) {
-        SortedMap<String, GroupFamily> byName = new TreeMap<>(CodePointOrder.INSTANCE);
+        NavigableMap<String, GroupFamily> byName = new TreeMap<>(CodePointOrder.INSTANCE);
         all().forEach(family -> byName.put(family.name(), family));
         removed.forEach(byName::remove);
         written.forEach(family -> byName.put(family.name(), family));

@@ -121,9 +121,9 @@ final class Housekeeping implements AutoCloseable {
 
     private void prepareSnapshot() {
         if (stateMachine.noSnapshotBecause().isPresent()) {
+            // The snapshot is tried each second, and probably fails again.
             segments.release();
-            stateMachine
-                    .updateStore(); // nothing more, because the snapshot is tried each second and probably fails again
+            stateMachine.updateStore();
         } else {
             segments.hold();
             stateMachine.prepareSnapshot();

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * fingerprint of them. Calls may overlap.
  */
 final class LeafCache {
-    /** Whether a label has a name that is not plain. Other labels would be in another leaf. */
+    /** Whether a label has a name that is not plain. A change of labels replaces the leaf, so this needs no fingerprint. */
     volatile @Nullable Boolean foreignLabels;
 
     private @Nullable Entry entry;

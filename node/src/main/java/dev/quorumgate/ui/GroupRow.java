@@ -9,6 +9,7 @@ import dev.quorumgate.model.GroupingKey;
 import dev.quorumgate.model.Label;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -80,7 +81,7 @@ public record GroupRow(
                 GroupSize.of(group),
                 group.familyNames().stream()
                         .limit(previewed)
-                        .flatMap(name -> view.family(group.key(), name).stream())
+                        .map(name -> Objects.requireNonNull(group.family(name)))
                         .map(held -> FamilyView.of(view, held, group.key(), 1))
                         .toList());
     }

@@ -74,6 +74,25 @@ class DuplicateSeriesTest {
                         rejected -> assertThat(rejected.reason()).contains("group " + held + " holds this series"));
     }
 
+    /** With many series and few groups, the search for rivals looks at all groups, also at the one that is losing the family. */
+    @Test
+    void aPushRemovesAFamilyWithManySeries() {
+        GroupingKey key = TestPushes.key("a", "kind", "of its own");
+        Command other = TestPushes.put(TestPushes.key("b"), TestPushes.family("f", MetricType.GAUGE, metric(0)));
+        Groups groups = Groups.EMPTY
+                .apply(new Batch(0, 1, List.of(push("a", 40), other)))
+                .next();
+
+        for (Command removal :
+                List.of(TestPushes.put(key), TestPushes.post(key, TestPushes.family("f", MetricType.GAUGE)))) {
+            Transition step = groups.apply(batch(groups, removal));
+
+            assertThat(step.outcomes()).containsExactly(Outcome.ACCEPTED);
+            assertThat(step.next().family(key, "f")).isEmpty();
+            assertThat(step.next().pushedSeriesCount()).isEqualTo(1);
+        }
+    }
+
     /** {@code job} and each subset of the other names. */
     private static Groups withAGroupForEachSetOfLabelNames() {
         List<Command> pushes = new ArrayList<>();

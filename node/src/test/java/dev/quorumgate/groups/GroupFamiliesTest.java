@@ -8,6 +8,7 @@ import dev.quorumgate.model.MetricFamily;
 import dev.quorumgate.model.MetricType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -69,6 +70,16 @@ class GroupFamiliesTest {
         assertThat(large.with(List.of(family("m", 1, 1, 2)), List.of())).isInstanceOf(PackedFamilies.class);
     }
 
+    /** Imports choose their time, and the time of the cluster stands still while the clock of a new leader is behind. */
+    @Test
+    void theFingerprintChangesWhenValuesMoveToAnotherFamilyAtTheSameTime() {
+        GroupFamilies before = GroupFamilies.of(List.of(family("a", 1, 1, 1), family("b", 2, 1, 1)));
+
+        GroupFamilies after = before.with(List.of(family("b", 1, 1, 1), family("c", 2, 1, 1)), List.of("a"));
+
+        assertThat(after.fingerprint("b")).isNotEqualTo(before.fingerprint("b"));
+    }
+
     @Test
     void aPushOfOneFamilyDiffersInThatFamilyAlone() {
         for (int size : new int[] {3, 3 * PackedFamilies.FAMILIES_MAX}) {
@@ -84,7 +95,7 @@ class GroupFamiliesTest {
         }
     }
 
-    private static void assertHolds(GroupFamilies families, TreeMap<String, GroupFamily> expected) {
+    private static void assertHolds(GroupFamilies families, Map<String, GroupFamily> expected) {
         assertThat(families.all()).isEqualTo(List.copyOf(expected.values()));
         assertThat(families.names()).isEqualTo(List.copyOf(expected.keySet()));
         assertThat(families.size()).isEqualTo(expected.size());

@@ -28,11 +28,15 @@ public final class RandomLog {
     private final int uncheckedPercent;
     private final boolean untypedFits;
 
+    /** Whether some pushes are large. Their groups are stored in another way, and their rivals are found in another way. */
+    private final boolean hasLargePushes;
+
     /** With an odd seed, the pushes of the log let untyped families fit others. */
     public RandomLog(long seed, int uncheckedPercent) {
         this.random = new Random(seed);
         this.uncheckedPercent = uncheckedPercent;
         this.untypedFits = seed % 2 != 0;
+        this.hasLargePushes = seed % 20 >= 18;
     }
 
     public List<Batch> batches(int count) {
@@ -98,6 +102,9 @@ public final class RandomLog {
             PushedFamily family = family();
             families.put(family.name(), family);
         }
+        for (int i = isLarge() ? 70 : 0; i > 0; i--) {
+            families.put("w" + i, TestPushes.family("w" + i, MetricType.GAUGE, TestPushes.metric(random.nextInt(100))));
+        }
         return TestPushes.command(
                 key(),
                 random.nextBoolean() ? Command.Scope.GROUP : Command.Scope.NAMED_FAMILIES,
@@ -157,6 +164,16 @@ public final class RandomLog {
             }
             metrics.add(TestPushes.metric(random.nextInt(100)).withLabels(labels));
         }
+        if (isLarge()) {
+            String padding = "p".repeat(random.nextInt(4) == 0 ? 500 : 1);
+            for (int i = 0; i < 40; i++) {
+                metrics.add(TestPushes.metric(random.nextInt(100), "n", padding + i));
+            }
+        }
         return new PushedFamily(new FamilyMetadata(name, type, help, Optional.empty()), metrics);
+    }
+
+    private boolean isLarge() {
+        return hasLargePushes && random.nextInt(8) == 0;
     }
 }
