@@ -11,7 +11,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The index of family names in the next view, while it is being built. It is told about each family that a group gets or loses, and decides which
+ * The index of family names in the next view, while it is being built. It follows each family that a group gets or loses, and decides which
  * families are exposed. For one thread.
  */
 final class NameIndexDelta {
