@@ -6,7 +6,7 @@ import java.util.zip.Deflater;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is kept of a {@link Chunk}. Compressed forms are created at the first request and kept as well. Calls may
+ * The cached forms of a {@link Chunk}. Each compressed form is created at its first request. Calls may
  * overlap: one compresses, and the others wait for it.
  */
 final class ChunkForms {

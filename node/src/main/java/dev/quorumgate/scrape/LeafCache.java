@@ -5,7 +5,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What scrapes keep with a leaf of the index of names. That leaf stays the same when its groups get new values, so the cache compares a
+ * The scrape cache for one leaf of the index of names. That leaf stays the same when its groups get new values, so the cache compares a
  * fingerprint of them. Calls may overlap.
  */
 final class LeafCache {

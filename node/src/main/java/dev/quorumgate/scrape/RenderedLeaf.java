@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The metrics of one family in adjacent groups of a view, with unescaped names. What is rendered is kept in a {@link LeafCache}. Scrapes of the
+ * The metrics of one family in adjacent groups of a view, with unescaped names. A {@link LeafCache} stores the rendered forms. Scrapes of the
  * same values may overlap: one renders the lines, and others wait for them. Otherwise thirty scrapes of a state that has just changed would need
  * thirty times the memory.
  */
