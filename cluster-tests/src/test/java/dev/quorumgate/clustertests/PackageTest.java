@@ -9,7 +9,9 @@ import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Folders;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestRun;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,6 +26,21 @@ import org.junit.jupiter.api.Test;
 class PackageTest {
     private static final String NATIVES_OF_OTHERS =
             ".*(aarch64|aarch_64|musl|win|osx|darwin|\\.dll|\\.dylib|\\.jnilib).*";
+
+    /** The build is replaced by a script that only reports that it was reached. */
+    @Test
+    void beginsWithABuildInAFreshClone(TestRun run) throws Exception {
+        assumeTrue(Shell.has("unzip"), "skipped: the program 'unzip' is missing");
+        Path scripts = Files.createDirectories(run.folder("clone").resolve("scripts"));
+        Files.copy(Build.root().resolve("scripts/package"), scripts.resolve("package"));
+        Path build = Files.writeString(scripts.resolve("quorumgate"), "#!/bin/sh\necho \"asked to $1\"; exit 1\n");
+        Files.setPosixFilePermissions(build, PosixFilePermissions.fromString("rwx------"));
+
+        Shell.Result result =
+                Shell.run(List.of("bash", scripts.resolve("package").toString(), "--unchecked"));
+
+        assertThat(result.output()).isEqualTo("asked to build\n");
+    }
 
     @Test
     void linksInDocumentsWorkAndDebianFindsItsFiles(TestRun run) throws Exception {
