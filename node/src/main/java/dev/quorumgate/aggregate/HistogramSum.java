@@ -112,11 +112,15 @@ final class HistogramSum {
             negative.add(
                     part.getSchema(),
                     part.getNegativeSpanList(),
-                    hasCounts ? part.getNegativeCountList() : NativeBucketSum.countsOf(part.getNegativeDeltaList()));
+                    hasCounts
+                            ? NativeBucketSum.ofCounts(part.getNegativeCountCount(), part::getNegativeCount)
+                            : NativeBucketSum.ofDeltas(part.getNegativeDeltaCount(), part::getNegativeDelta));
             positive.add(
                     part.getSchema(),
                     part.getPositiveSpanList(),
-                    hasCounts ? part.getPositiveCountList() : NativeBucketSum.countsOf(part.getPositiveDeltaList()));
+                    hasCounts
+                            ? NativeBucketSum.ofCounts(part.getPositiveCountCount(), part::getPositiveCount)
+                            : NativeBucketSum.ofDeltas(part.getPositiveDeltaCount(), part::getPositiveDelta));
             zeros = Amounts.addCounts(zeros, Amounts.count(part.getZeroCountFloat(), part.getZeroCount()));
             if (part.getExemplarsCount() > 0) {
                 total.clearExemplars().addAllExemplars(part.getExemplarsList());
@@ -127,13 +131,13 @@ final class HistogramSum {
                 .addAllNegativeSpan(negative.spans())
                 .addAllPositiveSpan(positive.spans());
         if (isFractional) {
-            total.setZeroCountFloat(zeros)
-                    .addAllNegativeCount(negative.counts())
-                    .addAllPositiveCount(positive.counts());
+            total.setZeroCountFloat(zeros);
+            negative.forEachCount(total::addNegativeCount);
+            positive.forEachCount(total::addPositiveCount);
         } else {
-            total.setZeroCount((long) zeros)
-                    .addAllNegativeDelta(negative.deltas())
-                    .addAllPositiveDelta(positive.deltas());
+            total.setZeroCount((long) zeros);
+            negative.forEachDelta(total::addNegativeDelta);
+            positive.forEachDelta(total::addPositiveDelta);
         }
         if (total.getNegativeSpanCount() + total.getPositiveSpanCount() == 0) {
             total.addPositiveSpanBuilder().setOffset(0).setLength(0); // marks an empty histogram as native
