@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 
@@ -52,6 +53,9 @@ class UpgradeTest {
     private static final Path FORMATS = Build.root().resolve("node/src/test/resources/formats");
     /** The first revision whose data and clients later ones promise to serve. */
     private static final String FIRST_PROMISED = "c496888";
+
+    /** The second such revision. It has rules, but does not bound the work of an entry. */
+    private static final String FIRST_WITH_RULES = "bec091d";
 
     private static final int PUSHES_EACH_PHASE = 60;
     private static final int FIRST_PORT = 11_501;
@@ -100,7 +104,7 @@ class UpgradeTest {
         assertThat(node.log().lines())
                 .anySatisfy(line -> assertThat(line)
                         .contains("this node stops: cannot apply log entry ")
-                        .contains("has format 99, this node reads up to 6; upgrade it, its data is intact"));
+                        .contains("has format 99, this node reads up to 7; upgrade it, its data is intact"));
     }
 
     @Test
@@ -112,7 +116,7 @@ class UpgradeTest {
         node.start();
 
         assertRefuses(
-                node, "the store in '", "has format 99, this program reads up to 3; upgrade it, the data is intact");
+                node, "the store in '", "has format 99, this program reads up to 4; upgrade it, the data is intact");
         assertThat(node.log().lines()).last().asString().doesNotContain("damaged", "copy its newest folder");
     }
 
@@ -154,9 +158,10 @@ class UpgradeTest {
     }
 
     @Tag("long")
-    @Test
-    void aRollingUpgradeFailsNoPush(TestRun run) throws Exception {
-        Program older = OlderBuild.orThisOne(run, FIRST_PROMISED);
+    @ParameterizedTest
+    @ValueSource(strings = {FIRST_PROMISED, FIRST_WITH_RULES})
+    void aRollingUpgradeFailsNoPush(String revision, TestRun run) throws Exception {
+        Program older = OlderBuild.orThisOne(run, revision);
         assumeFalse(older == Program.QUORUMGATE, "there is no older version");
         ComposedCluster compose = ComposedCluster.create(run, older, Map.of());
         compose.startNodes();
@@ -179,7 +184,16 @@ class UpgradeTest {
             Cli.Result rules = Cli.of(run, List.of(upgraded.address().admin()))
                     .runWith(
                             "rules: [{match: 'job=\"none\"', max_groups: 0, expire_after: 1h}]", "rules", "apply", "-");
-            assertThat(rules.exitCode() == 0).as("%s", rules).isEqualTo(--oldNodes == 0);
+            assertThat(rules.exitCode() == 0)
+                    .as("%s", rules)
+                    .isEqualTo(--oldNodes == 0 || revision.equals(FIRST_WITH_RULES));
+            // The new fields of a deletion must have no effect while an old node applies it, too.
+            assertThat(upgraded.gateway().push("/job/gone", "gone 1\n").status())
+                    .isEqualTo(200);
+            assertThat(upgraded.gateway()
+                            .send("DELETE", "/api/v2/groups?match=job%3D%22gone%22", "")
+                            .text())
+                    .contains("\"deleted\":1");
         }
         assertThat(balancer.push("/job/none", "").status()).isEqualTo(429);
         load.awaitMore(PUSHES_EACH_PHASE);
@@ -189,7 +203,10 @@ class UpgradeTest {
                 .isEqualTo(200);
 
         assertThat(balancer.delete("/job/one").status()).isEqualTo(202);
-        assertThat(cluster.cli().require("group", "restore", "--all").out()).containsPattern("restored +1");
+        assertThat(cluster.cli()
+                        .require("group", "restore", "--match={job=\"one\"}")
+                        .out())
+                .containsPattern("restored +1");
         scenario.endAndCheck();
     }
 

@@ -5,6 +5,7 @@ import dev.quorumgate.audit.AuditLog;
 import dev.quorumgate.exposition.NameRules;
 import dev.quorumgate.groups.Command;
 import dev.quorumgate.groups.CommandLog;
+import dev.quorumgate.groups.CommandSteps;
 import dev.quorumgate.groups.GroupsReader;
 import dev.quorumgate.groups.Outcome;
 import dev.quorumgate.groups.PushRules;
@@ -27,8 +28,8 @@ public record GroupAccess(
         PushRules rules,
         int bodyBytesMax,
         Predicate<String> canLogIn) {
-    /** Appends a command, and writes it to the audit log. */
+    /** Carries out a command with all its steps, and writes it to the audit log. */
     CompletableFuture<Outcome> append(Actor operator, Command command) {
-        return AuditLog.watch(operator, command, log.append(command), ForkJoinPool.commonPool());
+        return AuditLog.watch(operator, command, CommandSteps.run(command, log::append), ForkJoinPool.commonPool());
     }
 }

@@ -83,7 +83,7 @@ final class GroupCalls {
         }
         GroupSelector selector = selector(request.getSelector());
         Groups view = view(deadline);
-        List<Group> matching = new Selection(selector, Selection.STEPS_MAX).from(view.byKey());
+        List<Group> matching = Selection.forCommand(selector).from(view.byKey());
         DeleteGroupsReply.Builder reply = DeleteGroupsReply.newBuilder().setGroups(matching.size());
         if (request.getDryRun()) {
             matching.stream().limit(NAMED_MAX).forEach(group -> reply.addMatching(summary(group)));
@@ -91,8 +91,10 @@ final class GroupCalls {
         }
         OptionalLong expected =
                 request.hasExpectedCount() ? OptionalLong.of(request.getExpectedCount()) : OptionalLong.empty();
-        Outcome outcome = deadline.await(groups.append(
-                Operators.current(), new Command.DeleteMatching(selector, expected, Selection.STEPS_MAX)));
+        Outcome outcome = expected.orElse(matching.size()) == matching.size()
+                ? deadline.await(
+                        groups.append(Operators.current(), Command.DeleteMatching.seenIn(view, selector, expected)))
+                : new Outcome.UnexpectedCount(matching.size());
         if (outcome instanceof Outcome.UnexpectedCount unexpected) {
             throw new RefusedException(
                     unexpected.matching() + " groups match, which is not the expected count; nothing was deleted",

@@ -47,7 +47,9 @@ final class RulesCalls {
         }
         Groups view = deadline.await(groups.reader().linearizable());
         describe(RulesPreview.of(view, rules, Instant.now()), reply);
-        if (!request.getDryRun() && !rules.equals(view.rules().document())) {
+        boolean isChange =
+                !rules.equals(view.rules().document()) || view.backlog().rules().isPresent();
+        if (!request.getDryRun() && isChange) {
             if (deadline.isOver()) {
                 // DEADLINE_EXCEEDED would mean that the effect is unknown.
                 throw Status.ABORTED

@@ -3,9 +3,8 @@ package dev.quorumgate.admin;
 import dev.quorumgate.api.InvalidParameterException;
 import dev.quorumgate.api.Search;
 import dev.quorumgate.api.TrashQuery;
-import dev.quorumgate.audit.Actor;
+import dev.quorumgate.groups.Command;
 import dev.quorumgate.groups.Outcome;
-import dev.quorumgate.groups.RestoreCommands;
 import dev.quorumgate.proto.admin.ListDeletionsReply;
 import dev.quorumgate.proto.admin.RestoreGroupsReply;
 import dev.quorumgate.proto.admin.RestoreGroupsRequest;
@@ -43,9 +42,8 @@ final class TrashCalls {
                     "select groups with --deletion, --match, --since or --all; --dry-run lists the deletions");
         }
         TrashQuery.Found found = find(query, deadline);
-        Actor operator = Operators.current();
-        Outcome.Restored result = deadline.await(
-                RestoreCommands.run(found.groups(), groups.rules(), command -> groups.append(operator, command)));
+        Outcome.Restored result = (Outcome.Restored)
+                deadline.await(groups.append(Operators.current(), Command.Restore.of(found.groups(), groups.rules())));
         return RestoreGroupsReply.newBuilder()
                 .setRestored(result.groups())
                 .setPushedAgain(found.pushedAgain())

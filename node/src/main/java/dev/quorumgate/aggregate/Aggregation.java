@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 
 /**
@@ -33,9 +34,13 @@ public record Aggregation(boolean isOn, Map<String, GaugeMode> gauges) {
      *
      * @param stored finds a family of the group by name
      * @param timeNanos becomes the creation time of new series
+     * @param work is given the size of each piece of work before it is done, in steps of about a tenth of a microsecond; it may throw
      */
     public List<MetricFamily> add(
-            List<MetricFamily> pushed, Function<String, Optional<MetricFamily>> stored, long timeNanos)
+            List<MetricFamily> pushed,
+            Function<String, Optional<MetricFamily>> stored,
+            long timeNanos,
+            LongConsumer work)
             throws NotAddableException {
         Set<String> creationTimes =
                 pushed.stream().anyMatch(family -> family.name().endsWith(CREATED)) ? creationTimes(pushed) : Set.of();
@@ -43,7 +48,7 @@ public record Aggregation(boolean isOn, Map<String, GaugeMode> gauges) {
         for (MetricFamily family : pushed) {
             if (family.metricCount() > 0
                     && !(family.type() == MetricType.GAUGE && creationTimes.contains(family.name()))) {
-                totals.add(FamilySum.of(stored.apply(family.name()), family, this, timeNanos));
+                totals.add(FamilySum.of(stored.apply(family.name()), family, this, timeNanos, work));
             }
         }
         return totals;

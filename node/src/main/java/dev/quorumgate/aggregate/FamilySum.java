@@ -9,6 +9,7 @@ import dev.quorumgate.model.Utf16;
 import dev.quorumgate.proto.client.Metric;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 
 /** Merges the sorted series of a pushed family into those of the stored one. Series that were not pushed are copied without decoding. */
 final class FamilySum {
@@ -17,11 +18,23 @@ final class FamilySum {
 
     private static final int SHOWN_MAX = 300;
 
+    // The work of a sum. It decides which pushes are refused, so it belongs to the format of the log.
+    private static final int FAMILY_STEPS = 10;
+    private static final int COPIED_BYTES_PER_STEP = 64;
+    private static final int SERIES_STEPS = 10;
+    private static final int DECODED_BYTES_PER_STEP = 2;
+
     private FamilySum() {}
 
-    static MetricFamily of(Optional<MetricFamily> before, MetricFamily pushed, Aggregation aggregation, long timeNanos)
+    static MetricFamily of(
+            Optional<MetricFamily> before,
+            MetricFamily pushed,
+            Aggregation aggregation,
+            long timeNanos,
+            LongConsumer work)
             throws NotAddableException {
         MetricFamily stored = before.orElseGet(() -> new MetricFamily.Builder().build(pushed.metadata()));
+        work.accept(FAMILY_STEPS + stored.metricCount() + stored.metrics().length / COPIED_BYTES_PER_STEP);
         MetricType storedType = aggregation.isCounter(stored) ? MetricType.COUNTER : stored.type();
         if (!storedType.fits(pushed.type())) {
             throw new NotAddableException(
@@ -32,7 +45,8 @@ final class FamilySum {
         MetricFamily added = pushed.as(type);
         MetricFamily total = type == MetricType.COUNTER ? KnownCounters.add(stored, added) : null;
         if (total == null) {
-            total = merge(stored.as(type), added, new SeriesSum(type, aggregation.modeOf(pushed.name()), timeNanos));
+            total = merge(
+                    stored.as(type), added, new SeriesSum(type, aggregation.modeOf(pushed.name()), timeNanos), work);
         }
         int limit = total.metricCount() > stored.metricCount() ? BYTES_MAX : 2 * BYTES_MAX;
         if (total.metrics().length > limit) {
@@ -45,7 +59,7 @@ final class FamilySum {
         return total;
     }
 
-    private static MetricFamily merge(MetricFamily stored, MetricFamily pushed, SeriesSum sum)
+    private static MetricFamily merge(MetricFamily stored, MetricFamily pushed, SeriesSum sum, LongConsumer work)
             throws NotAddableException {
         MetricFamily.Builder total = new MetricFamily.Builder();
         MetricCursor old = stored.cursor();
@@ -56,6 +70,7 @@ final class FamilySum {
                 hasOld = old.nextMetric();
             }
             boolean isKnown = hasOld && old.hasLabelsOf(added);
+            work.accept(SERIES_STEPS + (valueBytes(added) + (isKnown ? valueBytes(old) : 0)) / DECODED_BYTES_PER_STEP);
             List<Label> labels = added.labels();
             try {
                 requireNoClearMode(labels);
@@ -88,11 +103,14 @@ final class FamilySum {
 
     private static Metric value(MetricCursor metric) throws NotAddableException {
         try {
-            return Metric.parser()
-                    .parseFrom(metric.bytes(), metric.valueStart(), metric.metricEnd() - metric.valueStart());
+            return Metric.parser().parseFrom(metric.bytes(), metric.valueStart(), valueBytes(metric));
         } catch (InvalidProtocolBufferException e) {
             throw new NotAddableException("its value is not valid protobuf");
         }
+    }
+
+    private static int valueBytes(MetricCursor metric) {
+        return metric.metricEnd() - metric.valueStart();
     }
 
     private static String subject(String metric) {

@@ -161,7 +161,8 @@ final class NodeAssembly implements Closeable {
                 this::showWaiting);
         awaitFirstRead(node);
         handshake.confirmed();
-        parts.opened("expiry", NodeExpiry.start(node, commands, ruleMetrics));
+        parts.opened("expiry", LeaderTasks.startExpiry(node, commands, ruleMetrics));
+        parts.opened("backlog", LeaderTasks.startBacklogWatch(node, commands));
         if (!config.scrape().maxStaleness().isZero()) {
             parts.opened("freshness", keepConfirming(node, config.scrape().maxStaleness()));
         }

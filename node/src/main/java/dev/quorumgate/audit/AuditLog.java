@@ -46,7 +46,7 @@ public final class AuditLog {
                 .map(action -> outcome.whenCompleteAsync(
                         (known, failure) -> {
                             if (failure == null) {
-                                completed(actor, action, command, known);
+                                completed(actor, action, command, known.soFar());
                             } else if (Futures.cause(failure) instanceof OutcomeUnknownException) {
                                 write(actor, action, UNKNOWN, 0);
                             }
@@ -56,7 +56,7 @@ public final class AuditLog {
     }
 
     private static void completed(Actor actor, Action action, Command command, Outcome outcome) {
-        if (outcome instanceof Outcome.Rejected rejected && rejected.cause() == Outcome.Cause.DENIED) {
+        if (Outcome.Rejected.isDenial(outcome)) {
             write(actor, action, DENIED, 0);
         } else if (command instanceof Command.SetRules change) {
             write(actor, action, DONE, change.rules().selectors().count());

@@ -64,6 +64,11 @@ enum CommandActions implements Command.Cases<Optional<Action>> {
     }
 
     @Override
+    public Optional<Action> resume(Command.Resume resume) {
+        return Optional.empty();
+    }
+
+    @Override
     public Optional<Action> request(Command.Request request) {
         return request.command().match(this);
     }

@@ -8,6 +8,9 @@ import picocli.CommandLine.Option;
 
 /** A command that calls a cluster. */
 public abstract class OnlineVerb extends Verb {
+    /** The additional time for a command that concerns many groups, which the cluster does in steps. */
+    protected static final Duration STEPS = Duration.ofMinutes(2);
+
     @Option(
             names = "--endpoints",
             paramLabel = "HOST:PORT,...",

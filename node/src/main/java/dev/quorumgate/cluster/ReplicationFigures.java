@@ -12,6 +12,7 @@ import java.util.OptionalLong;
  * @param followers the other members as this node sees them; empty unless it leads
  * @param commits log entries that this node proposed as the leader and that were applied
  * @param commitTime sum of the times from the proposal of these entries until they were applied
+ * @param longestApply longest time that a log entry has held the apply thread in the last five minutes
  * @param logSyncs writes of the log that the disk has confirmed since the start
  * @param logSyncMedian median of the recent times that the disk took to confirm a write
  * @param logSyncP99 99th percentile of these times
@@ -23,6 +24,7 @@ public record ReplicationFigures(
         List<Follower> followers,
         long commits,
         Duration commitTime,
+        Duration longestApply,
         long logSyncs,
         Duration logSyncMedian,
         Duration logSyncP99,

@@ -55,6 +55,14 @@ public final class OutcomeCodec {
                     .setReason(restored.reason());
         } else if (outcome instanceof Outcome.Forgotten) {
             encoded.setForgotten(true);
+        } else if (outcome instanceof Outcome.Deferred) {
+            encoded.setForgotten(true).setDeferred(true);
+        } else if (outcome instanceof Outcome.Unfinished unfinished) {
+            encoded.mergeFrom(encode(unfinished.soFar()))
+                    .setForgotten(true)
+                    .getUnfinishedBuilder()
+                    .setId(unfinished.id())
+                    .setKeysDone(unfinished.keysDone());
         } else if (outcome instanceof Outcome.Accepted accepted) {
             encoded.setDeletedGroups(accepted.deletedGroups());
             accepted.hint().ifPresent(hint -> encode(hint, encoded));
@@ -83,9 +91,17 @@ public final class OutcomeCodec {
                     : Outcome.Cause.valueOf(one.getRejectedCause().name());
             return new Outcome.Rejected(cause, one.getRejectedBecause(), one.getRejectedPosition());
         }
-        if (one.getForgotten()) {
-            return new Outcome.Forgotten();
+        if (one.hasUnfinished()) {
+            return new Outcome.Unfinished(
+                    one.getUnfinished().getId(), one.getUnfinished().getKeysDone(), effect(one));
         }
+        if (one.getForgotten()) {
+            return one.getDeferred() ? new Outcome.Deferred() : new Outcome.Forgotten();
+        }
+        return effect(one);
+    }
+
+    private static Outcome effect(dev.quorumgate.proto.log.Outcome one) {
         if (one.hasRestored()) {
             Restored restored = one.getRestored();
             return new Outcome.Restored(restored.getGroups(), restored.getSkipped(), restored.getReason());

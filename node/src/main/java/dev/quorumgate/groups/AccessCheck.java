@@ -1,11 +1,9 @@
 package dev.quorumgate.groups;
 
-import dev.quorumgate.model.GroupingKey;
-import java.util.List;
 import java.util.Optional;
 
-/** The rights that each command needs. A result is the text of the refusal; empty if the command is allowed. */
-record AccessCheck(Permissions client) implements Command.Cases<Optional<String>> {
+/** The rights that each command needs. A result is the text of the refusal; empty if the command is allowed. The keys of a deletion or a restore are checked as they are reached, because the command may pause before. */
+record AccessCheck(Permissions client, EntryWork work) implements Command.Cases<Optional<String>> {
     @Override
     public Optional<String> push(Command.Push push) {
         return client.denial(Right.PUSH, push.key());
@@ -13,7 +11,14 @@ record AccessCheck(Permissions client) implements Command.Cases<Optional<String>
 
     @Override
     public Optional<String> pushGroups(Command.PushGroups pushes) {
-        return each(Right.PUSH, pushes.pushes().stream().map(Command.Push::key).toList());
+        Optional<String> denial = Optional.empty();
+        for (int i = 0; i < pushes.pushes().size() && denial.isEmpty(); i++) {
+            if (i > 0) {
+                work.beginFurtherGroup();
+            }
+            denial = push(pushes.pushes().get(i));
+        }
+        return denial;
     }
 
     @Override
@@ -33,7 +38,7 @@ record AccessCheck(Permissions client) implements Command.Cases<Optional<String>
 
     @Override
     public Optional<String> deleteGroups(Command.DeleteGroups delete) {
-        return each(Right.DELETE, delete.keys());
+        return Optional.empty();
     }
 
     @Override
@@ -43,7 +48,7 @@ record AccessCheck(Permissions client) implements Command.Cases<Optional<String>
 
     @Override
     public Optional<String> restore(Command.Restore restore) {
-        return each(Right.DELETE, restore.keys());
+        return Optional.empty();
     }
 
     @Override
@@ -61,7 +66,9 @@ record AccessCheck(Permissions client) implements Command.Cases<Optional<String>
         return Optional.of("a request cannot contain another one");
     }
 
-    private Optional<String> each(Right right, List<GroupingKey> keys) {
-        return keys.stream().flatMap(key -> client.denial(right, key).stream()).findFirst();
+    /** The work was allowed when it began. */
+    @Override
+    public Optional<String> resume(Command.Resume resume) {
+        return Optional.empty();
     }
 }

@@ -13,24 +13,31 @@ import org.jspecify.annotations.Nullable;
  * The rules of a view, with the state that they need.
  *
  * @param version number of changes; 0 if the cluster never had rules
- * @param usage for each rule, in their order; zero for a rule without limits. Derived data: neither stored nor part of the hash
+ * @param usage for each rule, in their order; zero for a rule without limits. Derived data, which is not part of the hash
  */
 public record ActiveRules(Rules document, long version, ExpiryClock clock, List<Usage> usage) {
-    static final ActiveRules NONE = unused(Rules.NONE, 0, ExpiryClock.NOT_STARTED);
+    static final ActiveRules NONE = new ActiveRules(Rules.NONE, 0, ExpiryClock.NOT_STARTED, List.of());
 
     /** The amounts that count against the limits of a rule. */
-    public record Usage(long groups, long series) {}
+    public record Usage(long groups, long series) {
+        Usage plus(Usage more) {
+            return new Usage(groups + more.groups, series + more.series);
+        }
+    }
 
-    static ActiveRules unused(Rules document, long version, ExpiryClock clock) {
-        return new ActiveRules(
-                document, version, clock, Collections.nCopies(document.list().size(), new Usage(0, 0)));
+    static List<Usage> noUsage(Rules document) {
+        return Collections.nCopies(document.list().size(), new Usage(0, 0));
     }
 
     /** Returns the next version, whose usage is still to be counted. */
     public ActiveRules replacedBy(Rules next, long timeNanos) {
         boolean startsExpiry =
                 document.shortestExpiry().isEmpty() && next.shortestExpiry().isPresent();
-        return unused(next, version + 1, startsExpiry ? clock.restarted(timeNanos) : clock);
+        return new ActiveRules(next, version + 1, startsExpiry ? clock.restarted(timeNanos) : clock, noUsage(next));
+    }
+
+    ActiveRules with(List<Usage> counted) {
+        return new ActiveRules(document, version, clock, counted);
     }
 
     public ActiveRules later(long nanos) {
@@ -45,29 +52,34 @@ public record ActiveRules(Rules document, long version, ExpiryClock clock, List<
 
     /** Returns whether a group is to lose its metrics now, or its push time if it has expired before. */
     public boolean isDue(Group group) {
+        return isDue(group, Matching.DIRECT);
+    }
+
+    boolean isDue(Group group, Matching matching) {
         long age = clock.ageNanos(group, document);
         if (!group.isExpired()
                 && age < document.shortestExpiry().orElse(Duration.ZERO).toNanos()) {
             return false; // the usual case needs no match
         }
-        return document.expiryOf(group.key())
+        return document.expiryOf(group.key(), matching)
                 .filter(expiry -> age >= (group.isExpired() ? expiry.keepPushTime() : expiry.after()).toNanos())
                 .isPresent();
     }
 
     /** Returns the state after a change in the size of a group. */
-    ActiveRules counting(GroupingKey key, long groups, long series) {
-        if (usage.isEmpty() || (groups == 0 && series == 0)) {
-            return this;
-        }
+    ActiveRules counting(GroupingKey key, Usage change, Matching matching) {
+        return document.hasLimits() ? with(counting(document.list(), usage, key, change, matching)) : this;
+    }
+
+    /** Returns the usage after a change in the size of a group. It changes only for these rules, which are the first ones. */
+    static List<Usage> counting(List<Rule> rules, List<Usage> usage, GroupingKey key, Usage change, Matching matching) {
         List<Usage> next = new ArrayList<>(usage);
-        for (int i = 0; i < next.size(); i++) {
-            Rule rule = document.list().get(i);
-            if (rule.hasLimits() && rule.selector().matches(key)) {
-                next.set(i, new Usage(next.get(i).groups + groups, next.get(i).series + series));
+        for (int i = 0; i < rules.size(); i++) {
+            if (rules.get(i).hasLimits() && matching.matches(rules.get(i).selector(), key)) {
+                next.set(i, next.get(i).plus(change));
             }
         }
-        return new ActiveRules(document, version, clock, next);
+        return next;
     }
 
     /** Returns the refusal for the first number that has grown beyond its limit; null if there is none. */

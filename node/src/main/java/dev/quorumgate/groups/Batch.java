@@ -29,6 +29,9 @@ public record Batch(
     /** The first format with {@link Rules}. */
     public static final int RULES_FORMAT = 6;
 
+    /** The first format that bounds the work of an entry; see {@link EntryWork} and {@link Backlog}. */
+    public static final int BOUNDED_FORMAT = 7;
+
     /**
      * Consecutive commands that one node has sent together.
      *
@@ -49,7 +52,7 @@ public record Batch(
 
     /** Creates a batch that the current rules apply to, without a limit on the trash. */
     public Batch(long index, long proposedAtNanos, List<Command> commands) {
-        this(index, proposedAtNanos, commands, HISTORY_FORMAT, OptionalLong.of(Long.MAX_VALUE));
+        this(index, proposedAtNanos, commands, BOUNDED_FORMAT, OptionalLong.of(Long.MAX_VALUE));
     }
 
     /** See {@link #UNTYPED_FITS_FORMAT}. */

@@ -38,7 +38,22 @@ public sealed interface Command {
 
         R expire(Expire expire);
 
+        R resume(Resume resume);
+
         R request(Request request);
+    }
+
+    /** A command for any number of groups, which {@link CommandSteps} sends in parts. */
+    sealed interface ForKeys extends Command {
+        List<GroupingKey> keys();
+
+        /**
+         * Returns the same command for some of the keys.
+         *
+         * @param id from the outcome of an earlier part
+         * @param hasMore whether further parts follow
+         */
+        Command part(List<GroupingKey> keys, OptionalLong id, boolean hasMore);
     }
 
     /**
@@ -138,14 +153,26 @@ public sealed interface Command {
     }
 
     /**
-     * Deletes all groups that the selector matches when the command is applied, so no push can come in between.
+     * Deletes the groups that the selector matches. If they are many, the deletion continues in the {@link Backlog}.
      *
      * @param expectedCount if another number of groups matches, nothing is deleted
-     * @param stepsMax if the patterns need more steps of a {@link Selection}, nothing is deleted
+     * @param stepsMax for a deletion without a backlog: if the patterns need more steps of a {@link Selection}, nothing is deleted
+     * @param seenSequence the position of the view in which the node has tried the selector and checked the count; groups that were created
+     *     later are spared. Without it, the deletion takes effect at once, however long that takes
      */
-    record DeleteMatching(GroupSelector selector, OptionalLong expectedCount, long stepsMax) implements Command {
+    record DeleteMatching(GroupSelector selector, OptionalLong expectedCount, long stepsMax, OptionalLong seenSequence)
+            implements Command {
         /** No limit on the steps. */
         public static final long UNLIMITED_STEPS = Long.MAX_VALUE;
+
+        /** Creates the deletion after its selector was tried in a linearizable view, and the expected number of groups matched. */
+        public static DeleteMatching seenIn(Groups view, GroupSelector selector, OptionalLong expectedCount) {
+            return new DeleteMatching(
+                    selector,
+                    expectedCount,
+                    Selection.STEPS_MAX,
+                    OptionalLong.of(view.position().sequence()));
+        }
 
         @Override
         public <R> R match(Cases<R> cases) {
@@ -153,10 +180,24 @@ public sealed interface Command {
         }
     }
 
-    /** Deletes those of these groups that exist. For choices that no selector expresses. */
-    record DeleteGroups(List<GroupingKey> keys) implements Command {
+    /**
+     * Deletes those of these groups that exist. For choices that no selector expresses.
+     *
+     * @param deletion the deletion that this continues; groups that were pushed after its beginning are spared
+     * @param hasMore whether another command will continue it
+     */
+    record DeleteGroups(List<GroupingKey> keys, OptionalLong deletion, boolean hasMore) implements ForKeys {
         public DeleteGroups {
             keys = List.copyOf(keys);
+        }
+
+        public DeleteGroups(List<GroupingKey> keys) {
+            this(keys, OptionalLong.empty(), false);
+        }
+
+        @Override
+        public Command part(List<GroupingKey> some, OptionalLong id, boolean isFollowed) {
+            return new DeleteGroups(some, id, isFollowed);
         }
 
         @Override
@@ -174,9 +215,19 @@ public sealed interface Command {
     }
 
     /** Brings groups back from the {@link Trash}. It skips those that were pushed again, and those that would be refused as a {@link Push}. */
-    record Restore(List<GroupingKey> keys, boolean checked, StoreLimits limits) implements Command {
+    record Restore(List<GroupingKey> keys, boolean checked, StoreLimits limits) implements ForKeys {
         public Restore {
             keys = List.copyOf(keys);
+        }
+
+        /** Creates a restore that is checked like the pushes to this node. */
+        public static Restore of(List<GroupingKey> keys, PushRules rules) {
+            return new Restore(keys, rules.checked(), rules.store());
+        }
+
+        @Override
+        public Command part(List<GroupingKey> some, OptionalLong id, boolean hasMore) {
+            return new Restore(some, checked, limits);
         }
 
         @Override
@@ -198,14 +249,34 @@ public sealed interface Command {
      *
      * @param clockNanos the reading that the leader saw; at another one the clock stays, so that no time counts twice
      */
-    record Expire(long clockNanos, long elapsedNanos, List<GroupingKey> keys) implements Command {
+    record Expire(long clockNanos, long elapsedNanos, List<GroupingKey> keys) implements ForKeys {
         public Expire {
             keys = List.copyOf(keys);
         }
 
         @Override
+        public Command part(List<GroupingKey> some, OptionalLong id, boolean hasMore) {
+            return new Expire(clockNanos, elapsedNanos, some);
+        }
+
+        @Override
         public <R> R match(Cases<R> cases) {
             return cases.expire(this);
+        }
+    }
+
+    /**
+     * Does the next step of some work in the {@link Backlog}. If that work is complete, the outcome is its result.
+     *
+     * @param id that of a deletion or of a change of the rules, or {@link #TRASH}
+     */
+    record Resume(long id) implements Command {
+        /** Stands for the shrinking of the trash. No command has this sequence number. */
+        public static final long TRASH = 0;
+
+        @Override
+        public <R> R match(Cases<R> cases) {
+            return cases.resume(this);
         }
     }
 

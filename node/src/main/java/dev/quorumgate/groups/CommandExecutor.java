@@ -1,22 +1,23 @@
 package dev.quorumgate.groups;
 
-import dev.quorumgate.model.GroupingKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Applies commands to a {@link GroupsDelta}, one by one. They have the effects that {@code docs/pushgateway.md}, "Pushes and deletions",
  * describes, except for the defects that {@code DESIGN.md} names.
  */
 final class CommandExecutor implements Command.Cases<Outcome> {
+    private static final long COMMAND_STEPS = 20;
+
     private final GroupsDelta delta;
     private final HistoryDelta history;
-    private final long timeNanos;
     private final PushExecutor pushes;
+    private final DeletionExecutor deletions;
+    private final RestoreExecutor restores;
+    private final RulesExecutor rules;
     private long sequence;
 
     /** These belong to the client of the current command. */
@@ -32,8 +33,10 @@ final class CommandExecutor implements Command.Cases<Outcome> {
         this.delta = delta;
         this.history = history;
         this.sequence = sequence;
-        this.timeNanos = timeNanos;
         this.pushes = new PushExecutor(delta, history, timeNanos);
+        this.deletions = new DeletionExecutor(delta, history);
+        this.restores = new RestoreExecutor(delta, history);
+        this.rules = new RulesExecutor(delta, timeNanos);
     }
 
     /** Returns the number of applied commands, including earlier ones. Each push of a group of pushes counts. */
@@ -67,9 +70,31 @@ final class CommandExecutor implements Command.Cases<Outcome> {
             sequence++;
             client = Permissions.ALL;
             idempotencyKey = Optional.empty();
-            outcomes.add(execute(command));
+            outcomes.add(applyOrTakeBack(command));
         }
         return outcomes;
+    }
+
+    /** A command that is deferred or denied has no effect, however far it got. */
+    private Outcome applyOrTakeBack(Command command) {
+        GroupsDelta.Savepoint groupsBefore = delta.savepoint();
+        History historyBefore = history.savepoint();
+        Outcome outcome;
+        try {
+            delta.work().beginCommand();
+            delta.work().spend(COMMAND_STEPS, 0);
+            outcome = execute(command);
+            if (!(outcome instanceof Outcome.Deferred) && !Outcome.Rejected.isDenial(outcome)) {
+                return outcome;
+            }
+        } catch (EntryWork.ExceededException e) {
+            outcome = delta.work().isLight()
+                    ? new Outcome.Deferred()
+                    : new Outcome.Rejected(Refusal.TOO_MUCH_WORK.cause(), Refusal.TOO_MUCH_WORK.reason(), 0);
+        }
+        delta.restore(groupsBefore);
+        history.restore(historyBefore);
+        return outcome;
     }
 
     private Outcome execute(Command command) {
@@ -79,12 +104,10 @@ final class CommandExecutor implements Command.Cases<Outcome> {
 
     @Override
     public Outcome request(Command.Request request) {
-        client = Permissions.of(delta.rules().document(), request.userNames());
+        client = Permissions.of(delta.rules().document(), request.userNames()).with(delta.matching());
         idempotencyKey = request.idempotencyKey();
-        Optional<String> denial = request.command().match(new AccessCheck(client));
-        return denial.isPresent()
-                ? new Outcome.Rejected(Outcome.Cause.DENIED, denial.get(), 0)
-                : execute(request.command());
+        Optional<String> denial = request.command().match(new AccessCheck(client, delta.work()));
+        return denial.isPresent() ? Outcome.Rejected.denied(denial.get()) : execute(request.command());
     }
 
     @Override
@@ -110,133 +133,54 @@ final class CommandExecutor implements Command.Cases<Outcome> {
 
     @Override
     public Outcome delete(Command.Delete delete) {
-        Group group = delta.group(delete.key());
-        if (group == null) {
-            return new Outcome.Accepted(0, Optional.of(new Hint.NoSuchGroup(groupsOfJobOf(delete.key()))));
-        }
-        return remove(List.of(group));
+        return deletions.one(delete.key(), client, sequence);
     }
 
     @Override
     public Outcome deleteMatching(Command.DeleteMatching delete) {
-        List<Group> matching;
-        try {
-            matching = new Selection(delete.selector(), delete.stepsMax())
-                    .from(delta.byKey()).stream()
-                            .filter(group -> client.may(Right.DELETE, group.key()))
-                            .toList();
-        } catch (TooMuchToMatchException e) {
-            return new Outcome.Rejected(Outcome.Cause.LIMIT, String.valueOf(e.getMessage()), 0);
-        }
-        long expected = delete.expectedCount().orElse(matching.size());
-        if (matching.size() != expected) {
-            return new Outcome.UnexpectedCount(matching.size());
-        }
-        return remove(matching);
+        return deletions.matching(delete, client, sequence);
     }
 
     @Override
     public Outcome deleteGroups(Command.DeleteGroups delete) {
-        return remove(existing(delete.keys()).toList());
-    }
-
-    private Stream<Group> existing(List<GroupingKey> keys) {
-        return keys.stream().distinct().flatMap(key -> Stream.ofNullable(delta.group(key)));
+        return deletions.byKeys(delete, client, sequence);
     }
 
     @Override
     public Outcome wipe(Command.Wipe wipe) {
-        List<Group> all = new ArrayList<>(delta.byKey().size());
-        delta.byKey().forEachEntry((key, group) -> all.add(group));
-        return remove(all);
-    }
-
-    private Outcome remove(List<Group> groups) {
-        int lost = history.deleting(groups, sequence);
-        if (groups.size() == delta.byKey().size()) {
-            delta.clear();
-        } else {
-            groups.forEach(delta::remove);
-        }
-        return deleted(groups.size(), lost);
-    }
-
-    private static Outcome deleted(int groups, int lost) {
-        return new Outcome.Accepted(groups, lost == 0 ? Optional.empty() : Optional.of(new Hint.NotRestorable(lost)));
-    }
-
-    @Override
-    public Outcome restore(Command.Restore restore) {
-        Outcome.Restored total = Outcome.Restored.NOTHING;
-        for (GroupingKey key : restore.keys()) {
-            sequence++;
-            String obstacle = restore(key, restore);
-            total = total.plus(
-                    obstacle == null
-                            ? new Outcome.Restored(1, 0, "")
-                            : new Outcome.Restored(0, 1, key + ": " + obstacle));
-        }
-        return total;
-    }
-
-    /** Returns why the group was not restored; null if it was. */
-    private @Nullable String restore(GroupingKey key, Command.Restore command) {
-        DeletedGroup deleted = history.deleted(key);
-        if (deleted == null) {
-            return "it is not in the trash";
-        }
-        Group present = delta.group(key);
-        if (present != null && present.wasPushed()) {
-            return "it was pushed again after its deletion";
-        }
-        delta.names().limitComparisons(true);
-        Refusal refusal = PushTransaction.restore(delta, deleted, command, sequence);
-        if (refusal != null) {
-            return refusal.reason();
-        }
-        history.removeFromTrash(key);
-        return null;
-    }
-
-    private int groupsOfJobOf(GroupingKey key) {
-        List<GroupingKey> keys = new ArrayList<>();
-        delta.byKey()
-                .visitFrom(
-                        GroupingKey.ofJob(key.job()),
-                        (each, group) -> each.job().equals(key.job())
-                                && keys.size() < Hint.NoSuchGroup.GROUPS_OF_JOB_MAX
-                                && keys.add(each));
-        return (int)
-                keys.stream().filter(each -> client.may(Right.DELETE, each)).count();
-    }
-
-    @Override
-    public Outcome setRules(Command.SetRules change) {
-        if (!change.rules().equals(delta.rules().document())) {
-            delta.setRules(delta.rules().replacedBy(change.rules(), timeNanos));
-        }
-        return Outcome.ACCEPTED;
+        return deletions.wipe(sequence);
     }
 
     @Override
     public Outcome expire(Command.Expire expire) {
-        if (delta.rules().document().shortestExpiry().isPresent()
-                && delta.rules().clock().nowNanos() == expire.clockNanos()) {
-            delta.advanceExpiryClock(expire.elapsedNanos());
+        return deletions.expire(expire, sequence);
+    }
+
+    @Override
+    public Outcome restore(Command.Restore restore) {
+        Outcome outcome = restores.apply(restore, client, sequence + 1);
+        sequence += Outcome.Rejected.isDenial(outcome) ? 0 : restore.keys().size();
+        return outcome;
+    }
+
+    @Override
+    public Outcome setRules(Command.SetRules change) {
+        return rules.set(change.rules(), sequence);
+    }
+
+    @Override
+    public Outcome resume(Command.Resume resume) {
+        Backlog backlog = delta.backlog();
+        if (resume.id() == Command.Resume.TRASH) {
+            history.shrinkTrash();
+            return Outcome.ACCEPTED;
         }
-        ActiveRules rules = delta.rules();
-        List<Group> due = existing(expire.keys()).filter(rules::isDue).toList();
-        List<Group> expiring = due.stream().filter(group -> !group.isExpired()).toList();
-        int lost = history.deleting(expiring, sequence);
-        for (Group group : due) {
-            Rule.Expiry expiry = rules.document().expiryOf(group.key()).orElseThrow();
-            if (group.wasPushed() && !expiry.keepPushTime().isZero()) {
-                delta.expire(group, rules.renewal());
-            } else {
-                delta.remove(group);
-                history.removed(group.key());
-            }
-        }
-        return deleted(due.size(), lost);
+        return backlog.deletion(resume.id())
+                .map(deletions::resume)
+                .or(() -> backlog.rules()
+                        .filter(change -> change.id() == resume.id())
+                        .map(rules::resume))
+                .or(() -> backlog.result(resume.id()).map(Backlog.Result::outcome))
+                .orElseGet(Outcome.Forgotten::new);
     }
 }

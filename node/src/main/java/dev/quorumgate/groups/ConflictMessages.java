@@ -7,10 +7,8 @@ import dev.quorumgate.model.MetricFamily;
 import dev.quorumgate.model.MetricType;
 import dev.quorumgate.tree.SortedTree;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 
 /**
  * Explains why a checked push that was applied to a {@link GroupsDelta} is refused: either some of it would not be exposed, or it would hide
@@ -21,13 +19,13 @@ final class ConflictMessages {
     private final GroupsDelta groups;
     private final boolean untypedFits;
     private final SortedTree<String, SharedFamily> byName;
-    private final DuplicateSeries rivals;
+    private final DuplicateSearch rivals;
 
     ConflictMessages(GroupsDelta groups) {
         this.groups = groups;
         this.untypedFits = groups.names().untypedFits();
         this.byName = groups.names().byName();
-        this.rivals = DuplicateSeries.unlimited(groups);
+        this.rivals = new DuplicateSeries(groups, groups.work());
     }
 
     /** Returns the conflict of a family that a group has and that is not exposed. */
@@ -45,11 +43,7 @@ final class ConflictMessages {
         List<GroupingKey> twins = untypedFits ? rivals.ofOtherTypes(named, key, held, false) : List.of();
         return twins.isEmpty()
                 ? otherType(family, contradicting(named, family.type()))
-                : collectedBefore(
-                        named.name(),
-                        family,
-                        groups.held(twins.get(0), named.name()).family(),
-                        twins.get(0));
+                : collectedBefore(family, twins.get(0));
     }
 
     /** Returns the groups that have the name with another type, preferably with one that contradicts. */
@@ -62,22 +56,22 @@ final class ConflictMessages {
 
     /** Returns the conflict of a group with a series that {@code other} exposed before. */
     String takenFrom(GroupingKey key, GroupingKey other, String name) {
-        return collectedBefore(
-                name, groups.held(key, name).family(), groups.held(other, name).family(), other);
+        return collectedBefore(groups.held(key, name).family(), other);
     }
 
     private String sharedSeries(SharedFamily named, GroupingKey key, GroupFamily held) {
-        for (GroupingKey rival : rivals.ofComing(named, key, held)) {
+        for (GroupingKey rival : rivals.ofSameType(named, key, held, false)) {
             GroupFamily other = groups.held(rival, named.name());
             if (other.heldSince() < held.heldSince()) {
-                return collectedBefore(named.name(), held.family(), other.family(), rival);
+                return collectedBefore(held.family(), rival);
             }
         }
         throw new IllegalStateException("no group holds a series of '" + named.name() + "' of " + key + " for longer");
     }
 
-    private static String collectedBefore(String name, MetricFamily family, MetricFamily other, GroupingKey holder) {
-        return "collected metric \"" + name + "\" " + Label.format(firstShared(family, other))
+    private String collectedBefore(MetricFamily family, GroupingKey holder) {
+        return "collected metric \"" + family.name() + "\" "
+                + Label.format(firstShared(family, groups.held(holder, family.name())))
                 + " was collected before with the same name and label values: group " + holder
                 + " holds this series";
     }
@@ -102,13 +96,11 @@ final class ConflictMessages {
         throw new IllegalStateException("nothing collides with '" + named.name() + "'");
     }
 
-    private static List<Label> firstShared(MetricFamily family, MetricFamily other) {
-        Set<List<Label>> inOther = new HashSet<>();
-        for (MetricCursor metric = other.cursor(); metric.nextMetric(); ) {
-            inOther.add(metric.labels());
-        }
+    private List<Label> firstShared(MetricFamily family, GroupFamily other) {
+        SeriesFinder inOther = new SeriesFinder(other);
         for (MetricCursor metric = family.cursor(); metric.nextMetric(); ) {
-            if (inOther.contains(metric.labels())) {
+            if (inOther.has(metric)) {
+                groups.work().spendExcused(0, inOther.takeWork());
                 return metric.labels();
             }
         }

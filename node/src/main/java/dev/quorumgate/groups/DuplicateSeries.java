@@ -1,242 +1,128 @@
 package dev.quorumgate.groups;
 
 import dev.quorumgate.model.GroupingKey;
-import dev.quorumgate.model.Label;
 import dev.quorumgate.model.MetricCursor;
-import dev.quorumgate.model.MetricFamily;
-import dev.quorumgate.model.MetricType;
-import dev.quorumgate.tree.Leaf;
 import dev.quorumgate.tree.SortedTree;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.function.IntFunction;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the other groups that have a series of a given family, for one command. The cost depends on that family.
+ * Finds the other groups that have a series of a given family. The cost depends on that family, not on the size of the store.
  *
- * <p>A series has the grouping labels of its group. So a series with the labels L can be only in groups whose grouping labels are
- * all contained in L. For each set of label names that grouping keys use, exactly one such key is possible. This is exact, and
- * needs no index of series. If it would cost more than a look at all groups with the family, these are searched instead.
+ * <p>There are two exact ways, and neither needs an index of series. {@link CandidateLookUp} is expensive if the series contain many kinds of
+ * grouping keys. A scan of the groups of the job is expensive if there are many. Both run in turn until one is complete.
  */
-final class DuplicateSeries {
-    /** The limit of the search for the families that a command adds: about a second. */
-    private static final long WORK_MAX = 10_000_000;
+final class DuplicateSeries extends DuplicateSearch {
+    private static final long READ_STEPS = 8;
 
-    static final String TOO_MUCH =
-            "too much to compare: the labels of the pushed series contain the grouping labels of too many other kinds of"
-                    + " groups, and too many series of the same names are stored; push less at a time, or group by fewer"
-                    + " different label names";
+    /** The look-up begins with this much work for each byte of the family. That is enough for usual labels, which thus need no scan. */
+    private static final long HEAD_START_PER_BYTE = 3;
 
-    private static final long LOOK_UP_STEPS = 10;
-    private static final long SERIES_STEPS = 2;
-    private static final long TRIAL_STEPS_MIN = 64;
+    private static final long HEAD_START_STEPS = 200;
 
     private final GroupsDelta groups;
-    private final WorkBudget effort;
+    private final EntryWork work;
 
-    /** The label name sets for which the remembered results below are valid. */
-    private LabelNameSets labelNameSets = LabelNameSets.EMPTY;
-
-    private List<String> ownNames = List.of();
-    private final Map<List<String>, List<LabelNameSets.Contained>> containedByNames =
-            new TreeMap<>(LabelNameSets.BY_NAMES);
-
-    /** Encoding the labels of a time series takes much longer than comparing them, so a leaf keeps them. They depend on its keys alone. */
-    private record TimeSeries(List<MetricFamily> families) {}
-
-    private DuplicateSeries(GroupsDelta groups, WorkBudget effort) {
+    DuplicateSeries(GroupsDelta groups, EntryWork work) {
         this.groups = groups;
-        this.effort = effort;
+        this.work = work;
     }
 
-    /** Creates a search for a command that is refused if its comparisons would delay others too long. */
-    static DuplicateSeries limited(GroupsDelta groups) {
-        return new DuplicateSeries(groups, new WorkBudget(WORK_MAX));
+    /** Only unchecked pushes store a series twice. */
+    @Override
+    boolean isNeededToRemoveFrom(SharedFamily named) {
+        return named.hasDuplicateSeries();
     }
 
-    static DuplicateSeries unlimited(GroupsDelta groups) {
-        return new DuplicateSeries(groups, WorkBudget.unlimited());
-    }
-
-    /**
-     * Returns whether the limit was exceeded. The results of {@link #ofComing} are then incomplete, and their effects must be
-     * taken back.
-     */
+    @Override
     boolean isExceeded() {
-        return effort.isExceeded();
+        return false; // EntryWork throws instead
     }
 
-    /** Returns the sorted keys of the groups other than {@code key} that have a series of {@code held} with the same type. */
-    List<GroupingKey> ofComing(SharedFamily named, GroupingKey key, GroupFamily held) {
-        return of(named, key, held, effort);
-    }
-
-    /** Like {@link #ofComing}, for data that a group no longer has. It cannot be refused, so the search has no limit. */
-    List<GroupingKey> ofGoing(SharedFamily named, GroupingKey key, GroupFamily held) {
-        return of(named, key, held, WorkBudget.unlimited());
-    }
-
-    /**
-     * Returns the groups other than {@code key} that have a series of {@code held} with another type that fits, sorted within
-     * each type.
-     *
-     * @param counts whether the search has the limit of {@link #ofComing}
-     */
-    List<GroupingKey> ofOtherTypes(SharedFamily named, GroupingKey key, GroupFamily held, boolean counts) {
-        MetricType type = held.family().type();
-        List<GroupingKey> twins = new ArrayList<>();
-        for (SharedFamily.Holders other : named.holders()) {
-            if (other.type() != type && other.type().fits(type)) {
-                twins.addAll(of(other.byKey(), key, held, counts ? effort : WorkBudget.unlimited()));
-            }
-        }
-        return twins;
-    }
-
-    private List<GroupingKey> of(SharedFamily named, GroupingKey key, GroupFamily held, WorkBudget total) {
-        return of(named.holdersOf(held.family().type()), key, held, total);
-    }
-
-    private List<GroupingKey> of(
-            SortedTree<GroupingKey, Integer> holders, GroupingKey key, GroupFamily held, WorkBudget total) {
-        if (total.isExceeded()) {
+    @Override
+    List<GroupingKey> among(
+            SortedTree<GroupingKey, Integer> holders, GroupingKey key, GroupFamily held, boolean isLimited) {
+        boolean isAlone = holders.isEmpty() || (holders.size() == 1 && holders.get(key) != null);
+        if (isAlone || !groups.labelNameSets().areMixedIn(key.job())) {
             return List.of();
         }
-        if (holders.isEmpty() || (holders.size() == 1 && holders.get(key) != null)) {
-            return List.of();
-        }
-        LabelNameSets sets = groups.labelNameSets();
-        List<String> names = key.names();
-        if (sets.hasOnly(names)) {
-            return List.of();
-        }
-        if (sets != labelNameSets || !names.equals(ownNames)) {
-            labelNameSets = sets;
-            ownNames = names;
-            containedByNames.clear();
-        }
-        // A look at all groups with the family costs at least as much, so this trial at most doubles the work.
-        WorkBudget trial = new WorkBudget(Math.max(
-                TRIAL_STEPS_MIN,
-                SERIES_STEPS * ((long) holders.size() + held.family().metricCount())));
-        List<GroupingKey> rivals = byLookUp(holders, held, trial);
-        total.spend(trial.spent(), 0);
-        return rivals == null ? byScan(holders, key, held, total) : rivals;
+        return new Search(holders, key, held, isLimited).run();
     }
 
-    /** Looks up each group that can have one of the series. Returns null if that is too much work. */
-    private @Nullable List<GroupingKey> byLookUp(
-            SortedTree<GroupingKey, Integer> holders, GroupFamily held, WorkBudget trial) {
-        Map<GroupingKey, Set<ByteBuffer>> seriesByCandidate = new TreeMap<>();
-        List<String> knownNames = List.of();
-        List<LabelNameSets.Contained> sets = List.of();
-        for (MetricCursor metric = held.family().cursor(); metric.nextMetric(); ) {
-            List<Label> labels = metric.labels();
-            List<String> names = labels.stream().map(Label::name).toList();
-            trial.spend(labels.size(), labelBytes(metric));
-            if (!names.equals(knownNames)) {
-                knownNames = names;
-                sets = containedIn(names, trial);
-            }
-            for (LabelNameSets.Contained set : sets) {
-                if (trial.isExceeded()) {
-                    return null;
-                }
-                GroupingKey candidate = set.keyFrom(labels);
-                trial.spend(LOOK_UP_STEPS + set.size(), candidate.encoded().length);
-                if (holders.get(candidate) != null) {
-                    trial.spend(SERIES_STEPS, labelBytes(metric));
-                    seriesByCandidate
-                            .computeIfAbsent(candidate, any -> new HashSet<>())
-                            .add(encodedLabels(metric));
-                }
-            }
-        }
-        List<GroupingKey> rivals = new ArrayList<>();
-        seriesByCandidate.forEach((candidate, series) -> {
-            if (holdsAny(groups.held(candidate, held.name()).family(), series, trial)) {
-                rivals.add(candidate);
-            }
-        });
-        return trial.isExceeded() ? null : rivals;
+    /** Returns the work to get a family from its group, in the bytes of {@link EntryWork}. Only a small one has to be unpacked. */
+    static long workToRead(GroupFamily family) {
+        int bytes = family.metrics().length;
+        return READ_STEPS * EntryWork.STEP_BYTES + (bytes > PackedFamilies.METRIC_BYTES_MAX ? 0 : bytes);
     }
 
-    private List<LabelNameSets.Contained> containedIn(List<String> names, WorkBudget trial) {
-        List<LabelNameSets.Contained> known = containedByNames.get(names);
-        if (known != null) {
-            return known;
-        }
-        List<LabelNameSets.Contained> found = labelNameSets.containedIn(names, ownNames, trial);
-        if (!trial.isExceeded()) {
-            containedByNames.put(names, found);
-        }
-        return found;
-    }
+    /** One search. Its work is in the bytes of {@link EntryWork}. */
+    private final class Search {
+        private final SortedTree<GroupingKey, Integer> holders;
+        private final GroupingKey key;
+        private final GroupFamily held;
+        private final boolean isLimited;
+        private final long headStart;
+        private final CandidateLookUp lookUp;
+        private final List<GroupingKey> scannedRivals = new ArrayList<>();
+        private long scanWork;
 
-    private List<GroupingKey> byScan(
-            SortedTree<GroupingKey, Integer> holders, GroupingKey key, GroupFamily held, WorkBudget total) {
-        Set<ByteBuffer> series = new HashSet<>();
-        for (MetricCursor metric = held.family().cursor(); metric.nextMetric(); ) {
-            total.spend(SERIES_STEPS, labelBytes(metric));
-            series.add(encodedLabels(metric));
+        Search(SortedTree<GroupingKey, Integer> holders, GroupingKey key, GroupFamily held, boolean isLimited) {
+            this.holders = holders;
+            this.key = key;
+            this.held = held;
+            this.isLimited = isLimited;
+            this.headStart = HEAD_START_STEPS * EntryWork.STEP_BYTES + HEAD_START_PER_BYTE * held.metrics().length;
+            this.lookUp = new CandidateLookUp(groups, holders, key, held);
         }
-        List<GroupingKey> rivals = new ArrayList<>();
-        for (Leaf<GroupingKey, Integer> leaf : holders) {
-            if (total.isExceeded()) {
-                break;
-            }
-            IntFunction<MetricFamily> others = seriesIn(leaf, held.name());
-            for (int i = 0; i < leaf.size(); i++) {
-                if (!leaf.key(i).equals(key) && holdsAny(others.apply(i), series, total)) {
-                    rivals.add(leaf.key(i));
-                }
-            }
+
+        List<GroupingKey> run() {
+            work.spendExcused(READ_STEPS, 0);
+            String job = key.job();
+            holders.visitFrom(
+                    GroupingKey.ofJob(job), (other, rivals) -> other.job().equals(job) && visit(other));
+            return lookUp.isComplete() ? lookUp.rivals() : scannedRivals;
         }
-        return rivals;
-    }
 
-    /**
-     * Returns the family for each position in a leaf of the index. Its values may be outdated. They are read on demand, because the group that
-     * is being changed may have lost the family already.
-     */
-    private IntFunction<MetricFamily> seriesIn(Leaf<GroupingKey, Integer> leaf, String name) {
-        if (TimeFamilies.reserves(name)) {
-            return leaf.derived(TimeSeries.class, same -> timeSeriesIn(same, name)).families::get;
-        }
-        List<Group> holders = groups.byKey().valuesFor(leaf);
-        return position -> holders.get(position).metrics(name);
-    }
-
-    private TimeSeries timeSeriesIn(Leaf<GroupingKey, Integer> leaf, String name) {
-        return new TimeSeries(groups.byKey().valuesFor(leaf).stream()
-                .map(group -> group.metrics(name))
-                .toList());
-    }
-
-    /** Returns whether {@code held} has one of the series. Returns false if the limit is exceeded. */
-    private static boolean holdsAny(MetricFamily held, Set<ByteBuffer> series, WorkBudget effort) {
-        for (MetricCursor metric = held.cursor(); metric.nextMetric(); ) {
-            if (!effort.spend(SERIES_STEPS, labelBytes(metric))) {
-                return false;
-            }
-            if (series.contains(encodedLabels(metric))) {
+        /** Returns whether the scan has to continue. */
+        private boolean visit(GroupingKey other) {
+            if (other.equals(key)) {
                 return true;
             }
+            while (!lookUp.isComplete() && lookUp.work() <= headStart + scanWork) {
+                long before = lookUp.work();
+                lookUp.advance();
+                spend(lookUp.work() - before, isLimited && lookUp.work() > headStart);
+            }
+            if (!lookUp.isComplete() && sharesSeries(groups.held(other, held.name()))) {
+                scannedRivals.add(other);
+            }
+            return !lookUp.isComplete();
         }
-        return false;
-    }
 
-    private static int labelBytes(MetricCursor metric) {
-        return metric.valueStart() - metric.labelsStart();
-    }
+        private boolean sharesSeries(GroupFamily other) {
+            scanned(workToRead(other));
+            boolean isSmaller = other.metricCount() < held.metricCount();
+            SeriesFinder larger = new SeriesFinder(isSmaller ? held : other);
+            MetricCursor smaller = new MetricCursor((isSmaller ? other : held).metrics());
+            boolean isShared = false;
+            while (!isShared && !larger.isAtEnd() && smaller.nextMetric()) {
+                isShared = larger.has(smaller);
+                scanned(larger.takeWork());
+            }
+            return isShared;
+        }
 
-    private static ByteBuffer encodedLabels(MetricCursor metric) {
-        return ByteBuffer.wrap(metric.bytes(), metric.labelsStart(), labelBytes(metric));
+        private void scanned(long bytes) {
+            scanWork += bytes;
+            spend(bytes, isLimited);
+        }
+
+        private void spend(long bytes, boolean canFail) {
+            if (canFail) {
+                work.spend(0, bytes);
+            } else {
+                work.spendExcused(0, bytes);
+            }
+        }
     }
 }

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * One group: its times and its families.
  *
  * @param since sequence number of the command that created the group
+ * @param pushSequence sequence number of the last push or restore; 0 if there was none since {@link Batch#BOUNDED_FORMAT}
  * @param pushTimeNanos time of the last successful push in Unix nanoseconds; 0 for never
  * @param failure time and reason of the last failed push
  * @param sources the hosts that last replaced the group
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public record Group(
         GroupingKey key,
         long since,
+        long pushSequence,
         long pushTimeNanos,
         Failure failure,
         RecentPushers sources,
@@ -88,19 +90,19 @@ public record Group(
     }
 
     Group with(GroupFamilies next) {
-        return new Group(key, since, pushTimeNanos, failure, sources, next, renewedNanos, isExpired);
+        return new Group(key, since, pushSequence, pushTimeNanos, failure, sources, next, renewedNanos, isExpired);
     }
 
     Group with(Failure next) {
-        return new Group(key, since, pushTimeNanos, next, sources, families, renewedNanos, isExpired);
+        return new Group(key, since, pushSequence, pushTimeNanos, next, sources, families, renewedNanos, isExpired);
     }
 
     Group renewed(long nanos) {
-        return new Group(key, since, pushTimeNanos, failure, sources, families, nanos, isExpired);
+        return new Group(key, since, pushSequence, pushTimeNanos, failure, sources, families, nanos, isExpired);
     }
 
     Group expired(long nanos) {
-        return new Group(key, since, pushTimeNanos, failure, sources, GroupFamilies.none(), nanos, true);
+        return new Group(key, since, pushSequence, pushTimeNanos, failure, sources, GroupFamilies.none(), nanos, true);
     }
 
     /**
@@ -112,7 +114,8 @@ public record Group(
         long hash = Hash64.mix(Hash64.mix(key.hash64(), since), pushTimeNanos);
         hash = Hash64.mix(hash, failure.timeNanos);
         hash = Hash64.mix(hash, Hash64.of(failure.source));
-        // Versions without expiry must get the same hash.
+        // Versions without these fields must get the same hash.
+        hash = pushSequence == 0 ? hash : Hash64.mix(hash, pushSequence);
         return renewedNanos == 0 && !isExpired ? hash : Hash64.mix(Hash64.mix(hash, renewedNanos), isExpired ? 1 : 0);
     }
 }

@@ -47,6 +47,12 @@ public abstract sealed class GroupFamilies permits PackedFamilies, FamilyTree {
     /** Returns the size of the metrics in canonical form. */
     public abstract long metricBytes();
 
+    /** Returns the most that reading all families copies, in the bytes of {@link EntryWork}. It does not depend on the layout, which nodes choose freely. */
+    final long workToUnpack() {
+        long bytes = size() > PackedFamilies.FAMILIES_MAX ? 0 : metricBytes();
+        return bytes > PackedFamilies.METRIC_BYTES_MAX ? 0 : bytes;
+    }
+
     /** Returns the names of the families that {@code sorted} lacks. */
     final List<String> namesExcept(List<GroupFamily> sorted) {
         List<String> others = new ArrayList<>();

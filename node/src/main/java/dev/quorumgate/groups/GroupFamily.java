@@ -11,6 +11,7 @@ import java.util.Objects;
 public final class GroupFamily {
     private final FamilyMetadata metadata;
     private final byte[] metrics;
+    private final int[] landmarks;
     private final int metricCount;
     private final long metricsHash;
     private final long heldSince;
@@ -23,6 +24,7 @@ public final class GroupFamily {
     GroupFamily(FamilyMetadata metadata, byte[] metrics, int metricCount, long heldSince, long pushedAtNanos) {
         this.metadata = metadata;
         this.metrics = metrics;
+        this.landmarks = SeriesFinder.landmarksOf(metrics);
         this.metricCount = metricCount;
         this.metricsHash = Hash64.of(metrics);
         this.heldSince = heldSince;
@@ -32,6 +34,7 @@ public final class GroupFamily {
     private GroupFamily(GroupFamily values, FamilyMetadata metadata, long heldSince) {
         this.metadata = metadata;
         this.metrics = values.metrics;
+        this.landmarks = values.landmarks;
         this.metricCount = values.metricCount;
         this.metricsHash = values.metricsHash;
         this.heldSince = heldSince;
@@ -53,6 +56,11 @@ public final class GroupFamily {
     /** Returns the metrics in canonical form. The caller must not change the array. */
     byte[] metrics() {
         return metrics;
+    }
+
+    /** See {@link SeriesFinder#landmarksOf}. The caller must not change the array. */
+    int[] landmarks() {
+        return landmarks;
     }
 
     int metricCount() {

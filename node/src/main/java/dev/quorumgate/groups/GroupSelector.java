@@ -4,6 +4,7 @@ import dev.quorumgate.model.GroupingKey;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Selects the groups whose grouping labels all matchers match. Without matchers, it selects every group. Immutable. */
@@ -69,6 +70,16 @@ public final class GroupSelector {
             }
         }
         return true;
+    }
+
+    /** Returns the job that all selected groups have, if a matcher demands one. Their keys are neighbours. */
+    Optional<String> onlyJob() {
+        return matchers.stream()
+                .filter(matcher ->
+                        matcher.name().equals(GroupingKey.JOB) && matcher.operator() == LabelMatcher.Operator.EQUAL)
+                .map(LabelMatcher::value)
+                .filter(job -> !job.isEmpty())
+                .findFirst();
     }
 
     int programSize() {

@@ -25,7 +25,8 @@ public final class Groups {
             SortedTree.empty(CodePointOrder.INSTANCE),
             LabelNameSets.EMPTY,
             History.EMPTY,
-            ActiveRules.NONE);
+            ActiveRules.NONE,
+            Backlog.NOT_KEPT);
 
     /**
      * The place of a view in the history.
@@ -52,6 +53,7 @@ public final class Groups {
     private final LabelNameSets labelNameSets;
     private final History history;
     private final ActiveRules rules;
+    private final Backlog backlog;
 
     Groups(
             Position position,
@@ -60,7 +62,8 @@ public final class Groups {
             SortedTree<String, SharedFamily> byName,
             LabelNameSets labelNameSets,
             History history,
-            ActiveRules rules) {
+            ActiveRules rules,
+            Backlog backlog) {
         this.position = position;
         this.seriesCount = seriesCount;
         this.byKey = byKey;
@@ -68,6 +71,7 @@ public final class Groups {
         this.labelNameSets = labelNameSets;
         this.history = history;
         this.rules = rules;
+        this.backlog = backlog;
     }
 
     public Position position() {
@@ -119,6 +123,10 @@ public final class Groups {
 
     public ActiveRules rules() {
         return rules;
+    }
+
+    public Backlog backlog() {
+        return backlog;
     }
 
     /** Returns the part of this view for which a client has a right. It is only for reading: commands must not be applied to it. */
@@ -183,12 +191,13 @@ public final class Groups {
                     "log entry " + batch.index() + " is already applied, at " + position.appliedIndex);
         }
         long timeNanos = Math.max(position.timeNanos, batch.proposedAtNanos());
-        GroupsDelta delta = new GroupsDelta(this, batch.untypedFits());
+        GroupsDelta delta =
+                new GroupsDelta(this, batch.untypedFits(), batch.format() >= Batch.BOUNDED_FORMAT || backlog.isKept());
         HistoryDelta past = new HistoryDelta(this, delta, batch, timeNanos);
         CommandExecutor executor = new CommandExecutor(delta, past, position.sequence, timeNanos);
         List<Outcome> outcomes = executor.applyAll(batch);
         Groups next = delta.view(batch.index(), executor.sequence(), timeNanos, past.finish());
-        return new Transition(next, outcomes);
+        return new Transition(next, outcomes, delta.work().steps());
     }
 
     /** Returns the effect that a command would have now. This view does not change. */
@@ -205,6 +214,7 @@ public final class Groups {
                 byName,
                 labelNameSets,
                 history,
-                rules);
+                rules,
+                backlog);
     }
 }

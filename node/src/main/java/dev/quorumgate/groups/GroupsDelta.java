@@ -16,6 +16,13 @@ import org.jspecify.annotations.Nullable;
  * hash, the counts and the index of names. For one thread.
  */
 final class GroupsDelta {
+    private static final long GROUP_STEPS = 20;
+    private static final long NEW_GROUP_STEPS = 35;
+    private static final long FAMILY_STEPS = 4;
+
+    private final EntryWork work;
+    private final Matching matching;
+    private final ContainedSets containedSets = new ContainedSets(this::labelNameSets);
     private final NameIndexDelta names;
     private SortedTree<GroupingKey, Group> byKey;
     private LabelNameSets labelNameSets;
@@ -28,6 +35,7 @@ final class GroupsDelta {
 
     private long seriesCount;
     private ActiveRules rules;
+    private Backlog backlog;
 
     /** Everything that {@link #restore} restores. */
     record Savepoint(
@@ -36,18 +44,46 @@ final class GroupsDelta {
             LabelNameSets labelNameSets,
             long stateHash,
             long seriesCount,
-            ActiveRules rules) {}
+            ActiveRules rules,
+            Backlog backlog) {}
 
-    /** @param untypedFits see {@link Batch#untypedFits} */
-    GroupsDelta(Groups base, boolean untypedFits) {
+    /**
+     * @param untypedFits see {@link Batch#untypedFits}
+     * @param isBounded whether the work is limited, which needs a {@link Backlog}
+     */
+    GroupsDelta(Groups base, boolean untypedFits, boolean isBounded) {
+        this.work = new EntryWork(isBounded);
+        this.matching = new CountedMatching(work);
+        this.backlog = isBounded && !base.backlog().isKept() ? Backlog.EMPTY : base.backlog();
         this.byKey = base.byKey();
         this.labelNameSets = base.labelNameSets();
         this.stateHash = base.position().stateHash()
                 - base.history().hash()
-                - base.rules().hash();
+                - base.rules().hash()
+                - base.backlog().hash();
         this.rules = base.rules();
         this.seriesCount = base.seriesCount();
         this.names = new NameIndexDelta(this, base.byName(), untypedFits);
+    }
+
+    EntryWork work() {
+        return work;
+    }
+
+    Matching matching() {
+        return matching;
+    }
+
+    ContainedSets containedSets() {
+        return containedSets;
+    }
+
+    Backlog backlog() {
+        return backlog;
+    }
+
+    void setBacklog(Backlog next) {
+        backlog = next;
     }
 
     NameIndexDelta names() {
@@ -71,14 +107,8 @@ final class GroupsDelta {
         return rules;
     }
 
-    /** Sets rules without any usage, and counts all groups for them. */
-    void setRules(ActiveRules unused) {
-        rules = unused;
-        byKey.forEachEntry((key, group) -> {
-            if (rules.document().limits(key)) {
-                rules = rules.counting(key, count(group), group.families().seriesCount());
-            }
-        });
+    void setRules(ActiveRules next) {
+        rules = next;
     }
 
     void advanceExpiryClock(long nanos) {
@@ -115,7 +145,7 @@ final class GroupsDelta {
     }
 
     Groups view(long appliedIndex, long sequence, long timeNanos, History history) {
-        long hash = stateHash + names.hashChange() + history.hash() + rules.hash();
+        long hash = stateHash + names.hashChange() + history.hash() + rules.hash() + backlog.hash();
         return new Groups(
                 new Groups.Position(appliedIndex, sequence, timeNanos, hash),
                 seriesCount,
@@ -123,11 +153,12 @@ final class GroupsDelta {
                 names.byName(),
                 labelNameSets,
                 history,
-                rules);
+                rules,
+                backlog);
     }
 
     Savepoint savepoint() {
-        return new Savepoint(byKey, names.savepoint(), labelNameSets, stateHash, seriesCount, rules);
+        return new Savepoint(byKey, names.savepoint(), labelNameSets, stateHash, seriesCount, rules, backlog);
     }
 
     /** Returns to the savepoint, and removes the limit on comparisons. */
@@ -138,6 +169,7 @@ final class GroupsDelta {
         stateHash = savepoint.stateHash;
         seriesCount = savepoint.seriesCount;
         rules = savepoint.rules;
+        backlog = savepoint.backlog;
     }
 
     /** Describes the number that has grown beyond a limit since {@code before}; null if there is none. */
@@ -165,6 +197,8 @@ final class GroupsDelta {
      */
     void write(Group group, List<GroupFamily> written, List<String> removed, long sequence) {
         GroupingKey key = group.key();
+        long seriesBefore = seriesCount + (group(key) == null ? TimeFamilies.EACH : 0);
+        work.spendExcused(FAMILY_STEPS * written.size(), group.families().workToUnpack());
         @Nullable GroupFamily[] old = new GroupFamily[written.size()];
         List<GroupFamily> next = new ArrayList<>(written.size());
         for (int i = 0; i < old.length; i++) {
@@ -180,6 +214,7 @@ final class GroupsDelta {
             account(key, old[i], next.get(i));
             names.put(key, old[i], next.get(i), sequence);
         }
+        countForLimits(key, 0, seriesCount - seriesBefore);
     }
 
     /** Returns {@code written} as it is stored in place of {@code old}. Equal metadata is stored once. */
@@ -196,7 +231,7 @@ final class GroupsDelta {
         Group old = group(key);
         long renewal = rules.renewal();
         if (old == null) {
-            putGroup(new Group(key, sequence, 0, failure, RecentPushers.NONE, GroupFamilies.none(), renewal, false));
+            putGroup(new Group(key, sequence, 0, 0, failure, RecentPushers.NONE, GroupFamilies.none(), renewal, false));
         } else { // Failures keep their own record from expiring, but not old metrics.
             putGroup(old.wasPushed() ? old.with(failure) : old.with(failure).renewed(renewal));
         }
@@ -207,14 +242,15 @@ final class GroupsDelta {
         GroupingKey key = group.key();
         TreePath<GroupingKey, Group> slot = groupSlot(key);
         Group old = slot.value();
+        spendOnGroup(key, old == null);
         if (old == null) {
-            labelNameSets = labelNameSets.with(key);
+            labelNameSets = labelNameSets.with(key, byKey);
             seriesCount += TimeFamilies.EACH;
         } else {
             stateHash -= old.hash();
         }
         stateHash += group.hash();
-        rules = rules.counting(key, count(group) - count(old), 0);
+        countForLimits(key, count(group) - count(old), 0);
         byKey = slot.with(group);
         if (old == null || old.pushTimeNanos() != group.pushTimeNanos()) {
             putTime(TimeFamilies.PUSH_TIME, old, group);
@@ -239,21 +275,25 @@ final class GroupsDelta {
 
     void remove(Group group) {
         GroupingKey key = group.key();
+        spendOnGroup(key, true);
         removeFamilies(group);
         names.remove(key, held(key, TimeFamilies.PUSH_TIME.name()));
         names.remove(key, held(key, TimeFamilies.FAILURE_TIME.name()));
         seriesCount -= TimeFamilies.EACH;
         stateHash -= group.hash();
-        rules = rules.counting(key, -count(group), 0);
+        countForLimits(key, -count(group), 0);
         byKey = byKey.without(key);
-        labelNameSets = labelNameSets.without(key);
+        labelNameSets = labelNameSets.without(key, byKey);
     }
 
     private void removeFamilies(Group group) {
+        work.spendExcused(0, group.families().workToUnpack());
         group.families().all().forEach(held -> removeFamily(group.key(), held));
+        countForLimits(group.key(), 0, -group.families().seriesCount());
     }
 
     private void removeFamily(GroupingKey key, GroupFamily old) {
+        work.spendExcused(FAMILY_STEPS, 0);
         account(key, old, null);
         names.remove(key, old);
     }
@@ -265,7 +305,7 @@ final class GroupsDelta {
         labelNameSets = Groups.EMPTY.labelNameSets();
         stateHash = Groups.EMPTY.position().stateHash();
         seriesCount = 0;
-        rules = ActiveRules.unused(rules.document(), rules.version(), rules.clock());
+        rules = rules.with(ActiveRules.noUsage(rules.document()));
     }
 
     /** Restores a stored group with these sorted families, after their names. */
@@ -280,11 +320,24 @@ final class GroupsDelta {
         }
     }
 
-    /** Updates the hash and the counts for a family that is added, replaced or removed. */
+    /** Updates the hash and the number of series for a family that is added, replaced or removed. */
     private void account(GroupingKey key, @Nullable GroupFamily old, @Nullable GroupFamily next) {
         long series = (next == null ? 0 : next.metricCount()) - (old == null ? 0L : old.metricCount());
         stateHash += (next == null ? 0 : next.hash(key)) - (old == null ? 0 : old.hash(key));
         seriesCount += series;
-        rules = rules.counting(key, 0, series);
+    }
+
+    /** Updates the usage of the limits in the rules, also in those that are being counted. */
+    private void countForLimits(GroupingKey key, long groups, long series) {
+        if (groups != 0 || series != 0) {
+            ActiveRules.Usage change = new ActiveRules.Usage(groups, series);
+            rules = rules.counting(key, change, matching);
+            backlog.rules().ifPresent(next -> backlog = backlog.with(next.counting(key, change, matching)));
+        }
+    }
+
+    private void spendOnGroup(GroupingKey key, boolean comesOrGoes) {
+        work.spendExcused(
+                GROUP_STEPS + (comesOrGoes ? NEW_GROUP_STEPS + 2L * key.labels().size() : 0), key.encoded().length);
     }
 }

@@ -6,6 +6,7 @@ import dev.quorumgate.tree.SortedTree;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 
 /** The idempotency keys of the latest pushes that were added up. Immutable. Both limits belong to the format of the log. */
@@ -18,6 +19,10 @@ public final class IdempotencyKeys {
 
     /** The accepted request with a key. {@code fingerprint} is a hash of its metrics. */
     public record Use(UUID id, long fingerprint, long sequence, long timeNanos) {
+        boolean isExpired(long nowNanos) {
+            return nowNanos - timeNanos > RETENTION.toNanos();
+        }
+
         long hash() {
             long hash = Hash64.mix(Hash64.mix(fingerprint, id.getMostSignificantBits()), id.getLeastSignificantBits());
             return Hash64.mix(Hash64.mix(hash, sequence), timeNanos);
@@ -63,20 +68,26 @@ public final class IdempotencyKeys {
         return oldest == null || byId.size() < KEYS_MAX ? RETENTION : Duration.ofNanos(nowNanos - oldest.timeNanos);
     }
 
+    /** Adds a use, in place of an expired one with its id. */
     IdempotencyKeys with(Use use) {
-        return new IdempotencyKeys(byId.with(use.id, use), oldestFirst.with(use, true), hash + use.hash());
+        Use old = byId.get(use.id);
+        IdempotencyKeys rest = old == null ? this : without(old);
+        return new IdempotencyKeys(
+                rest.byId.with(use.id, use), rest.oldestFirst.with(use, true), rest.hash + use.hash());
     }
 
-    /** Returns the keys within both limits. */
-    IdempotencyKeys trimmed(long nowNanos) {
-        IdempotencyKeys rest = this;
+    /** Returns whether the oldest key is beyond one of the limits. */
+    boolean hasExcess(long nowNanos) {
         Use oldest = oldestFirst.firstKey();
-        while (oldest != null && (rest.byId.size() > KEYS_MAX || nowNanos - oldest.timeNanos > RETENTION.toNanos())) {
-            rest = new IdempotencyKeys(
-                    rest.byId.without(oldest.id), rest.oldestFirst.without(oldest), rest.hash - oldest.hash());
-            oldest = rest.oldestFirst.firstKey();
-        }
-        return rest;
+        return oldest != null && (byId.size() > KEYS_MAX || oldest.isExpired(nowNanos));
+    }
+
+    IdempotencyKeys withoutOldest() {
+        return without(Objects.requireNonNull(oldestFirst.firstKey()));
+    }
+
+    private IdempotencyKeys without(Use use) {
+        return new IdempotencyKeys(byId.without(use.id), oldestFirst.without(use), hash - use.hash());
     }
 
     long hash() {

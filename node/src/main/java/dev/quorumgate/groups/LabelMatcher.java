@@ -69,6 +69,7 @@ public final class LabelMatcher {
     private final Operator operator;
     private final String value;
     private final Optional<Pattern> pattern;
+    private final int hash;
 
     /** Groups are sorted by job, so a pattern often meets the same value many times in a row. */
     private volatile @Nullable Match latest;
@@ -80,6 +81,7 @@ public final class LabelMatcher {
         this.operator = operator;
         this.value = value;
         this.pattern = pattern;
+        this.hash = Objects.hash(name, operator, value);
     }
 
     /**
@@ -143,7 +145,7 @@ public final class LabelMatcher {
 
     @Override
     public int hashCode() {
-        return Objects.hash(name, operator, value);
+        return hash;
     }
 
     /** Returns a text for people: {@code zone=~"eu-.*"}. */

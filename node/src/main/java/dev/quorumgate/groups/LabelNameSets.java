@@ -18,7 +18,7 @@ final class LabelNameSets {
     /** Orders lists of names by the first names that differ. */
     static final Comparator<List<String>> BY_NAMES = LabelNameSets::compare;
 
-    static final LabelNameSets EMPTY = new LabelNameSets(SortedTree.empty(BY_NAMES));
+    static final LabelNameSets EMPTY = new LabelNameSets(SortedTree.empty(BY_NAMES), MixedJobs.NONE);
 
     private static final long VISIT_STEPS = 15;
 
@@ -26,24 +26,35 @@ final class LabelNameSets {
     private static final long COMPARISONS = 20;
 
     private final SortedTree<List<String>, Integer> groupCounts;
+    private final MixedJobs mixedJobs;
 
-    private LabelNameSets(SortedTree<List<String>, Integer> groupCounts) {
+    private LabelNameSets(SortedTree<List<String>, Integer> groupCounts, MixedJobs mixedJobs) {
         this.groupCounts = groupCounts;
+        this.mixedJobs = mixedJobs;
     }
 
-    LabelNameSets with(GroupingKey key) {
+    /** Returns the sets after a key was added to {@code others}. */
+    LabelNameSets with(GroupingKey key, SortedTree<GroupingKey, ?> others) {
         List<String> names = key.names();
         Integer count = groupCounts.get(names);
-        return new LabelNameSets(groupCounts.with(names, count == null ? 1 : count + 1));
+        return new LabelNameSets(groupCounts.with(names, count == null ? 1 : count + 1), mixedJobs.with(key, others));
     }
 
-    LabelNameSets without(GroupingKey key) {
+    /** Returns the sets after a key was removed, which left {@code others}. */
+    LabelNameSets without(GroupingKey key, SortedTree<GroupingKey, ?> others) {
         List<String> names = key.names();
         Integer count = groupCounts.get(names);
         if (count == null) {
             throw new IllegalStateException("no group has the label names " + names);
         }
-        return new LabelNameSets(count == 1 ? groupCounts.without(names) : groupCounts.with(names, count - 1));
+        return new LabelNameSets(
+                count == 1 ? groupCounts.without(names) : groupCounts.with(names, count - 1),
+                mixedJobs.without(key, others));
+    }
+
+    /** Returns whether the groups of a job use several sets. */
+    boolean areMixedIn(String job) {
+        return mixedJobs.has(job);
     }
 
     /** Returns whether no group uses another set of label names than {@code names}. */
@@ -62,6 +73,16 @@ final class LabelNameSets {
         /** Returns the number of names. */
         int size() {
             return positions.length;
+        }
+
+        /** Returns whether one of the names is at a marked position. */
+        boolean hasAnyOf(boolean[] isMarked) {
+            for (int position : positions) {
+                if (isMarked[position]) {
+                    return true;
+                }
+            }
+            return false;
         }
 
         /**

@@ -15,13 +15,17 @@ import org.jspecify.annotations.Nullable;
  * families are exposed. For one thread.
  */
 final class NameIndexDelta {
+    /** The work to add a group to the entry of a name, or to remove it. */
+    private static final long HOLDER_STEPS = 12;
+
     /** Has the families of other groups. */
     private final GroupsDelta groups;
 
     private final boolean untypedFits;
     private SortedTree<String, SharedFamily> byName;
     private long hashChange;
-    private DuplicateSeries rivals;
+    private final DuplicateSearch usualSearch;
+    private DuplicateSearch rivals;
 
     /** The result of the latest search, as a hint for the next one. The names of a push are often neighbours. */
     private @Nullable TreePath<String, ?> lastName;
@@ -46,7 +50,8 @@ final class NameIndexDelta {
         this.groups = groups;
         this.byName = byName;
         this.untypedFits = untypedFits;
-        this.rivals = DuplicateSeries.unlimited(groups);
+        this.usualSearch = new DuplicateSeries(groups, groups.work());
+        this.rivals = usualSearch;
     }
 
     boolean untypedFits() {
@@ -63,11 +68,11 @@ final class NameIndexDelta {
     }
 
     /**
-     * Begins a command. If comparisons are limited, the caller must check {@link #isTooMuchToCompare}, and restore the delta if
-     * it is true.
+     * Begins a command. This matters only before {@link Batch#BOUNDED_FORMAT}: if comparisons are limited, the caller must check
+     * {@link #isTooMuchToCompare}, and restore the delta if it is true.
      */
     void limitComparisons(boolean limited) {
-        rivals = limited ? DuplicateSeries.limited(groups) : DuplicateSeries.unlimited(groups);
+        rivals = limited && !groups.work().isBounded() ? new LegacyDuplicateSearch(groups) : usualSearch;
     }
 
     /** Returns whether the families that were added since the command began need too many comparisons. */
@@ -180,7 +185,8 @@ final class NameIndexDelta {
      */
     private SharedFamily claimed(
             SharedFamily named, GroupingKey key, GroupFamily held, boolean limitsTwins, long sequence) {
-        List<GroupingKey> found = rivals.ofComing(named, key, held);
+        spendOnHolder(key);
+        List<GroupingKey> found = rivals.ofSameType(named, key, held, true);
         List<Rival> later = later(found, held);
         return outrival(named, later, +1)
                 .withTwins(rivals.ofOtherTypes(named, key, held, limitsTwins).size())
@@ -189,7 +195,11 @@ final class NameIndexDelta {
 
     /** Removes the claims of {@code old} on its series. */
     private SharedFamily unclaimed(SharedFamily named, GroupingKey key, GroupFamily old) {
-        return outrival(named, later(rivals.ofGoing(named, key, old), old), -1)
+        spendOnHolder(key);
+        if (!rivals.isNeededToRemoveFrom(named)) {
+            return named;
+        }
+        return outrival(named, later(rivals.ofSameType(named, key, old, false), old), -1)
                 .withTwins(-rivals.ofOtherTypes(named, key, old, false).size());
     }
 
@@ -216,6 +226,7 @@ final class NameIndexDelta {
     private SharedFamily outrival(SharedFamily named, List<Rival> later, int change) {
         SharedFamily adjusted = named;
         for (Rival rival : later) {
+            spendOnHolder(rival.key);
             adjusted = adjusted.with(rival.key, rival.metadata, adjusted.earlierRivals(rival.key) + change, 0);
             outrivaled.add(new FamilyId(rival.key, rival.metadata.name()));
         }
@@ -241,9 +252,14 @@ final class NameIndexDelta {
             }
         }
         if (before.differsInRecord(after)) {
+            groups.work().spendExcused(0, 2L * before.textLength());
             hashChange += (after.isEmpty() ? 0 : after.hash()) - (before.isEmpty() ? 0 : before.hash());
         }
         return put;
+    }
+
+    private void spendOnHolder(GroupingKey key) {
+        groups.work().spendExcused(HOLDER_STEPS, key.encoded().length);
     }
 
     private SharedFamily expose(SharedFamily named) {

@@ -7,12 +7,23 @@ public sealed interface Outcome {
     /** The command was accepted, without details. */
     Outcome ACCEPTED = new Accepted(0, Optional.empty());
 
+    /** Returns the effect of the command so far. Only an {@link Unfinished} one has another outcome for that. */
+    default Outcome soFar() {
+        return this;
+    }
+
     /**
      * The command was accepted.
      *
      * @param deletedGroups number of groups that a deletion or wipe removed
      */
-    record Accepted(long deletedGroups, Optional<Hint> hint) implements Outcome {}
+    record Accepted(long deletedGroups, Optional<Hint> hint) implements Outcome {
+        /** Returns the outcome of a deletion, for some of whose groups the trash may have had no room. */
+        static Outcome deleted(long groups, int notRestorable) {
+            return new Accepted(
+                    groups, notRestorable == 0 ? Optional.empty() : Optional.of(new Hint.NotRestorable(notRestorable)));
+        }
+    }
 
     /** The kind of reason for a refusal. */
     enum Cause {
@@ -22,7 +33,7 @@ public sealed interface Outcome {
         LIMIT,
         /** The groups of a rule would exceed its limit. */
         RULE_LIMIT,
-        /** The group would exceed a limit by itself, so deleting others does not help. */
+        /** The group or the request would exceed a limit by itself, so deleting other groups does not help. */
         TOO_LARGE,
         /** The pushed values cannot be added to the stored ones. */
         NOT_ADDABLE,
@@ -41,6 +52,15 @@ public sealed interface Outcome {
     record Rejected(Cause cause, String reason, int position) implements Outcome {
         /** The text of the Pushgateway before the reason. Users search for it. */
         public static final String WORDS = "pushed metrics are invalid or inconsistent with existing metrics";
+
+        static Outcome denied(String reason) {
+            return new Rejected(Cause.DENIED, reason, 0);
+        }
+
+        /** Returns whether a command was refused because its client lacks a right. */
+        public static boolean isDenial(Outcome outcome) {
+            return outcome instanceof Rejected rejected && rejected.cause == Cause.DENIED;
+        }
     }
 
     /**
@@ -65,4 +85,20 @@ public sealed interface Outcome {
 
     /** The batch was sent again so late that it is unknown whether it was applied before. It was not applied now. */
     record Forgotten() implements Outcome {}
+
+    /** The command had no effect, because its entry or the {@link Backlog} had no room for its work. Its node sends it again. */
+    record Deferred() implements Outcome {}
+
+    /**
+     * The command has begun, and needs further entries. {@link CommandSteps} appends them.
+     *
+     * @param id identifies the command in these
+     * @param keysDone number of its grouping keys that it is done with, if it has any
+     * @param soFar the outcome for these keys
+     */
+    record Unfinished(long id, int keysDone, Outcome soFar) implements Outcome {
+        static Outcome inBacklog(long id) {
+            return new Unfinished(id, 0, ACCEPTED);
+        }
+    }
 }

@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReferenceArray;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -113,14 +112,19 @@ final class PackedFamilies extends GroupFamilies {
 
     @Override
     public long seriesCount() {
-        return IntStream.range(0, size()).map(this::countAt).sum();
+        long series = 0;
+        for (int i = 0; i < size(); i++) {
+            series += countAt(i);
+        }
+        return series;
     }
 
     @Override
     public long metricBytes() {
-        int prefixes = IntStream.range(0, size())
-                .map(i -> charAt(i * HEADER_BYTES + PREFIX_LENGTH))
-                .sum();
+        long prefixes = 0;
+        for (int i = 0; i < size(); i++) {
+            prefixes += charAt(i * HEADER_BYTES + PREFIX_LENGTH);
+        }
         return packed.length - (long) size() * HEADER_BYTES + prefixes;
     }
 

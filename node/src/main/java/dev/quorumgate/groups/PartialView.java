@@ -35,7 +35,8 @@ final class PartialView {
                 families(view, names, keys),
                 view.labelNameSets(),
                 history,
-                view.rules());
+                view.rules(),
+                view.backlog());
     }
 
     private static SortedTree<String, SharedFamily> families(Groups view, Set<String> names, Set<GroupingKey> keys) {

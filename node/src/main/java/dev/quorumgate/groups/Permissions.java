@@ -9,18 +9,23 @@ import java.util.Optional;
 public final class Permissions {
     /** The rights of all clients without an access section, and always those of the admin port. */
     public static final Permissions ALL = new Permissions(
-            Rules.NONE, List.of(), List.of(new Grant(Grant.EVERYONE, GroupSelector.ALL, List.of(Right.ADMIN))));
+            Rules.NONE,
+            List.of(),
+            List.of(new Grant(Grant.EVERYONE, GroupSelector.ALL, List.of(Right.ADMIN))),
+            Matching.DIRECT);
 
     private static final int SHOWN_MAX = 300;
 
     private final Rules rules;
     private final List<String> userNames;
     private final List<Grant> grants;
+    private final Matching matching;
 
-    private Permissions(Rules rules, List<String> userNames, List<Grant> grants) {
+    private Permissions(Rules rules, List<String> userNames, List<Grant> grants, Matching matching) {
         this.rules = rules;
         this.userNames = userNames;
         this.grants = grants;
+        this.matching = matching;
     }
 
     /** Returns the rights of the client with these names. An anonymous client has no name. */
@@ -33,7 +38,29 @@ public final class Permissions {
                         rules.access().stream()
                                 .filter(grant ->
                                         grant.user().equals(Grant.EVERYONE) || userNames.contains(grant.user()))
-                                .toList());
+                                .toList(),
+                        Matching.DIRECT);
+    }
+
+    /** Returns one right for the groups that {@link #selectors} has described, whatever the rules are now. */
+    static Permissions of(Right right, List<GroupSelector> selectors) {
+        List<Grant> grants = selectors.stream()
+                .map(selector -> new Grant(Grant.EVERYONE, selector, List.of(right)))
+                .toList();
+        return new Permissions(new Rules("", List.of(), grants), List.of(), grants, Matching.DIRECT);
+    }
+
+    /** Returns the same rights, found in another way. */
+    Permissions with(Matching other) {
+        return new Permissions(rules, userNames, grants, other);
+    }
+
+    /** Returns the selectors of the groups for which the client has a right. */
+    List<GroupSelector> selectors(Right right) {
+        return grants.stream()
+                .filter(grant -> grant.gives(right))
+                .map(Grant::selector)
+                .toList();
     }
 
     public boolean may(Right right, GroupingKey key) {
@@ -41,7 +68,7 @@ public final class Permissions {
         for (Grant grant : grants) {
             if (grant.gives(right)
                     && !(isTooLong && grant.selector().programSize() > 0)
-                    && grant.selector().matches(key)) {
+                    && matching.matches(grant.selector(), key)) {
                 return true;
             }
         }

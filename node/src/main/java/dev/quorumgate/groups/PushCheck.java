@@ -19,10 +19,16 @@ final class PushCheck {
         this.limits = limits;
     }
 
-    /** Returns null if the changes are accepted. Otherwise it takes them back. */
+    /** Makes the changes, and returns null if they are accepted. Otherwise it takes them back. */
     @Nullable
-    Refusal finish(GroupingKey key) {
-        Refusal refusal = refusal(key);
+    Refusal change(GroupingKey key, Runnable changes) {
+        Refusal refusal;
+        try {
+            changes.run();
+            refusal = refusal(key);
+        } catch (EntryWork.ExceededException e) {
+            refusal = Refusal.because(e, delta.work());
+        }
         if (refusal != null) {
             delta.restore(before);
         }
@@ -31,7 +37,7 @@ final class PushCheck {
 
     private @Nullable Refusal refusal(GroupingKey key) {
         if (delta.names().isTooMuchToCompare()) {
-            return new Refusal(Outcome.Cause.INCONSISTENT, DuplicateSeries.TOO_MUCH);
+            return new Refusal(Outcome.Cause.INCONSISTENT, LegacyDuplicateSearch.TOO_MUCH);
         }
         String excess = delta.excess(before, limits);
         if (excess != null) {

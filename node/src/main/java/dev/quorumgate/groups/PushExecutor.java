@@ -18,6 +18,9 @@ final class PushExecutor {
                     + " use a new key for each push, and the same key and body for its retries",
             0);
 
+    private static final long ALLOWED_FAMILY_STEPS = 30;
+    private static final long BYTES_PER_ALLOWED_STEP = 16;
+
     private final GroupsDelta delta;
     private final HistoryDelta history;
     private final long timeNanos;
@@ -55,13 +58,13 @@ final class PushExecutor {
     /** Applies all pushes or none. They get consecutive sequence numbers. */
     Outcome all(List<Command.Push> pushes, Optional<UUID> idempotencyKey, long firstSequence) {
         Optional<UUID> id = idempotencyKey.map(key -> IdempotencyKeys.idOf(key, pushes));
-        Optional<IdempotencyKeys.Use> earlier = id.map(history.keys().byId()::get);
+        Optional<IdempotencyKeys.Use> earlier = id.flatMap(history::use);
         if (earlier.isPresent()) {
             return earlier.get().fingerprint() == IdempotencyKeys.fingerprint(pushes) ? REPEATED : KEY_REUSED;
         }
         GroupsDelta.Savepoint before = delta.savepoint();
         for (int i = 0; i < pushes.size(); i++) {
-            Refusal refusal = store(pushes.get(i), firstSequence + i);
+            Refusal refusal = store(pushes.get(i), i > 0, firstSequence + i);
             if (refusal != null) {
                 delta.restore(before);
                 return refuse(pushes.get(i), refusal, i, firstSequence + i);
@@ -76,13 +79,17 @@ final class PushExecutor {
         return Outcome.ACCEPTED;
     }
 
-    private @Nullable Refusal store(Command.Push push, long sequence) {
+    private @Nullable Refusal store(Command.Push push, boolean isFurther, long sequence) {
         Optional<String> tooLong = delta.rules().document().tooLong(push.key());
         if (tooLong.isPresent()) {
             return new Refusal(Outcome.Cause.TOO_LARGE, tooLong.get());
         }
-        Optional<Aggregation> aggregation = aggregationOf(push);
         try {
+            delta.work().allow(allowedSteps(push));
+            if (isFurther) {
+                delta.work().beginFurtherGroup();
+            }
+            Optional<Aggregation> aggregation = aggregationOf(push);
             return new PushTransaction(
                             delta,
                             aggregation.isPresent() ? totals(push, aggregation.get()) : push,
@@ -93,19 +100,34 @@ final class PushExecutor {
             return new Refusal(
                     e.isTooLarge() ? Outcome.Cause.TOO_LARGE : Outcome.Cause.NOT_ADDABLE,
                     String.valueOf(e.getMessage()));
+        } catch (EntryWork.ExceededException e) {
+            return Refusal.because(e, delta.work());
         }
+    }
+
+    /** A large request may take longer, so that the limit on its size usually remains the one that matters. */
+    private static long allowedSteps(Command.Push push) {
+        long steps = 0;
+        for (MetricFamily family : push.families()) {
+            steps += ALLOWED_FAMILY_STEPS + family.metrics().length / BYTES_PER_ALLOWED_STEP;
+        }
+        return steps;
     }
 
     /** An import has totals already, and may be repeated. */
     private Optional<Aggregation> aggregationOf(Command.Push push) {
         return push.imported().isPresent()
                 ? Optional.empty()
-                : delta.rules().document().aggregationOf(push.key());
+                : delta.rules().document().aggregationOf(push.key(), delta.matching());
     }
 
     /** Returns a push of the new totals. Client libraries use PUT by default, which must not remove the metrics of other senders. */
     private Command.Push totals(Command.Push push, Aggregation aggregation) throws NotAddableException {
-        List<MetricFamily> totals = aggregation.add(push.families(), name -> delta.family(push.key(), name), timeNanos);
+        List<MetricFamily> totals = aggregation.add(
+                push.families(),
+                name -> delta.family(push.key(), name),
+                timeNanos,
+                steps -> delta.work().spend(steps, 0));
         return new Command.Push(
                 push.key(),
                 totals,
@@ -137,7 +159,7 @@ final class PushExecutor {
         Rules rules = delta.rules().document();
         if (!command.limits().equals(StoreLimits.UNLIMITED)
                 || rules.tooLong(command.key()).isPresent()
-                || rules.limits(command.key())) {
+                || rules.limits(command.key(), delta.matching())) {
             return;
         }
         GroupsDelta.Savepoint before = delta.savepoint();

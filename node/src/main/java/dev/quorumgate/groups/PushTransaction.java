@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * push is taken back.
  */
 final class PushTransaction {
+    /** Each family takes work when its group is replaced or deleted, and a deletion cannot be refused. This belongs to the format of the log. */
+    static final int FAMILIES_MAX = 50_000;
+
     private final GroupsDelta delta;
     private final Command.Push push;
     private final long sequence;
@@ -30,32 +33,54 @@ final class PushTransaction {
     /** Applies the push. If it is refused, the delta is the same as before. */
     @Nullable
     Refusal apply() {
-        PushCheck check = new PushCheck(delta, push.checked(), push.limits());
-        return check.finish(replaceGroup());
+        Group old = delta.group(push.key());
+        int stored = old == null ? 0 : old.families().size();
+        if (delta.work().isBounded() && stored + push.families().size() > FAMILIES_MAX) {
+            long families = familiesAfter(old == null ? GroupFamilies.none() : old.families());
+            if (families > Math.max(FAMILIES_MAX, stored)) {
+                return new Refusal(
+                        Outcome.Cause.TOO_LARGE,
+                        "the group would have " + families + " metric names, and the limit is " + FAMILIES_MAX
+                                + "; use labels instead of names, or spread the metrics over several groups");
+            }
+        }
+        return new PushCheck(delta, push.checked(), push.limits()).change(push.key(), () -> replaceGroup(old));
+    }
+
+    private long familiesAfter(GroupFamilies stored) {
+        boolean keepsOthers = push.scope() == Command.Scope.NAMED_FAMILIES;
+        long families = keepsOthers ? stored.size() : 0;
+        for (MetricFamily family : push.families()) {
+            families += family.metricCount() > 0 ? 1 : 0;
+            families -= keepsOthers && stored.get(family.name()) != null ? 1 : 0;
+        }
+        return families;
+    }
+
+    private static long pushSequence(GroupsDelta delta, long sequence) {
+        return delta.work().isBounded() ? sequence : 0;
     }
 
     /** Stores a deleted group with its old times, and checks it like a push. Only a failure or an expired group may exist under its key. */
     static @Nullable Refusal restore(GroupsDelta delta, DeletedGroup deleted, Command.Restore command, long sequence) {
-        PushCheck check = new PushCheck(delta, command.checked(), command.limits());
         Group old = deleted.group();
         Group failed = delta.group(old.key());
         Group restored = new Group(
                 old.key(),
                 failed == null ? sequence : failed.since(),
+                pushSequence(delta, sequence),
                 old.pushTimeNanos(),
                 failed == null ? old.failure() : failed.failure(),
                 old.sources(),
                 GroupFamilies.none(),
                 delta.rules().renewal(),
                 old.isExpired());
-        delta.write(restored, old.families().all(), List.of(), sequence);
-        return check.finish(old.key());
+        return new PushCheck(delta, command.checked(), command.limits())
+                .change(old.key(), () -> delta.write(restored, old.families().all(), List.of(), sequence));
     }
 
-    /** Returns the key as the instance that the view already has, so that equal keys are stored once. */
-    private GroupingKey replaceGroup() {
-        Group old = delta.group(push.key());
-        GroupingKey key = old == null ? push.key() : old.key();
+    private void replaceGroup(@Nullable Group old) {
+        GroupingKey key = old == null ? push.key() : old.key(); // so that equal keys are stored once
         long since = old == null ? sequence : old.since();
         Group.Failure failure = old == null ? failureBefore() : old.failure();
         long pushedAtNanos = pushedAtNanos();
@@ -66,6 +91,7 @@ final class PushTransaction {
         List<GroupFamily> written = new ArrayList<>(push.families().size());
         for (MetricFamily family : push.families()) {
             if (family.metricCount() > 0) {
+                delta.work().spendExcused(0, family.metrics().length);
                 written.add(new GroupFamily(family, sequence, pushedAtNanos));
             }
         }
@@ -73,6 +99,7 @@ final class PushTransaction {
                 new Group(
                         key,
                         since,
+                        pushSequence(delta, sequence),
                         pushedAtNanos,
                         failure,
                         sourcesNow,
@@ -82,7 +109,6 @@ final class PushTransaction {
                 written,
                 push.scope() == Command.Scope.GROUP ? families.namesExcept(written) : emptied(families),
                 sequence);
-        return key;
     }
 
     /** Returns the time of the push. An import keeps its time, so that alerts on old pushes still fire. */

@@ -11,7 +11,7 @@ import java.util.Optional;
  * For one thread, and for one use.
  */
 public final class Restorer {
-    private final GroupsDelta delta = new GroupsDelta(Groups.EMPTY, true);
+    private final GroupsDelta delta = new GroupsDelta(Groups.EMPTY, true, false);
     private History history = History.EMPTY;
     private long latestSequence;
     private long latestNanos;
@@ -30,7 +30,7 @@ public final class Restorer {
 
     /** Adds a group with these families, which are sorted by name, in place of its own. */
     public void group(Group group, List<GroupFamily> families) {
-        latestSequence = Math.max(latestSequence, group.since());
+        latestSequence = Math.max(latestSequence, Math.max(group.since(), group.pushSequence()));
         latestNanos = Math.max(
                 latestNanos, Math.max(group.pushTimeNanos(), group.failure().timeNanos()));
         for (GroupFamily held : families) {
@@ -48,9 +48,26 @@ public final class Restorer {
         history = history.with(history.trash().with(group));
     }
 
+    /**
+     * Must follow all groups.
+     *
+     * @param usage for each rule; if an earlier version has not stored it, the groups are counted
+     */
+    public void rules(Rules document, long version, ExpiryClock clock, List<ActiveRules.Usage> usage) {
+        boolean isStored = usage.size() == document.list().size();
+        delta.setRules(new ActiveRules(
+                document,
+                version,
+                clock,
+                isStored
+                        ? usage
+                        : RulesExecutor.count(delta, RulesExecutor.uncounted(document, 0))
+                                .usage()));
+    }
+
     /** Must follow all groups. */
-    public void rules(Rules document, long version, ExpiryClock clock) {
-        delta.setRules(ActiveRules.unused(document, version, clock));
+    public void backlog(Backlog backlog) {
+        delta.setBacklog(backlog);
     }
 
     public void key(IdempotencyKeys.Use use) {

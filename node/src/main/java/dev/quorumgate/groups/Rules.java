@@ -28,6 +28,7 @@ public final class Rules {
     private final int programSize;
     private final Optional<Duration> shortestExpiry;
     private final boolean aggregates;
+    private final boolean hasLimits;
 
     /**
      * @param text as the operator wrote it
@@ -46,6 +47,7 @@ public final class Rules {
                 .min(Comparator.naturalOrder());
         this.aggregates =
                 rules.stream().flatMap(rule -> rule.aggregation().stream()).anyMatch(Aggregation::isOn);
+        this.hasLimits = rules.stream().anyMatch(Rule::hasLimits);
     }
 
     public String text() {
@@ -79,33 +81,49 @@ public final class Rules {
         return aggregates;
     }
 
+    boolean hasLimits() {
+        return hasLimits;
+    }
+
     public Optional<Rule.Expiry> expiryOf(GroupingKey key) {
-        return first(key, Rule::expiry).filter(expiry -> !expiry.after().isZero());
+        return expiryOf(key, Matching.DIRECT);
+    }
+
+    Optional<Rule.Expiry> expiryOf(GroupingKey key, Matching matching) {
+        return first(key, Rule::expiry, matching)
+                .filter(expiry -> !expiry.after().isZero());
     }
 
     public Optional<Aggregation> aggregationOf(GroupingKey key) {
-        return aggregates ? first(key, Rule::aggregation).filter(Aggregation::isOn) : Optional.empty();
+        return aggregationOf(key, Matching.DIRECT);
+    }
+
+    Optional<Aggregation> aggregationOf(GroupingKey key, Matching matching) {
+        return aggregates ? first(key, Rule::aggregation, matching).filter(Aggregation::isOn) : Optional.empty();
     }
 
     /** Returns the position of the rule that decides a setting for a group; -1 if there is none. */
     public int positionOf(GroupingKey key, Function<Rule, ? extends Optional<?>> setting) {
+        return positionOf(key, setting, Matching.DIRECT);
+    }
+
+    private int positionOf(GroupingKey key, Function<Rule, ? extends Optional<?>> setting, Matching matching) {
         for (int i = 0; i < rules.size(); i++) {
             if (setting.apply(rules.get(i)).isPresent()
-                    && rules.get(i).selector().matches(key)) {
+                    && matching.matches(rules.get(i).selector(), key)) {
                 return i;
             }
         }
         return -1;
     }
 
-    private <T> Optional<T> first(GroupingKey key, Function<Rule, Optional<T>> setting) {
-        int position = positionOf(key, setting);
+    private <T> Optional<T> first(GroupingKey key, Function<Rule, Optional<T>> setting, Matching matching) {
+        int position = positionOf(key, setting, matching);
         return position < 0 ? Optional.empty() : setting.apply(rules.get(position));
     }
 
-    boolean limits(GroupingKey key) {
-        return rules.stream()
-                .anyMatch(rule -> rule.hasLimits() && rule.selector().matches(key));
+    boolean limits(GroupingKey key, Matching matching) {
+        return rules.stream().anyMatch(rule -> rule.hasLimits() && matching.matches(rule.selector(), key));
     }
 
     /** Returns why a grouping key is too long for the patterns; empty if it is not. */

@@ -20,12 +20,16 @@ public final class Selection {
     /** The highest limit: about a second for the worst patterns on an idle core. */
     public static final long STEPS_MAX = 100_000_000;
 
+    /** The highest limit for one match of a command that takes effect in steps, because a step cannot end within a match. */
+    private static final long MATCH_STEPS_MAX = 8_000_000;
+
     /** Number of values whose results are remembered, for all patterns together. */
     static final int REMEMBERED_MAX = 100_000;
 
     private final List<LabelMatcher> matchers;
     private final List<Map<String, Boolean>> known = new ArrayList<>();
     private final long stepsMax;
+    private long matchStepsMax = Long.MAX_VALUE;
     private long steps;
     private int remembered;
     private long groups;
@@ -35,6 +39,13 @@ public final class Selection {
         this.matchers = selector.cheapestFirst();
         this.stepsMax = stepsMax;
         matchers.forEach(any -> known.add(new HashMap<>()));
+    }
+
+    /** Returns a selection that tries a selector before it gets into the log. */
+    public static Selection forCommand(GroupSelector selector) {
+        Selection selection = new Selection(selector, STEPS_MAX);
+        selection.matchStepsMax = MATCH_STEPS_MAX;
+        return selection;
     }
 
     /** Returns the selected groups, in the order of their keys. */
@@ -87,6 +98,12 @@ public final class Selection {
                     + " are possible (a match takes the size of the pattern times the length of the value); use simpler"
                     + " patterns, or fewer, or choose among fewer groups by an equality such as job=\"x\", which is"
                     + " looked at first");
+        }
+        if (more > matchStepsMax) {
+            throw new TooMuchToMatchException("a pattern takes too long to match one very long label value: " + more
+                    + " steps, at most " + matchStepsMax
+                    + " are possible (a match takes the size of the pattern times the length of the value); use a simpler"
+                    + " pattern, or exclude that group by an equality such as job=\"x\", which is looked at first");
         }
         steps += more;
     }

@@ -173,6 +173,16 @@ public final class SharedFamily {
         return holders.isEmpty();
     }
 
+    /** Returns whether two groups have the same series, with one type or with types that fit. */
+    boolean hasDuplicateSeries() {
+        for (Holders each : holders) {
+            if (each.rivalled > 0) {
+                return true;
+            }
+        }
+        return twins > 0;
+    }
+
     /** Returns the number of other groups that have had a series of this group for longer. */
     int earlierRivals(GroupingKey key) {
         for (Holders each : holders) {
@@ -269,6 +279,11 @@ public final class SharedFamily {
             }
         }
         return false;
+    }
+
+    /** Returns the number of characters that {@link #hash} reads. */
+    long textLength() {
+        return (long) name.length() + help.orElse("").length() + unit.orElse("").length();
     }
 
     /** Returns the part of the name in the state hash; the families have parts of their own. */

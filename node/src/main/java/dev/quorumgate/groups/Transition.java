@@ -7,5 +7,6 @@ import java.util.List;
  *
  * @param next the view after it
  * @param outcomes one for each command, in their order
+ * @param steps the work that it took, as {@link EntryWork} counts it
  */
-public record Transition(Groups next, List<Outcome> outcomes) {}
+public record Transition(Groups next, List<Outcome> outcomes, long steps) {}

@@ -4,6 +4,7 @@ import dev.quorumgate.model.GroupingKey;
 import dev.quorumgate.tree.SortedTree;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -15,21 +16,25 @@ public final class Trash {
     static final Trash EMPTY = new Trash(
             SortedTree.empty(Comparator.naturalOrder()),
             SortedTree.empty(Comparator.comparingLong(DeletedGroup::deletion).thenComparing(DeletedGroup::key)),
+            SortedTree.empty(Comparator.naturalOrder()),
             0,
             0);
 
     private final SortedTree<GroupingKey, DeletedGroup> byKey;
     private final SortedTree<DeletedGroup, Boolean> oldestFirst;
+    private final SortedTree<Long, Long> bytesByDeletion;
     private final long bytes;
     private final long hash;
 
     private Trash(
             SortedTree<GroupingKey, DeletedGroup> byKey,
             SortedTree<DeletedGroup, Boolean> oldestFirst,
+            SortedTree<Long, Long> bytesByDeletion,
             long bytes,
             long hash) {
         this.byKey = byKey;
         this.oldestFirst = oldestFirst;
+        this.bytesByDeletion = bytesByDeletion;
         this.bytes = bytes;
         this.hash = hash;
     }
@@ -43,6 +48,11 @@ public final class Trash {
         return bytes;
     }
 
+    /** Returns the estimated size of the groups of one deletion. */
+    long bytesOf(long deletion) {
+        return Objects.requireNonNullElse(bytesByDeletion.get(deletion), 0L);
+    }
+
     long hash() {
         return hash;
     }
@@ -54,22 +64,36 @@ public final class Trash {
 
     /** Returns a part for readers, with the size of the whole. */
     Trash filter(Predicate<GroupingKey> isKept) {
-        return new Trash(byKey.filter(isKept), oldestFirst, bytes, hash);
+        return new Trash(byKey.filter(isKept), oldestFirst, bytesByDeletion, bytes, hash);
     }
 
     Trash with(DeletedGroup group) {
         Trash rest = without(group.key());
+        long more = group.bytes();
         return new Trash(
                 rest.byKey.with(group.key(), group),
                 rest.oldestFirst.with(group, true),
-                rest.bytes + group.bytes(),
+                rest.resized(group.deletion(), more),
+                rest.bytes + more,
                 rest.hash + group.hash());
     }
 
     Trash without(GroupingKey key) {
         DeletedGroup old = byKey.get(key);
-        return old == null
-                ? this
-                : new Trash(byKey.without(key), oldestFirst.without(old), bytes - old.bytes(), hash - old.hash());
+        if (old == null) {
+            return this;
+        }
+        long less = old.bytes();
+        return new Trash(
+                byKey.without(key),
+                oldestFirst.without(old),
+                resized(old.deletion(), -less),
+                bytes - less,
+                hash - old.hash());
+    }
+
+    private SortedTree<Long, Long> resized(long deletion, long change) {
+        long size = bytesOf(deletion) + change;
+        return size == 0 ? bytesByDeletion.without(deletion) : bytesByDeletion.with(deletion, size);
     }
 }

@@ -40,6 +40,12 @@ public final class MetricCursor {
         return this;
     }
 
+    /** Moves to the metric with this {@link #metricStart}, before its first label. */
+    public void moveTo(int start) {
+        metricEnd = start;
+        nextMetric();
+    }
+
     /** Returns whether two equally long lists of metrics have the same labels. Each push asks this, so it creates no cursors. */
     public static boolean haveSameLabels(byte[] a, byte[] b) {
         int inA = 0;

@@ -37,7 +37,7 @@ import java.util.function.Supplier;
  * it exactly once. A batch that is certainly not in the log, because of an election, is dissolved, and its commands wait for
  * the next batch. So a command that was reported as not stored is in no batch that could still be stored. If a leader of an
  * older version cannot read a batch, each command is sent separately, so that the readable ones succeed. If disks are full,
- * deletes are sent without the pushes.
+ * deletes are sent without the pushes. A command that the state machine has deferred waits for the next batch, too.
  *
  * <p>Before a command is put into a batch, and before a batch is sent again, this class checks the deadline of each command
  * and whether its client is still connected. After a pause of this process, both may have ended long ago, and newer pushes
@@ -306,7 +306,6 @@ final class Batcher implements CommandLog, AutoCloseable {
             lastRefusal = "";
             arrivals.drainTo(waiting);
             linger.ended(batch.commands.size(), waiting.size());
-            finish(batch); // first, so that the next batch does not wait
             answer(batch, applied);
         } else if (result instanceof ProposeResult.Unknown unknown) {
             batch.mayBeAppended = true;
@@ -328,19 +327,32 @@ final class Batcher implements CommandLog, AutoCloseable {
         }
     }
 
-    private static void answer(Sent batch, ProposeResult.Applied applied) {
+    private void answer(Sent batch, ProposeResult.Applied applied) {
         List<Outcome> outcomes;
         try {
             outcomes = OutcomeCodec.decode(applied.outcomes(), batch.commands.size());
         } catch (IOException e) {
+            finish(batch);
             batch.commands.forEach(each -> each.outcome.completeExceptionally(
                     new OutcomeUnknownException("stored, and the leader's answer is damaged: " + e.getMessage())));
             return;
         }
+        if (outcomes.stream().allMatch(Outcome.Deferred.class::isInstance)) {
+            lastRefusal = "the cluster is busy with other large requests";
+            dissolve(batch);
+            return;
+        }
+        for (int i = batch.commands.size() - 1; i >= 0; i--) {
+            if (outcomes.get(i) instanceof Outcome.Deferred
+                    && !batch.commands.get(i).outcome.isDone()) {
+                waiting.addFirst(batch.commands.get(i));
+            }
+        }
+        finish(batch); // before the answers, so that the next batch does not wait
         for (int i = 0; i < batch.commands.size(); i++) {
             if (outcomes.get(i) instanceof Outcome.Forgotten) {
                 expire(batch.commands.get(i), "the leader no longer has the result");
-            } else {
+            } else if (!(outcomes.get(i) instanceof Outcome.Deferred)) {
                 batch.commands.get(i).outcome.complete(outcomes.get(i));
             }
         }

@@ -24,7 +24,7 @@ import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 /** Encodes and decodes log entries. The meaning of an entry never changes; see {@code log_entry.proto}. */
 final class CommandCodec {
     /** The highest format of the entries that this version writes. An entry with a higher format stops this node. */
-    static final int FORMAT_VERSION = 6;
+    static final int FORMAT_VERSION = 7;
 
     /** The highest format that the oldest compatible version reads. */
     static final int FIRST_PROMISED_FORMAT = 3;
@@ -99,10 +99,13 @@ final class CommandCodec {
     }
 
     /**
-     * The format that the leader gives an entry. Formats above 5 do not change older commands. They are used only when needed, so that a cluster
-     * without rules can return to the version before.
+     * The format that the leader gives an entry. That is the highest one that all voters read, except format 6. It does not change
+     * older commands, and is used only when needed, so that a cluster without rules can return to the version before.
      */
     static int formatToStamp(InputStream entry, int formatForAll) {
+        if (formatForAll >= Batch.BOUNDED_FORMAT) {
+            return formatForAll;
+        }
         int needed = Batch.HISTORY_FORMAT;
         try {
             CodedInputStream in = CodedInputStream.newInstance(entry);
@@ -129,7 +132,7 @@ final class CommandCodec {
             case PUSH, PUSH_GROUPS, RECORD_FAILURE, RESTORE -> true;
             case EXPIRE -> true; // groups must not age while their pushes are refused
 
-            case DELETE, DELETE_MATCHING, DELETE_GROUPS, WIPE, SET_RULES, KIND_NOT_SET -> false;
+            case DELETE, DELETE_MATCHING, DELETE_GROUPS, WIPE, SET_RULES, RESUME, KIND_NOT_SET -> false;
         };
     }
 
@@ -147,6 +150,7 @@ final class CommandCodec {
             case DELETE_MATCHING -> command.getDeleteMatching().hasStepsMax() ? 3 : 2;
             case DELETE_GROUPS, RESTORE -> 5;
             case SET_RULES, EXPIRE -> Batch.RULES_FORMAT;
+            case RESUME -> Batch.BOUNDED_FORMAT;
             case KIND_NOT_SET -> FORMAT_VERSION;
         };
     }

@@ -9,6 +9,7 @@ import dev.quorumgate.model.GroupingKey;
 import dev.quorumgate.model.Label;
 import dev.quorumgate.model.MetricFamily;
 import dev.quorumgate.proto.log.Client;
+import dev.quorumgate.proto.log.DeleteGroups;
 import dev.quorumgate.proto.log.DeleteMatching;
 import dev.quorumgate.proto.log.Push;
 import dev.quorumgate.proto.log.RecordFailure;
@@ -68,8 +69,13 @@ final class CommandDecoder {
             }
             case DELETE -> new Command.Delete(decode(command.getDelete().getKey()));
             case DELETE_MATCHING -> decode(command.getDeleteMatching());
-            case DELETE_GROUPS ->
-                new Command.DeleteGroups(keys(command.getDeleteGroups().getKeysList()));
+            case DELETE_GROUPS -> {
+                DeleteGroups delete = command.getDeleteGroups();
+                yield new Command.DeleteGroups(
+                        keys(delete.getKeysList()),
+                        delete.hasDeletion() ? OptionalLong.of(delete.getDeletion()) : OptionalLong.empty(),
+                        delete.getHasMore());
+            }
             case RESTORE ->
                 new Command.Restore(
                         keys(command.getRestore().getKeysList()),
@@ -82,6 +88,7 @@ final class CommandDecoder {
                         command.getExpire().getClockNanos(),
                         command.getExpire().getElapsedNanos(),
                         keys(command.getExpire().getKeysList()));
+            case RESUME -> new Command.Resume(command.getResume().getId());
             case KIND_NOT_SET -> throw unknown("a command");
         };
     }
@@ -119,7 +126,8 @@ final class CommandDecoder {
             return new Command.DeleteMatching(
                     SelectorCodec.decode(delete.getMatchersList()),
                     delete.hasExpectedCount() ? OptionalLong.of(delete.getExpectedCount()) : OptionalLong.empty(),
-                    delete.hasStepsMax() ? delete.getStepsMax() : Command.DeleteMatching.UNLIMITED_STEPS);
+                    delete.hasStepsMax() ? delete.getStepsMax() : Command.DeleteMatching.UNLIMITED_STEPS,
+                    delete.hasSeenSequence() ? OptionalLong.of(delete.getSeenSequence()) : OptionalLong.empty());
         } catch (IllegalArgumentException e) {
             throw unknown("a label matcher");
         } catch (InvalidSelectorException e) {

@@ -16,6 +16,7 @@ import dev.quorumgate.proto.log.Push;
 import dev.quorumgate.proto.log.PushGroups;
 import dev.quorumgate.proto.log.RecordFailure;
 import dev.quorumgate.proto.log.Restore;
+import dev.quorumgate.proto.log.Resume;
 import dev.quorumgate.proto.log.Wipe;
 
 /** Converts commands to messages of the log. */
@@ -63,6 +64,7 @@ final class CommandEncoder implements Command.Cases<dev.quorumgate.proto.log.Com
         if (delete.stepsMax() != Command.DeleteMatching.UNLIMITED_STEPS) {
             encoded.setStepsMax(delete.stepsMax());
         }
+        delete.seenSequence().ifPresent(encoded::setSeenSequence);
         return command().setDeleteMatching(encoded).build();
     }
 
@@ -73,7 +75,8 @@ final class CommandEncoder implements Command.Cases<dev.quorumgate.proto.log.Com
 
     @Override
     public dev.quorumgate.proto.log.Command deleteGroups(Command.DeleteGroups delete) {
-        DeleteGroups.Builder encoded = DeleteGroups.newBuilder();
+        DeleteGroups.Builder encoded = DeleteGroups.newBuilder().setHasMore(delete.hasMore());
+        delete.deletion().ifPresent(encoded::setDeletion);
         delete.keys().forEach(key -> encoded.addKeys(encode(key)));
         return command().setDeleteGroups(encoded).build();
     }
@@ -97,6 +100,11 @@ final class CommandEncoder implements Command.Cases<dev.quorumgate.proto.log.Com
                 Expire.newBuilder().setClockNanos(expire.clockNanos()).setElapsedNanos(expire.elapsedNanos());
         expire.keys().forEach(key -> encoded.addKeys(encode(key)));
         return command().setExpire(encoded).build();
+    }
+
+    @Override
+    public dev.quorumgate.proto.log.Command resume(Command.Resume resume) {
+        return command().setResume(Resume.newBuilder().setId(resume.id())).build();
     }
 
     @Override

@@ -6,6 +6,7 @@ import dev.quorumgate.groups.Transition;
 import dev.quorumgate.store.WorkingCopy;
 import java.io.IOException;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -61,6 +62,7 @@ final class GroupStateMachine extends BaseStateMachine {
     private final AtomicInteger appliedFormat = new AtomicInteger(CommandCodec.FIRST_PROMISED_FORMAT);
 
     private final AtomicLong elections = new AtomicLong();
+    private final LongestApply longestApply = new LongestApply(System::nanoTime);
 
     GroupStateMachine(UUID clusterId, RaftSettings settings, Clock clock, NodeFaults faults, WriteAdmission others) {
         this.others = others;
@@ -134,7 +136,9 @@ final class GroupStateMachine extends BaseStateMachine {
     private void load() throws IOException {
         state = snapshotWriter.load();
         Groups view = state.view();
-        if (view.rules().version() > 0) {
+        if (view.backlog().isKept()) {
+            appliedFormat.accumulateAndGet(Batch.BOUNDED_FORMAT, Math::max);
+        } else if (view.rules().version() > 0) {
             appliedFormat.accumulateAndGet(Batch.RULES_FORMAT, Math::max);
         } else if (!view.history().isEmpty()) {
             appliedFormat.accumulateAndGet(Batch.HISTORY_FORMAT, Math::max);
@@ -186,6 +190,7 @@ final class GroupStateMachine extends BaseStateMachine {
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
         LogEntryProto entry = transaction.getLogEntry();
         long index = entry.getIndex();
+        long begun = System.nanoTime();
         try {
             ByteString data = entry.getStateMachineLogEntry().getLogData();
             Batch batch = CommandCodec.decode(entry);
@@ -202,6 +207,7 @@ final class GroupStateMachine extends BaseStateMachine {
             appliedMark.entryApplied(index);
             snapshotWriter.limitStoreLag();
             afterEntry.run();
+            longestApply.ended(begun);
             return CompletableFuture.completedFuture(Message.EMPTY);
         } catch (IOException | RuntimeException | Error fault) {
             logger.error("cannot apply log entry {}", index, fault);
@@ -226,6 +232,11 @@ final class GroupStateMachine extends BaseStateMachine {
      */
     long elections() {
         return elections.get();
+    }
+
+    /** See {@link LongestApply}. */
+    Duration longestApply() {
+        return longestApply.get();
     }
 
     /** Configuration entries advance the index without a command of ours. */

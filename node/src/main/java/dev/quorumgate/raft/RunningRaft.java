@@ -146,6 +146,7 @@ final class RunningRaft implements Closeable {
                 division.followers(),
                 appender.commits(),
                 appender.commitTime(),
+                stateMachine.longestApply(),
                 syncs.count(),
                 syncs.median(),
                 syncs.p99(),

@@ -20,6 +20,7 @@ final class SnapshotRequests implements AutoCloseable {
     private final Checkpoints checkpoints;
     private final Path logFolder;
     private final OwnerThread thread = new OwnerThread("raft-snapshots");
+    private final AtomicBoolean isUpdateQueued = new AtomicBoolean();
     private final AtomicBoolean isAutomaticQueued = new AtomicBoolean();
 
     private volatile long forgottenIndex = -1;
@@ -32,8 +33,16 @@ final class SnapshotRequests implements AutoCloseable {
                 .resolve(division.groupId().getUuid().toString()));
     }
 
-    /** Begins a snapshot if one is due. After a failure, that is left to {@link #maintain}. */
+    /** Begins an early update of the store, and a snapshot, if they are due. After a failure, the snapshot is left to {@link #maintain}. */
     void entryApplied() {
+        if (writer.isStoreBehind() && isUpdateQueued.compareAndSet(false, true)) {
+            thread.run(() -> {
+                isUpdateQueued.set(false);
+                if (writer.isStoreBehind()) {
+                    writer.updateStore();
+                }
+            });
+        }
         if (!writer.hasFailed()) {
             takeIfDue();
         }

@@ -28,8 +28,8 @@ final class SnapshotWriter {
     /** Replaced groups stay on the heap until the store is updated, and large ones may take twice their size in the log. */
     private static final long STORE_LAG_BYTES_MAX = Runtime.getRuntime().maxMemory() / 64;
 
-    /** At this lag, pushes wait even for a snapshot. */
-    private static final long SNAPSHOT_LAG_BYTES_MAX = 2 * STORE_LAG_BYTES_MAX;
+    /** At this lag, pushes wait. */
+    private static final long WAITING_LAG_BYTES = 2 * STORE_LAG_BYTES_MAX;
 
     private final RaftSettings settings;
     private final Checkpoints checkpoints;
@@ -178,14 +178,24 @@ final class SnapshotWriter {
         }
     }
 
-    /** For the apply thread: updates the store if it is so far behind that the heap may fill. */
+    /** Whether the store is so far behind that it should be updated before its usual time. */
+    boolean isStoreBehind() {
+        return storeLag() > STORE_LAG_BYTES_MAX;
+    }
+
+    /** For the apply thread: waits for the store if pushes come faster than it is written, so that the heap would fill. */
     void limitStoreLag() {
-        long lag = latest.get().logBytes() - logBytesOfUpdate;
-        if (lag > SNAPSHOT_LAG_BYTES_MAX) {
-            locked(this::updateStore);
-        } else if (lag > STORE_LAG_BYTES_MAX) {
-            updateStore();
+        if (storeLag() > WAITING_LAG_BYTES) {
+            locked(() -> {
+                if (storeLag() > WAITING_LAG_BYTES) {
+                    updateStore();
+                }
+            });
         }
+    }
+
+    private long storeLag() {
+        return latest.get().logBytes() - logBytesOfUpdate;
     }
 
     private void follow(AppliedState state) throws IOException {

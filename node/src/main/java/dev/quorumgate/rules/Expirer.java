@@ -4,7 +4,6 @@ import dev.quorumgate.groups.ActiveRules;
 import dev.quorumgate.groups.Command;
 import dev.quorumgate.groups.ExpiryClock;
 import dev.quorumgate.groups.Groups;
-import dev.quorumgate.groups.KeyChunks;
 import dev.quorumgate.groups.Outcome;
 import dev.quorumgate.groups.Rules;
 import dev.quorumgate.model.GroupingKey;
@@ -34,7 +33,10 @@ public final class Expirer {
     /** The moment up to which time was counted; empty after an interruption. */
     private OptionalLong counted = OptionalLong.empty();
 
-    /** @param nanoTime a monotonic clock */
+    /**
+     * @param append carries out a command with all its steps
+     * @param nanoTime a monotonic clock
+     */
     public Expirer(
             Supplier<Groups> latest,
             Function<Command, CompletableFuture<Outcome>> append,
@@ -74,9 +76,7 @@ public final class Expirer {
                 due.add(key);
             }
         });
-        for (List<GroupingKey> chunk : due.isEmpty() ? List.of(due) : KeyChunks.of(due)) {
-            append.apply(new Command.Expire(view.rules().clock().nowNanos(), elapsedNanos, chunk))
-                    .join();
-        }
+        append.apply(new Command.Expire(view.rules().clock().nowNanos(), elapsedNanos, due))
+                .join();
     }
 }

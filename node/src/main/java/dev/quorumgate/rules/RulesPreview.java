@@ -120,7 +120,8 @@ public record RulesPreview(List<Match> rules, Map<Effect, List<GroupingKey>> aff
     }
 
     private static List<Group> matching(Groups view, GroupSelector selector) throws TooMuchToMatchException {
-        return new Selection(selector, Selection.STEPS_MAX)
-                .from(view.byKey()).stream().filter(group -> !group.isExpired()).toList();
+        return Selection.forCommand(selector).from(view.byKey()).stream()
+                .filter(group -> !group.isExpired())
+                .toList();
     }
 }

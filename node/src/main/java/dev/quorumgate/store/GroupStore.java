@@ -16,8 +16,9 @@ import org.rocksdb.WriteOptions;
 /** The open database of one node. For one thread at a time. */
 public final class GroupStore implements Closeable {
     /** Format of the records. A store with a higher version is not opened. */
-    public static final int FORMAT_VERSION = 3;
+    public static final int FORMAT_VERSION = 4;
 
+    private static final int FORMAT_WITHOUT_BACKLOG = 3;
     private static final int FORMAT_WITHOUT_RULES = 2;
     private static final int FORMAT_WITHOUT_HISTORY = 1;
 
@@ -127,8 +128,11 @@ public final class GroupStore implements Closeable {
 
     /** A store has the lowest possible format, so that members of an earlier version can install its snapshots. */
     private static int formatOf(Groups groups) {
-        if (groups.rules().version() > 0) {
+        if (groups.backlog().isKept()) {
             return FORMAT_VERSION;
+        }
+        if (groups.rules().version() > 0) {
+            return FORMAT_WITHOUT_BACKLOG;
         }
         return groups.history().isEmpty() ? FORMAT_WITHOUT_HISTORY : FORMAT_WITHOUT_RULES;
     }

@@ -11,6 +11,7 @@ import dev.quorumgate.groups.Restorer;
 import dev.quorumgate.proto.store.KeyRecord;
 import dev.quorumgate.proto.store.RulesRecord;
 import dev.quorumgate.proto.store.SenderRecord;
+import dev.quorumgate.proto.store.Usage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -25,6 +26,7 @@ final class RuleRecords {
                 .setVersion(rules.version())
                 .setClockStartNanos(rules.clock().startNanos())
                 .setClockNanos(rules.clock().nowNanos())
+                .addAllUsage(usage(rules.usage()))
                 .build()
                 .toByteArray();
     }
@@ -34,7 +36,23 @@ final class RuleRecords {
         restorer.rules(
                 RulesCodec.decode(record.getDocument()),
                 record.getVersion(),
-                new ExpiryClock(record.getClockStartNanos(), record.getClockNanos()));
+                new ExpiryClock(record.getClockStartNanos(), record.getClockNanos()),
+                usageOf(record.getUsageList()));
+    }
+
+    static List<Usage> usage(List<ActiveRules.Usage> usage) {
+        return usage.stream()
+                .map(each -> Usage.newBuilder()
+                        .setGroups(each.groups())
+                        .setSeries(each.series())
+                        .build())
+                .toList();
+    }
+
+    static List<ActiveRules.Usage> usageOf(List<Usage> records) {
+        return records.stream()
+                .map(each -> new ActiveRules.Usage(each.getGroups(), each.getSeries()))
+                .toList();
     }
 
     static byte[] key(IdempotencyKeys.Use use) {

@@ -7,7 +7,7 @@ import java.util.UUID;
 
 /**
  * Keys of the records. The first byte is the kind, in the order in which a start needs them: meta, names, groups, deleted groups, jobs,
- * rules, idempotency keys, senders.
+ * rules, idempotency keys, senders, backlog.
  *
  * <p>The families of a group follow its record: {@code 03 <grouping key> 00 00} and {@code 03 <grouping key> 00 00 <name>}. {@code 00 00} sorts
  * before anything that can follow in a longer grouping key.
@@ -21,6 +21,7 @@ final class StoreKeys {
     static final byte RULES = 6;
     static final byte IDEMPOTENCY_KEY = 7;
     static final byte SENDER = 8;
+    static final byte BACKLOG = 9;
 
     private StoreKeys() {}
 
@@ -52,6 +53,10 @@ final class StoreKeys {
 
     static byte[] rules() {
         return new byte[] {RULES};
+    }
+
+    static byte[] backlog() {
+        return new byte[] {BACKLOG};
     }
 
     static byte[] idempotencyKey(UUID id) {

@@ -114,6 +114,7 @@ public final class StoreLoader {
                 case StoreKeys.RULES -> RuleRecords.restoreRules(records.value(), restorer);
                 case StoreKeys.IDEMPOTENCY_KEY -> restorer.key(RuleRecords.keyOf(id, records.value()));
                 case StoreKeys.SENDER -> restorer.sender(RuleRecords.senderOf(id, records.value()));
+                case StoreKeys.BACKLOG -> restorer.backlog(BacklogRecords.backlogOf(records.value()));
                 default -> throw new IllegalStateException("a record has the unknown kind " + records.key()[0]);
             }
         }

@@ -139,6 +139,7 @@ final class StoreRecords {
     private static GroupRecord.Builder groupRecord(Group group) {
         return GroupRecord.newBuilder()
                 .setSince(group.since())
+                .setPushSequence(group.pushSequence())
                 .setPushTimeNanos(group.pushTimeNanos())
                 .setFailureTimeNanos(group.failure().timeNanos())
                 .setFailureReason(group.failure().reason())
@@ -154,6 +155,7 @@ final class StoreRecords {
         return new Group(
                 key,
                 record.getSince(),
+                record.getPushSequence(),
                 record.getPushTimeNanos(),
                 new Group.Failure(record.getFailureTimeNanos(), record.getFailureReason(), record.getFailureSource()),
                 new RecentPushers(record.getLastHost(), record.getHostBefore(), record.getHostReturns()),

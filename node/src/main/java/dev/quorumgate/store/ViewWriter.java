@@ -45,6 +45,9 @@ final class ViewWriter {
             if (!after.rules().equals(before.rules())) {
                 put(StoreKeys.rules(), RuleRecords.rules(after.rules()));
             }
+            if (!after.backlog().equals(before.backlog())) {
+                put(StoreKeys.backlog(), BacklogRecords.backlog(after.backlog()));
+            }
             database.write(options, batch);
         } catch (UncheckedIOException e) {
             throw e.getCause();

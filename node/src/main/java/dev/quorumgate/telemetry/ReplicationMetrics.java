@@ -39,6 +39,10 @@ final class ReplicationMetrics {
                 "Writes to the Raft log that the disk has confirmed.",
                 ReplicationFigures::logSyncs);
         gauge(
+                "quorumgate_raft_longest_apply_seconds",
+                "Longest time that this node took to apply one log entry in the last five minutes. Pushes and scrapes wait meanwhile.",
+                now -> Optional.of(seconds(now.longestApply())));
+        gauge(
                 "quorumgate_raft_log_sync_median_seconds",
                 "Median time of recent writes to the Raft log, until the disk confirmed them.",
                 now -> Optional.of(seconds(now.logSyncMedian())));

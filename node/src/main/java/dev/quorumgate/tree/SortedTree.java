@@ -74,6 +74,21 @@ public final class SortedTree<K, V> implements Iterable<Leaf<K, V>> {
         return above;
     }
 
+    /** Returns the highest key that is below {@code limit}; null if there is none. */
+    public @Nullable K lowerKey(K limit) {
+        Node<K, V> node = root;
+        if (node == null || order.compare(node.firstKey(), limit) >= 0) {
+            return null;
+        }
+        while (node instanceof Branch<K, V> branch) {
+            int taken = branch.childFor(limit, order);
+            node = branch.child(order.compare(branch.child(taken).firstKey(), limit) < 0 ? taken : taken - 1);
+        }
+        Leaf<K, V> leaf = (Leaf<K, V>) node;
+        int position = leaf.position(limit, order);
+        return leaf.key((position < 0 ? -1 - position : position) - 1);
+    }
+
     /** Returns this map with {@code value} for {@code key}, which may have had another value before. */
     public SortedTree<K, V> with(K key, V value) {
         return slot(key).with(value);

@@ -8,6 +8,7 @@ import dev.quorumgate.model.PushedMetric;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -16,21 +17,24 @@ import org.junit.jupiter.api.Test;
 class DuplicateSeriesTest {
     private static final int LABELS = 10;
 
+    /** Today's search is much cheaper for these pushes, but old entries must keep their results. */
     @Test
-    void refusesPushesThatAreTooExpensiveToCompare() {
+    void entriesOfFormat6KeepTheirLimitOnComparisons() {
         Groups groups = withAGroupForEachSetOfLabelNames();
         List<Command.Push> pushes = IntStream.range(0, 400)
                 .mapToObj(i -> (Command.Push) push("large" + i, 20))
                 .toList();
 
-        Transition all = groups.apply(batch(groups, new Command.PushGroups(pushes)));
-        Transition few = groups.apply(batch(groups, new Command.PushGroups(pushes.subList(0, 10))));
+        Transition all = groups.apply(old(1, List.of(new Command.PushGroups(pushes))));
+        Transition few = groups.apply(old(1, List.of(new Command.PushGroups(pushes.subList(0, 10)))));
+        Transition today = groups.apply(batch(groups, new Command.PushGroups(pushes)));
 
         assertThat(all.outcomes())
                 .singleElement()
                 .isInstanceOfSatisfying(
                         Outcome.Rejected.class,
-                        rejected -> assertThat(rejected.reason()).isEqualTo(DuplicateSeries.TOO_MUCH));
+                        rejected -> assertThat(rejected.reason()).isEqualTo(LegacyDuplicateSearch.TOO_MUCH));
+        assertThat(today.outcomes()).containsExactly(Outcome.ACCEPTED);
         assertThat(few.outcomes()).containsExactly(Outcome.ACCEPTED);
         assertThat(all.next().seriesCount()).isEqualTo(groups.seriesCount() + 2); // the two times of the refused group
     }
@@ -112,7 +116,11 @@ class DuplicateSeriesTest {
                                     .mapToObj(i -> TestPushes.metric(1, "own", "x" + i))
                                     .toArray(PushedMetric[]::new))));
         }
-        return Groups.EMPTY.apply(new Batch(0, 1, pushes)).next();
+        return Groups.EMPTY.apply(old(0, pushes)).next();
+    }
+
+    private static Batch old(long index, List<Command> commands) {
+        return new Batch(index, 1, commands, Batch.RULES_FORMAT, OptionalLong.empty());
     }
 
     private static Batch batch(Groups before, Command command) {

@@ -71,7 +71,8 @@ class ExactlyOnceTest {
     void keepsOnlyTheLatestKeys() {
         IdempotencyKeys keys = IdempotencyKeys.EMPTY;
         for (int i = 0; i <= IdempotencyKeys.KEYS_MAX; i++) {
-            keys = keys.with(new IdempotencyKeys.Use(new UUID(0, i), 0, i, i)).trimmed(i);
+            keys = keys.with(new IdempotencyKeys.Use(new UUID(0, i), 0, i, i));
+            keys = keys.hasExcess(i) ? keys.withoutOldest() : keys;
         }
 
         assertThat(keys.byId().firstKey()).isEqualTo(new UUID(0, 1));

@@ -27,6 +27,10 @@ class GroupsHistoryTest {
         return one == null ? LongStream.range(0, 300) : LongStream.of(Long.parseLong(one));
     }
 
+    static LongStream fewSeeds() {
+        return seeds().limit(100);
+    }
+
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void givesTheSameVerdictsAsAFullComparison(long seed) {
@@ -80,6 +84,34 @@ class GroupsHistoryTest {
         }
 
         assertThat(Views.dump(restarted)).isEqualTo(Views.dump(straight));
+    }
+
+    /** The two formats search for duplicate series in different ways, and only the later one can pause or defer commands. */
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("fewSeeds")
+    void smallEntriesHaveTheSameEffectWhenTheirWorkIsBounded(long seed) {
+        Groups unbounded = Groups.EMPTY;
+        Groups bounded = Groups.EMPTY;
+
+        // Half of these logs have large families.
+        for (Batch batch : new RandomLog(seed % 2 == 0 ? seed : 20 * seed + 19, 40).batchesWithHistory(BATCHES / 2)) {
+            Transition expected = unbounded.apply(batch);
+            Transition step = bounded.apply(new Batch(
+                    batch.index(),
+                    batch.proposedAtNanos(),
+                    batch.commands(),
+                    Batch.BOUNDED_FORMAT,
+                    batch.trashBytesMax()));
+            unbounded = expected.next();
+            bounded = step.next();
+
+            assertThat(step.outcomes()).as("outcomes of %s", batch).isEqualTo(expected.outcomes());
+            assertThat(Views.exposedSeries(bounded)).isEqualTo(Views.exposedSeries(unbounded));
+            assertThat(bounded.withheldCount()).isEqualTo(unbounded.withheldCount());
+            assertThat(bounded.history().trash().bytes())
+                    .isEqualTo(unbounded.history().trash().bytes());
+        }
+        assertThat(Views.dump(Views.restored(bounded))).isEqualTo(Views.dump(bounded));
     }
 
     private static List<String> timesOf(Groups groups) {

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.model.GroupingKey;
 import dev.quorumgate.model.Label;
+import dev.quorumgate.tree.SortedTree;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +20,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Goal: the kinds of groups that a series can live in are found, all of them and at little cost. */
 class LabelNameSetsTest {
+    private static final SortedTree<GroupingKey, Boolean> NO_GROUPS = SortedTree.empty(Comparator.naturalOrder());
+
     static IntStream seeds() {
         return IntStream.range(0, 300);
     }
@@ -31,7 +35,7 @@ class LabelNameSetsTest {
         for (int i = random.nextInt(200); i >= 0; i--) {
             GroupingKey key = key(random, 1 + random.nextInt(9));
             keys.add(key);
-            sets = sets.with(key);
+            sets = sets.with(key, NO_GROUPS);
         }
         GroupingKey own = key(random, 5);
         GroupingKey series = key(random, 1 + random.nextInt(30));
@@ -47,12 +51,33 @@ class LabelNameSetsTest {
                         .toList());
     }
 
+    @Test
+    void knowsTheJobsWhoseKeysDifferInTheirNames() {
+        Random random = new Random(1);
+        LabelNameSets sets = LabelNameSets.EMPTY;
+        SortedTree<GroupingKey, Boolean> keys = NO_GROUPS;
+        for (int i = 0; i < 3000; i++) {
+            String job = "j" + random.nextInt(5);
+            GroupingKey key = random.nextInt(5) == 0
+                    ? TestPushes.key(job)
+                    : TestPushes.key(job, random.nextBoolean() ? "a" : "b", "v" + random.nextInt(2));
+            SortedTree<GroupingKey, Boolean> others = keys.without(key);
+            sets = keys.get(key) == null ? sets.with(key, others) : sets.without(key, others);
+            keys = keys.get(key) == null ? keys.with(key, true) : others;
+
+            Set<List<String>> names = new HashSet<>();
+            keys.filter(each -> each.job().equals(job)).forEachEntry((each, any) -> names.add(each.names()));
+            assertThat(sets.areMixedIn(job)).isEqualTo(names.size() > 1);
+        }
+    }
+
     /** Of 100,000 others it must not be said that they are not contained, one by one, for each series anew. */
     @Test
     void readsOnlyTheMatchingGroups() {
         LabelNameSets sets = LabelNameSets.EMPTY;
         for (int i = 0; i < 5000; i++) {
-            sets = sets.with(TestPushes.key("j", "g" + i, "")).with(TestPushes.key("j", "other", "", "z" + i, ""));
+            sets = sets.with(TestPushes.key("j", "g" + i, ""), NO_GROUPS)
+                    .with(TestPushes.key("j", "other", "", "z" + i, ""), NO_GROUPS);
         }
         List<String> names = TestPushes.key(
                         "j",
@@ -72,7 +97,7 @@ class LabelNameSetsTest {
         LabelNameSets sets = LabelNameSets.EMPTY;
         Map<String, String> all = new TreeMap<>(Map.of("job", "j"));
         for (int i = 0; i < 1000; i++) {
-            sets = sets.with(TestPushes.key("j", "g" + i, ""));
+            sets = sets.with(TestPushes.key("j", "g" + i, ""), NO_GROUPS);
             all.put("g" + i, "");
         }
         WorkBudget effort = new WorkBudget(500);

@@ -124,6 +124,11 @@ final class NaiveGateway implements Command.Cases<String> {
     }
 
     @Override
+    public String resume(Command.Resume resume) {
+        throw new UnsupportedOperationException("these logs are too small for a backlog");
+    }
+
+    @Override
     public String delete(Command.Delete delete) {
         if (groups.remove(delete.key()) != null) {
             return "deleted 1";

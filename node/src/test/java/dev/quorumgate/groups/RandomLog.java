@@ -82,7 +82,8 @@ public final class RandomLog {
                 new Command.DeleteMatching(
                         selector(),
                         random.nextBoolean() ? OptionalLong.empty() : OptionalLong.of(random.nextInt(4)),
-                        random.nextInt(3) > 0 ? Command.DeleteMatching.UNLIMITED_STEPS : random.nextInt(60));
+                        random.nextInt(3) > 0 ? Command.DeleteMatching.UNLIMITED_STEPS : random.nextInt(60),
+                        OptionalLong.empty());
             case 11, 12, 13, 14, 15, 16 ->
                 new Command.PushGroups(Stream.generate(this::consistentPush)
                         .limit(random.nextInt(4))

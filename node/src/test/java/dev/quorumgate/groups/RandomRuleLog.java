@@ -65,7 +65,9 @@ public final class RandomRuleLog {
     private Command action() {
         return switch (random.nextInt(40)) {
             case 0 -> new Command.Wipe();
-            case 1 -> new Command.DeleteMatching(GroupSelector.ALL, OptionalLong.empty(), Selection.STEPS_MAX);
+            case 1 ->
+                new Command.DeleteMatching(
+                        GroupSelector.ALL, OptionalLong.empty(), Selection.STEPS_MAX, OptionalLong.empty());
             case 2, 3, 4 -> new Command.Delete(key());
             case 5, 6, 7, 8, 9 -> new Command.Restore(List.of(key()), true, StoreLimits.UNLIMITED);
             default ->

@@ -77,10 +77,14 @@ class SelectionTest {
         GroupSelector selector = Selectors.of(List.of(SLOW));
         long needed = SLOW.programSize() * 3L;
 
-        Transition refused = groups.apply(
-                new Batch(2, 2, List.of(new Command.DeleteMatching(selector, OptionalLong.empty(), needed - 1))));
-        Transition done = groups.apply(
-                new Batch(2, 2, List.of(new Command.DeleteMatching(selector, OptionalLong.empty(), needed))));
+        Transition refused = groups.apply(new Batch(
+                2,
+                2,
+                List.of(new Command.DeleteMatching(selector, OptionalLong.empty(), needed - 1, OptionalLong.empty()))));
+        Transition done = groups.apply(new Batch(
+                2,
+                2,
+                List.of(new Command.DeleteMatching(selector, OptionalLong.empty(), needed, OptionalLong.empty()))));
 
         assertThat(refused.outcomes()).singleElement().satisfies(outcome -> {
             Outcome.Rejected rejected = (Outcome.Rejected) outcome;

@@ -34,7 +34,8 @@ class TrashTest {
                 new Command.Delete(A),
                 new Command.DeleteGroups(List.of(A, A, key("none"))),
                 new Command.Wipe(),
-                new Command.DeleteMatching(GroupSelector.ALL, OptionalLong.empty(), Selection.STEPS_MAX));
+                new Command.DeleteMatching(
+                        GroupSelector.ALL, OptionalLong.empty(), Selection.STEPS_MAX, OptionalLong.empty()));
     }
 
     @ParameterizedTest
@@ -173,8 +174,9 @@ class TrashTest {
         apply(new Command.Wipe());
         long index = groups.position().appliedIndex();
 
-        Outcome.Restored result = RestoreCommands.run(
-                        keys, PushRules.CHECKED, command -> CompletableFuture.completedFuture(apply(command)))
+        Outcome.Restored result = (Outcome.Restored) CommandSteps.run(
+                        Command.Restore.of(keys, PushRules.CHECKED),
+                        command -> CompletableFuture.completedFuture(apply(command)))
                 .join();
 
         assertThat(result).isEqualTo(new Outcome.Restored(1200, 0, ""));

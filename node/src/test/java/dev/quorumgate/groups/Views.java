@@ -32,6 +32,7 @@ public final class Views {
         groups.history().jobs().forEachEntry((job, pushes) -> lines.add("job " + job + " " + pushes));
         groups.history().trash().byKey().forEachEntry((key, group) -> lines.add(group + " " + group.bytes()));
         lines.add(groups.rules().toString());
+        lines.add(groups.backlog().toString());
         groups.history().keys().byId().forEachEntry((id, use) -> lines.add(use.toString()));
         groups.history().batches().senders().forEachEntry((id, sender) -> lines.add(sender.toString()));
         return lines;
@@ -77,7 +78,8 @@ public final class Views {
         view.history().jobs().forEachEntry(restorer::job);
         view.history().trash().byKey().forEachEntry((key, group) -> restorer.deleted(group));
         restorer.rules(
-                view.rules().document(), view.rules().version(), view.rules().clock());
+                view.rules().document(), view.rules().version(), view.rules().clock(), List.of()); // counted again
+        restorer.backlog(view.backlog());
         view.history().keys().byId().forEachEntry((id, use) -> restorer.key(use));
         view.history().batches().senders().forEachEntry((id, sender) -> restorer.sender(sender));
         return restorer.finish(view.position());

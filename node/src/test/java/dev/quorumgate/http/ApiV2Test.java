@@ -282,8 +282,9 @@ class ApiV2Test extends SharedServer {
         assertThat(done.get("deleted").asInt()).isEqualTo(2);
         assertThat(server.log.latest().byKey().size()).isEqualTo(1);
         assertThat(server.log.commands())
+                .as("a wrong count is refused before the log")
                 .filteredOn(Command.DeleteMatching.class::isInstance)
-                .hasSize(2);
+                .hasSize(1);
     }
 
     /** With values that are long enough, without waiting for any of them. */

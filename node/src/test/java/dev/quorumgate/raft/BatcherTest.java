@@ -106,6 +106,28 @@ class BatcherTest {
     }
 
     @Test
+    void sendsADeferredCommandAgainInANewBatch() throws Exception {
+        List<Sent> underWay = fillThePipe();
+        CompletableFuture<Outcome> light = batcher.append(delete("light"));
+        CompletableFuture<Outcome> heavy = batcher.append(delete("heavy"));
+        underWay.get(0).accept();
+        Sent first = next();
+
+        first.accept(List.of(Outcome.ACCEPTED, Outcome.ACCEPTED, new Outcome.Deferred()));
+        Sent second = next();
+        second.accept(List.of(new Outcome.Deferred()));
+        Sent third = next();
+
+        assertThat(light.get(60, TimeUnit.SECONDS)).isEqualTo(Outcome.ACCEPTED);
+        assertThat(heavy).isNotDone();
+        assertThat(List.of(first, second, third))
+                .extracting(each -> each.proposal().id())
+                .doesNotHaveDuplicates();
+        third.accept();
+        assertThat(heavy.get(60, TimeUnit.SECONDS)).isEqualTo(Outcome.ACCEPTED);
+    }
+
+    @Test
     void batchesCommandsThatArriveMeanwhile() throws Exception {
         List<Sent> underWay = fillThePipe();
         List<CompletableFuture<Outcome>> waiting = new ArrayList<>();

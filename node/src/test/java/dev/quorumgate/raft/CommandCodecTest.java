@@ -23,6 +23,7 @@ import dev.quorumgate.model.GroupingKey;
 import dev.quorumgate.proto.log.Command;
 import dev.quorumgate.proto.log.Family;
 import dev.quorumgate.proto.log.LogEntry;
+import dev.quorumgate.proto.log.Outcomes;
 import dev.quorumgate.proto.log.Push;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -110,10 +111,11 @@ class CommandCodecTest {
         assertThat(formatOf(new dev.quorumgate.groups.Command.DeleteMatching(
                         GroupSelector.ALL,
                         OptionalLong.empty(),
-                        dev.quorumgate.groups.Command.DeleteMatching.UNLIMITED_STEPS)))
+                        dev.quorumgate.groups.Command.DeleteMatching.UNLIMITED_STEPS,
+                        OptionalLong.empty())))
                 .isEqualTo(2);
-        assertThat(formatOf(
-                        new dev.quorumgate.groups.Command.DeleteMatching(GroupSelector.ALL, OptionalLong.empty(), 0)))
+        assertThat(formatOf(new dev.quorumgate.groups.Command.DeleteMatching(
+                        GroupSelector.ALL, OptionalLong.empty(), 0, OptionalLong.of(5))))
                 .isEqualTo(3);
     }
 
@@ -146,6 +148,45 @@ class CommandCodecTest {
                 .isEqualTo(5);
         assertThat(CommandCodec.formatToStamp(new ByteArrayInputStream(CommandCodec.merge(batches)), 6))
                 .isEqualTo(6);
+    }
+
+    @Test
+    void theLeaderBoundsAllEntriesOnceAllVotersCan() {
+        byte[] push = CommandCodec.encode(List.of(CommandCodec.encode(TestPushes.put(TestPushes.key("a")))));
+
+        assertThat(CommandCodec.formatToStamp(new ByteArrayInputStream(push), 7))
+                .isEqualTo(7);
+    }
+
+    @Test
+    void readsTheStepsOfLargeCommands() throws IOException {
+        List<dev.quorumgate.groups.Command> steps = List.of(
+                dev.quorumgate.groups.Command.DeleteMatching.seenIn(
+                        Groups.EMPTY, GroupSelector.ALL, OptionalLong.of(3)),
+                new dev.quorumgate.groups.Command.DeleteGroups(List.of(TestPushes.key("a")), OptionalLong.of(4), true),
+                new dev.quorumgate.groups.Command.Resume(4));
+        byte[] entry =
+                CommandCodec.encode(steps.stream().map(CommandCodec::encode).toList());
+
+        assertThat(CommandCodec.decode(1, ByteBuffer.wrap(entry)).commands()).isEqualTo(steps);
+        assertThat(formatOf(steps.get(1)))
+                .as("an earlier version ignores the new fields")
+                .isEqualTo(5);
+        assertThat(formatOf(steps.get(2))).isEqualTo(7);
+    }
+
+    /** Such a node, for example one without a vote, must not take them for a success. */
+    @Test
+    void anEarlierVersionReadsTheOutcomesOfStepsAsUnknown() throws IOException {
+        List<Outcome> outcomes = List.of(
+                new Outcome.Deferred(),
+                new Outcome.Unfinished(4, 0, Outcome.ACCEPTED),
+                new Outcome.Unfinished(5, 6, new Outcome.Accepted(6, Optional.of(new Hint.NotRestorable(2)))),
+                new Outcome.Unfinished(7, 3, new Outcome.Restored(2, 1, "because")));
+        ByteString encoded = OutcomeCodec.encode(outcomes);
+
+        assertThat(OutcomeCodec.decode(encoded)).isEqualTo(outcomes);
+        assertThat(Outcomes.parseFrom(encoded).getOutcomesList()).allMatch(each -> each.getForgotten());
     }
 
     @Test
@@ -204,7 +245,7 @@ class CommandCodecTest {
         byte[] entry = LogEntry.newBuilder().setFormatVersion(99).build().toByteArray();
 
         assertThatThrownBy(() -> CommandCodec.decode(4711, ByteBuffer.wrap(entry)))
-                .hasMessage("log entry 4711 has format 99, this node reads up to 6; upgrade it, its data is intact");
+                .hasMessage("log entry 4711 has format 99, this node reads up to 7; upgrade it, its data is intact");
     }
 
     @Test

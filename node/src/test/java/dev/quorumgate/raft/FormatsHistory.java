@@ -196,7 +196,8 @@ final class FormatsHistory {
 
     private static Command delete(OptionalLong expected, long stepsMax, LabelMatcher... matchers)
             throws InvalidSelectorException {
-        return new Command.DeleteMatching(GroupSelector.of(List.of(matchers)), expected, stepsMax);
+        return new Command.DeleteMatching(
+                GroupSelector.of(List.of(matchers)), expected, stepsMax, OptionalLong.empty());
     }
 
     private static LabelMatcher matcher(String name, LabelMatcher.Operator operator, String value)

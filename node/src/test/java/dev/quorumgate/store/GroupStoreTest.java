@@ -190,7 +190,7 @@ class GroupStoreTest {
             assertThatThrownBy(store::load)
                     .isInstanceOf(NewerFormatException.class)
                     .hasMessage("the store in '" + folder.resolve("checkpoint")
-                            + "' has format 99, this program reads up to 3; upgrade it, the data is intact");
+                            + "' has format 99, this program reads up to 4; upgrade it, the data is intact");
         }
     }
 

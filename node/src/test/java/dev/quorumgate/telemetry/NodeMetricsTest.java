@@ -68,7 +68,16 @@ class NodeMetricsTest {
         Configuration configuration = new Configuration(1, members.subList(0, voters), members.subList(voters, 4));
         RaftStatus status = new RaftStatus(role, Optional.of("n1"), 1, 7, 7, -1, configuration);
         ReplicationFigures figures = new ReplicationFigures(
-                1, List.of(followers), 0, Duration.ZERO, 0, Duration.ZERO, Duration.ZERO, OptionalLong.empty(), 0);
+                1,
+                List.of(followers),
+                0,
+                Duration.ZERO,
+                Duration.ofMillis(70),
+                0,
+                Duration.ZERO,
+                Duration.ZERO,
+                OptionalLong.empty(),
+                0);
         NodeMetrics metrics = new NodeMetrics(new BuildInfo("test"), Optional.empty());
         metrics.showReplication(() -> Optional.of(status), () -> Optional.of(figures));
         return only(metrics, TOLERANCE).map(metric -> metric.getGauge().getValue());

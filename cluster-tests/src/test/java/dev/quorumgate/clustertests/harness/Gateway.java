@@ -78,6 +78,11 @@ public final class Gateway {
         return send(request(path).method(method, publisher));
     }
 
+    /** Sends a request without a body, and does not wait for the answer. */
+    public CompletableFuture<Answer> sendAsync(String method, String path) {
+        return sendAsync(request(path).method(method, BodyPublishers.noBody()));
+    }
+
     public Answer get(String path) throws IOException, InterruptedException {
         return send(request(path));
     }

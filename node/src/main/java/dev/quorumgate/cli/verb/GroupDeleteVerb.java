@@ -8,6 +8,7 @@ import dev.quorumgate.cli.output.Cell;
 import dev.quorumgate.cli.output.Report;
 import dev.quorumgate.proto.admin.DeleteGroupsReply;
 import dev.quorumgate.proto.admin.DeleteGroupsRequest;
+import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -36,6 +37,11 @@ public final class GroupDeleteVerb extends OnlineVerb {
 
     @Option(names = "--yes", description = "Delete the groups, however many match.")
     private boolean isSure;
+
+    @Override
+    protected Duration patience() {
+        return isDryRun ? timeout() : timeout().plus(STEPS);
+    }
 
     @Override
     protected ExitCode run(Endpoints endpoints) {

@@ -49,6 +49,11 @@ public final class GroupRestoreVerb extends OnlineVerb {
     private boolean isDryRun;
 
     @Override
+    protected Duration patience() {
+        return isDryRun ? timeout() : timeout().plus(STEPS);
+    }
+
+    @Override
     protected ExitCode run(Endpoints endpoints) {
         TrashFilter.Builder filter = TrashFilter.newBuilder().setSearch(selector);
         deletion.ifPresent(filter::setDeletion);

@@ -18,9 +18,6 @@ import picocli.CommandLine.Parameters;
 
 /** A command that sends a rules file to the cluster, and shows its effects. */
 abstract class RulesFileVerb extends OnlineVerb {
-    /** The node tries the rules on all groups. */
-    private static final Duration MATCHING = Duration.ofSeconds(30);
-
     @Parameters(paramLabel = "FILE", description = "The rules in YAML, or - for standard input. See docs/rules.md.")
     private String file = "";
 
@@ -33,7 +30,7 @@ abstract class RulesFileVerb extends OnlineVerb {
 
     @Override
     protected final Duration patience() {
-        return timeout().plus(MATCHING);
+        return timeout().plus(STEPS);
     }
 
     final String file() {

@@ -7,6 +7,7 @@ import dev.quorumgate.cli.output.Cell;
 import dev.quorumgate.cli.output.Report;
 import dev.quorumgate.proto.admin.WipeReply;
 import dev.quorumgate.proto.admin.WipeRequest;
+import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -18,6 +19,11 @@ public final class WipeVerb extends OnlineVerb {
 
     @Option(names = "--dry-run", description = "Show what would be deleted.")
     private boolean isDryRun;
+
+    @Override
+    protected Duration patience() {
+        return isDryRun ? timeout() : timeout().plus(STEPS);
+    }
 
     @Override
     protected ExitCode run(Endpoints endpoints) {

@@ -7,6 +7,7 @@ import dev.quorumgate.concurrent.PauseWatch;
 import dev.quorumgate.groups.AbandonedException;
 import dev.quorumgate.groups.Command;
 import dev.quorumgate.groups.CommandLog;
+import dev.quorumgate.groups.CommandSteps;
 import dev.quorumgate.groups.Hint;
 import dev.quorumgate.groups.NotAppendedException;
 import dev.quorumgate.groups.Outcome;
@@ -19,6 +20,9 @@ import dev.quorumgate.http.server.RequestException;
 import dev.quorumgate.model.GroupingKey;
 import java.time.Duration;
 import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -43,17 +47,20 @@ public record CommandAppender(CommandLog log, PauseWatch pauses, Duration held) 
     /** The end of a connection that is on its way behind the request arrives within this time. */
     private static final long END_ARRIVES_MILLIS = 100;
 
-    /** Appends a command. The future completes on an HTTP thread, and fails with {@link RequestException}. */
+    /** Carries out a command with all its steps. The future completes on an HTTP thread, and fails with {@link RequestException}. */
     public CompletableFuture<Outcome> append(Exchange exchange, Command command) {
-        Command.Request request = new Command.Request(command, exchange.userNames(), IdempotencyKeyHeader.of(exchange));
-        return AuditLog.watch(exchange.actor(), command, appended(exchange, request), exchange.pool())
+        List<String> userNames = exchange.userNames();
+        Optional<UUID> key = IdempotencyKeyHeader.of(exchange);
+        CompletableFuture<Outcome> result = CommandSteps.run(
+                command,
+                first -> appended(exchange, new Command.Request(first, userNames, key)),
+                later -> log.append(new Command.Request(later, userNames, key)));
+        return AuditLog.watch(exchange.actor(), command, result, exchange.pool())
                 // The thread that completes the outcome serves all commands, and must be free for the next batch.
                 .handleAsync(
                         (outcome, failure) -> {
                             if (failure != null) {
-                                throw refusal(
-                                        Futures.cause(failure),
-                                        request.idempotencyKey().isPresent());
+                                throw refusal(Futures.cause(failure), key.isPresent());
                             }
                             if (outcome instanceof Outcome.Rejected rejected
                                     && rejected.cause() == Outcome.Cause.DENIED) {

@@ -27,7 +27,6 @@ import dev.quorumgate.http.server.QueryParameters;
 import dev.quorumgate.http.server.RequestException;
 import dev.quorumgate.http.server.RequestPath;
 import dev.quorumgate.model.GroupingKey;
-import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -105,7 +104,7 @@ public final class GroupRoutesV2 {
         return deleted(exchange, log.delete(exchange, GroupingKeyPath.parse(pushPath(path), names)));
     }
 
-    CompletableFuture<Void> deleteMatching(Exchange exchange, RequestPath path) throws IOException {
+    CompletableFuture<Void> deleteMatching(Exchange exchange, RequestPath path) {
         Parameters parameters =
                 QueryParameters.of(exchange, SelectorParser.PARAMETER, Search.PARAMETER, DRY_RUN, EXPECTED_COUNT, ALL);
         Search search;
@@ -146,11 +145,12 @@ public final class GroupRoutesV2 {
         return search.isEmpty() ? matchers : search;
     }
 
-    private CompletableFuture<Outcome> deleteSelected(Exchange exchange, Search search, OptionalLong expected)
-            throws IOException {
-        // Fails here if matching takes too long, before it takes the time of every node.
-        reads.look(exchange, (groups, out) -> found(groups, search, OptionalLong.empty()));
-        return log.append(exchange, new Command.DeleteMatching(search.selector(), expected, Selection.STEPS_MAX));
+    private CompletableFuture<Outcome> deleteSelected(Exchange exchange, Search search, OptionalLong expected) {
+        return reads.find(exchange, "delete", groups -> {
+                    found(groups, search, expected);
+                    return Command.DeleteMatching.seenIn(groups, search.selector(), expected);
+                })
+                .thenCompose(command -> log.append(exchange, command));
     }
 
     /** The log gets the keys, so that the meaning of words does not become a part of its format. */
@@ -196,7 +196,9 @@ public final class GroupRoutesV2 {
 
     private static List<Group> found(Groups groups, Search search, OptionalLong expected) {
         try {
-            List<Group> found = search.groups(groups);
+            List<Group> found = search.words().isEmpty()
+                    ? Selection.forCommand(search.selector()).from(groups.byKey())
+                    : search.groups(groups);
             if (expected.orElse(found.size()) != found.size()) {
                 throw unexpected(found.size());
             }

@@ -71,11 +71,6 @@ public final class LinearizableReads {
         }
     }
 
-    /** Uses the whole view of this node, which may be behind, on the thread of the caller. */
-    void look(Exchange exchange, Use use) throws IOException {
-        withSlot(exchange, reader.latest(), use);
-    }
-
     /** Returns the rights of the client by the view of this node. */
     Permissions permissions(Exchange exchange) {
         return AccessControl.permissions(exchange, reader.latest());

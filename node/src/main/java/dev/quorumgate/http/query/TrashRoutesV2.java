@@ -5,10 +5,10 @@ import dev.quorumgate.api.Parameters;
 import dev.quorumgate.api.Search;
 import dev.quorumgate.api.TrashQuery;
 import dev.quorumgate.api.TrashV2;
+import dev.quorumgate.groups.Command;
 import dev.quorumgate.groups.Groups;
 import dev.quorumgate.groups.Outcome;
 import dev.quorumgate.groups.PushRules;
-import dev.quorumgate.groups.RestoreCommands;
 import dev.quorumgate.groups.TooMuchToMatchException;
 import dev.quorumgate.http.push.CommandAppender;
 import dev.quorumgate.http.server.Answer;
@@ -50,9 +50,8 @@ public final class TrashRoutesV2 {
     CompletableFuture<Void> restore(Exchange exchange, RequestPath path) {
         TrashQuery query = restoreQuery(exchange);
         return reads.find(exchange, "restore", groups -> find(groups, query))
-                .thenCompose(
-                        found -> RestoreCommands.run(found.groups(), rules, command -> log.append(exchange, command))
-                                .thenAccept(result -> answer(exchange, result, found.pushedAgain())));
+                .thenCompose(found -> log.append(exchange, Command.Restore.of(found.groups(), rules))
+                        .thenAccept(result -> answer(exchange, (Outcome.Restored) result, found.pushedAgain())));
     }
 
     private static TrashQuery restoreQuery(Exchange exchange) {

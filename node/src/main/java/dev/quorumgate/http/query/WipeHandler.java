@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Deletes all groups, as one log entry. No scrape that begins after the response shows any of them. The Pushgateway queues one deletion for each
- * group, and applies pushes in between.
+ * Deletes all groups. No scrape that begins after the response shows any of them, unless it was pushed again. The Pushgateway answers before it
+ * has deleted them.
  */
 public final class WipeHandler implements Route {
 

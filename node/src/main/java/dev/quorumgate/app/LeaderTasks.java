@@ -1,0 +1,51 @@
+package dev.quorumgate.app;
+
+import dev.quorumgate.audit.Actor;
+import dev.quorumgate.audit.AuditLog;
+import dev.quorumgate.cluster.RaftStatus;
+import dev.quorumgate.concurrent.OwnerThread;
+import dev.quorumgate.groups.BacklogWatch;
+import dev.quorumgate.groups.Command;
+import dev.quorumgate.groups.CommandLog;
+import dev.quorumgate.groups.CommandSteps;
+import dev.quorumgate.groups.Outcome;
+import dev.quorumgate.raft.RaftNode;
+import dev.quorumgate.rules.Expirer;
+import dev.quorumgate.telemetry.RuleMetrics;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ForkJoinPool;
+import java.util.function.Function;
+
+/** Starts the threads that propose commands while this node leads. */
+final class LeaderTasks {
+    private LeaderTasks() {}
+
+    /** Runs the {@link Expirer}, and logs and counts the results of its steps. */
+    static OwnerThread startExpiry(RaftNode node, CommandLog log, RuleMetrics metrics) {
+        Actor leader = new Actor("(leader)", node.id().name());
+        Function<Command, CompletableFuture<Outcome>> appendStep =
+                step -> AuditLog.watch(leader, step, log.append(step), ForkJoinPool.commonPool())
+                        .whenComplete((outcome, failure) -> {
+                            if (outcome != null && outcome.soFar() instanceof Outcome.Accepted accepted) {
+                                metrics.countExpired(accepted.deletedGroups());
+                            }
+                        });
+        Expirer expirer = new Expirer(
+                node::latest, command -> CommandSteps.run(command, appendStep), () -> leads(node), System::nanoTime);
+        OwnerThread thread = new OwnerThread("expiry");
+        thread.every(Expirer.PAUSE_MILLIS, expirer::run);
+        return thread;
+    }
+
+    static OwnerThread startBacklogWatch(RaftNode node, CommandLog log) {
+        OwnerThread thread = new OwnerThread("backlog");
+        thread.every(BacklogWatch.PAUSE_MILLIS, new BacklogWatch(node::latest, log::append, () -> leads(node))::run);
+        return thread;
+    }
+
+    private static boolean leads(RaftNode node) {
+        return node.status()
+                .filter(status -> status.role() == RaftStatus.Role.LEADER)
+                .isPresent();
+    }
+}
