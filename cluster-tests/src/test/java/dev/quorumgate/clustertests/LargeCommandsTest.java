@@ -3,6 +3,7 @@ package dev.quorumgate.clustertests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import dev.quorumgate.clustertests.harness.Answer;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
@@ -40,7 +41,11 @@ class LargeCommandsTest {
         leader.kill();
         assertThat(deletion).isNotDone();
 
-        assertThat(deletion.get().text()).contains("\"deleted\":" + (GROUPS - 1));
+        JsonObject answer = JsonParser.parseString(deletion.get().text()).getAsJsonObject();
+        assertThat(answer.get("deleted").getAsInt()).isEqualTo(GROUPS - 1);
+        // The trash of these small nodes holds the groups of several steps, but not of all.
+        int restorable = GROUPS - 1 - answer.get("not_restorable").getAsInt();
+        assertThat(restorable).isGreaterThan(GROUPS / 4);
         assertThat(cluster.awaitEqualStates().text()).contains("spared{").doesNotContain("metric_0");
         JsonObject listed = cluster.cli()
                 .require("group", "restore", "--dry-run", "-o", "json")
@@ -52,7 +57,7 @@ class LargeCommandsTest {
                 .get("id")
                 .getAsString();
         assertThat(cluster.cli().require("group", "restore", "--deletion=" + id).out())
-                .containsPattern("restored +" + (GROUPS - 1));
+                .containsPattern("restored +" + restorable + "\n");
         leader.start();
         cluster.awaitAllReady();
         cluster.awaitEqualStates();
@@ -96,7 +101,7 @@ class LargeCommandsTest {
         assertThat(node.gateway().push(ManyGroups.path("new", GROUPS), "").status())
                 .isEqualTo(200);
         cluster.awaitEqualStates();
-        double longest = node.gateway().nodeMetrics().value("quorumgate_raft_longest_apply_seconds");
+        double longest = metricOf(node, "quorumgate_raft_longest_apply_seconds");
         assertThat(longest).isPositive();
         run.note("the longest entry took %.3f s".formatted(longest));
     }
@@ -113,6 +118,10 @@ class LargeCommandsTest {
     }
 
     private static double groupsOf(ClusterNode node) throws IOException, InterruptedException {
-        return node.gateway().nodeMetrics().value("quorumgate_store_groups");
+        return metricOf(node, "quorumgate_store_groups");
+    }
+
+    private static double metricOf(ClusterNode node, String name) throws IOException, InterruptedException {
+        return node.gateway().nodeMetrics().value(name + "{instance=\"" + node.name() + "\"}");
     }
 }
