@@ -5,7 +5,6 @@ import dev.quorumgate.audit.AuditLog;
 import dev.quorumgate.exposition.NameRules;
 import dev.quorumgate.groups.Command;
 import dev.quorumgate.groups.CommandLog;
-import dev.quorumgate.groups.CommandSteps;
 import dev.quorumgate.groups.GroupsReader;
 import dev.quorumgate.groups.Outcome;
 import dev.quorumgate.groups.PushRules;
@@ -30,6 +29,6 @@ public record GroupAccess(
         Predicate<String> canLogIn) {
     /** Carries out a command with all its steps, and writes it to the audit log. */
     CompletableFuture<Outcome> append(Actor operator, Command command) {
-        return AuditLog.watch(operator, command, CommandSteps.run(command, log::append), ForkJoinPool.commonPool());
+        return AuditLog.run(operator, command, log::append, log::append, ForkJoinPool.commonPool());
     }
 }

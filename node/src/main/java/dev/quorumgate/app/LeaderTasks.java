@@ -7,7 +7,6 @@ import dev.quorumgate.concurrent.OwnerThread;
 import dev.quorumgate.groups.BacklogWatch;
 import dev.quorumgate.groups.Command;
 import dev.quorumgate.groups.CommandLog;
-import dev.quorumgate.groups.CommandSteps;
 import dev.quorumgate.groups.Outcome;
 import dev.quorumgate.raft.RaftNode;
 import dev.quorumgate.rules.Expirer;
@@ -24,14 +23,16 @@ final class LeaderTasks {
     static OwnerThread startExpiry(RaftNode node, CommandLog log, RuleMetrics metrics) {
         Actor leader = new Actor("(leader)", node.id().name());
         Function<Command, CompletableFuture<Outcome>> appendStep =
-                step -> AuditLog.watch(leader, step, log.append(step), ForkJoinPool.commonPool())
-                        .whenComplete((outcome, failure) -> {
-                            if (outcome != null && outcome.soFar() instanceof Outcome.Accepted accepted) {
-                                metrics.countExpired(accepted.deletedGroups());
-                            }
-                        });
+                step -> log.append(step).whenComplete((outcome, failure) -> {
+                    if (outcome != null && outcome.soFar() instanceof Outcome.Accepted accepted) {
+                        metrics.countExpired(accepted.deletedGroups());
+                    }
+                });
         Expirer expirer = new Expirer(
-                node::latest, command -> CommandSteps.run(command, appendStep), () -> leads(node), System::nanoTime);
+                node::latest,
+                command -> AuditLog.run(leader, command, appendStep, appendStep, ForkJoinPool.commonPool()),
+                () -> leads(node),
+                System::nanoTime);
         OwnerThread thread = new OwnerThread("expiry");
         thread.every(Expirer.PAUSE_MILLIS, expirer::run);
         return thread;

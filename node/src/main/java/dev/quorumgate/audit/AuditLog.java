@@ -2,16 +2,20 @@ package dev.quorumgate.audit;
 
 import dev.quorumgate.concurrent.Futures;
 import dev.quorumgate.groups.Command;
+import dev.quorumgate.groups.CommandSteps;
 import dev.quorumgate.groups.Outcome;
 import dev.quorumgate.groups.OutcomeUnknownException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /** Writes one line for each action, on the node that carries it out. {@code docs/security.md} lists the fields. */
 public final class AuditLog {
+    private static final String BEGUN = "begun";
     public static final String DONE = "done";
     public static final String DENIED = "denied";
     public static final String UNKNOWN = "unknown";
@@ -36,11 +40,40 @@ public final class AuditLog {
     }
 
     /**
-     * Returns the outcome of a command after it was logged. Pushes are not logged.
+     * Carries out a command like {@link CommandSteps#run}, and returns its outcome after it was logged. Pushes are not logged. Each step may be the
+     * last one that this node sees. So each part of a command with keys gets a line, and so does the beginning of any other command in steps.
      *
      * @param writer runs the logger, which may block
      */
-    public static CompletableFuture<Outcome> watch(
+    public static CompletableFuture<Outcome> run(
+            Actor actor,
+            Command command,
+            Function<Command, CompletableFuture<Outcome>> appendFirst,
+            Function<Command, CompletableFuture<Outcome>> appendLater,
+            Executor writer) {
+        if (command instanceof Command.ForKeys) {
+            return CommandSteps.run(
+                    command,
+                    part -> watch(actor, part, appendFirst.apply(part), writer),
+                    part -> watch(actor, part, appendLater.apply(part), writer));
+        }
+        Optional<Action> action = command.match(CommandActions.INSTANCE);
+        if (action.isEmpty()) {
+            return appendFirst.apply(command);
+        }
+        Function<Command, CompletableFuture<Outcome>> begin = first -> appendFirst
+                .apply(first)
+                .whenCompleteAsync(
+                        (outcome, failure) -> {
+                            if (outcome instanceof Outcome.Unfinished) {
+                                write(actor, action.get(), BEGUN, 0);
+                            }
+                        },
+                        writer);
+        return watch(actor, command, CommandSteps.run(command, begin, appendLater), writer);
+    }
+
+    private static CompletableFuture<Outcome> watch(
             Actor actor, Command command, CompletableFuture<Outcome> outcome, Executor writer) {
         return command.match(CommandActions.INSTANCE)
                 .map(action -> outcome.whenCompleteAsync(

@@ -133,11 +133,12 @@ final class CandidateLookUp {
         return !series.nextLabel();
     }
 
-    /** Finds the sets for new label names. Returns false if that would more than double the work so far; the next attempt may then do more. */
+    /** Finds the sets for new label names. Returns false if that is too much work for one attempt; the next one may then do more. */
     private boolean findSets() {
         hasPrevious = false;
         List<String> names = decodedLabels().stream().map(Label::name).toList();
-        WorkBudget trial = new WorkBudget(FIRST_TRIAL_STEPS + work / EntryWork.STEP_BYTES);
+        WorkBudget trial =
+                new WorkBudget(FIRST_TRIAL_STEPS + groups.containedSets().stepsOfFailedTrials());
         sets = groups.containedSets().of(names, ownNames, trial);
         work += trial.spent() * EntryWork.STEP_BYTES;
         candidateOfSet = new Candidate[sets.size()];

@@ -32,12 +32,6 @@ public final class CommandSteps {
         this.soFar = command instanceof Command.Restore ? Outcome.Restored.NOTHING : Outcome.ACCEPTED;
     }
 
-    /** Like {@link #run(Command, Function, Function)}, with one way to append all steps. */
-    public static CompletableFuture<Outcome> run(
-            Command command, Function<Command, CompletableFuture<Outcome>> append) {
-        return run(command, append, append);
-    }
-
     /**
      * Returns the outcome of the whole command, or an exception of {@link CommandLog#append}.
      *
@@ -48,8 +42,8 @@ public final class CommandSteps {
             Command command,
             Function<Command, CompletableFuture<Outcome>> appendFirst,
             Function<Command, CompletableFuture<Outcome>> appendLater) {
-        if (command instanceof Command.Push || command instanceof Command.PushGroups) {
-            return appendFirst.apply(command);
+        if (command instanceof Command.Restore restore && restore.keys().isEmpty()) {
+            return CompletableFuture.completedFuture(Outcome.Restored.NOTHING);
         }
         CommandSteps steps = new CommandSteps(command, appendLater);
         return appendFirst.apply(steps.nextPart()).thenCompose(steps::continueAfter);
@@ -78,6 +72,12 @@ public final class CommandSteps {
             if (keysDone == keys.size()) {
                 return CompletableFuture.completedFuture(soFar);
             }
+        } else if (outcome instanceof Outcome.Rejected rejected && keysDone > 0) {
+            return CompletableFuture.completedFuture(new Outcome.Rejected(
+                    rejected.cause(),
+                    rejected.reason() + "; before that, it was carried out for " + keysDone + " of " + keys.size()
+                            + " groups",
+                    rejected.position()));
         } else {
             return CompletableFuture.completedFuture(outcome);
         }

@@ -14,6 +14,8 @@ final class ContainedSets {
     private LabelNameSets sets = LabelNameSets.EMPTY;
     private List<String> except = List.of();
 
+    private long stepsOfFailedTrials;
+
     ContainedSets(Supplier<LabelNameSets> current) {
         this.current = current;
     }
@@ -26,10 +28,17 @@ final class ContainedSets {
             return known;
         }
         List<LabelNameSets.Contained> found = sets.containedIn(names, except, trial);
-        if (!trial.isExceeded()) {
+        if (trial.isExceeded()) {
+            stepsOfFailedTrials += trial.spent();
+        } else {
             byNames.put(names, found);
         }
         return found;
+    }
+
+    /** Returns the work that has given no result. A trial with at least this limit doubles it, so few trials fail. */
+    long stepsOfFailedTrials() {
+        return stepsOfFailedTrials;
     }
 
     /** Forgets the results unless they are for the current sets and for a group with these label names. */
@@ -38,6 +47,7 @@ final class ContainedSets {
             sets = current.get();
             except = ownNames;
             byNames.clear();
+            stepsOfFailedTrials = 0;
         }
     }
 }

@@ -18,7 +18,8 @@ final class DuplicateSeries extends DuplicateSearch {
     /** The look-up begins with this much work for each byte of the family. That is enough for usual labels, which thus need no scan. */
     private static final long HEAD_START_PER_BYTE = 3;
 
-    private static final long HEAD_START_STEPS = 200;
+    /** Up to this number of comparisons, the scan costs less than a single look-up. */
+    private static final long ONLY_SCANNED_MAX = 4;
 
     private final GroupsDelta groups;
     private final EntryWork work;
@@ -62,6 +63,7 @@ final class DuplicateSeries extends DuplicateSearch {
         private final GroupFamily held;
         private final boolean isLimited;
         private final long headStart;
+        private final boolean isOnlyScanned;
         private final CandidateLookUp lookUp;
         private final List<GroupingKey> scannedRivals = new ArrayList<>();
         private long scanWork;
@@ -71,7 +73,8 @@ final class DuplicateSeries extends DuplicateSearch {
             this.key = key;
             this.held = held;
             this.isLimited = isLimited;
-            this.headStart = HEAD_START_STEPS * EntryWork.STEP_BYTES + HEAD_START_PER_BYTE * held.metrics().length;
+            this.headStart = HEAD_START_PER_BYTE * held.metrics().length;
+            this.isOnlyScanned = (long) holders.size() * held.metricCount() <= ONLY_SCANNED_MAX;
             this.lookUp = new CandidateLookUp(groups, holders, key, held);
         }
 
@@ -88,7 +91,7 @@ final class DuplicateSeries extends DuplicateSearch {
             if (other.equals(key)) {
                 return true;
             }
-            while (!lookUp.isComplete() && lookUp.work() <= headStart + scanWork) {
+            while (!isOnlyScanned && !lookUp.isComplete() && lookUp.work() <= headStart + scanWork) {
                 long before = lookUp.work();
                 lookUp.advance();
                 spend(lookUp.work() - before, isLimited && lookUp.work() > headStart);

@@ -1,5 +1,7 @@
 package dev.quorumgate.groups;
 
+import dev.quorumgate.model.MetricFamily;
+
 /**
  * Counts the work of one log entry, and limits it. A step takes up to a tenth of a microsecond. The count decides which commands are applied, so
  * it belongs to the format of the log. Entries before {@link Batch#BOUNDED_FORMAT} are only counted. For one thread.
@@ -15,6 +17,9 @@ final class EntryWork {
 
     /** The most that a command may use in addition, because it is large itself. */
     private static final long ALLOWED_STEPS_MAX = 800_000;
+
+    private static final long ALLOWED_FAMILY_STEPS = 30;
+    private static final long BYTES_PER_ALLOWED_STEP = 16;
 
     private static final long LIGHT_COMMAND_STEPS = 5_000;
     private static final long LIGHT_COMMANDS_STEPS = 150_000;
@@ -81,8 +86,13 @@ final class EntryWork {
         return isBounded && spent >= steps * STEP_BYTES;
     }
 
-    /** Raises the limit of the command, for work that is in proportion to its own size. */
-    void allow(long steps) {
+    /**
+     * Raises the limit of the command for a family that it brings, so that the limit on its size usually remains the one that matters.
+     *
+     * @param isAdded whether the family is added to a total, for which each value is decoded
+     */
+    void allowFor(MetricFamily family, boolean isAdded) {
+        long steps = ALLOWED_FAMILY_STEPS + family.metrics().length / (isAdded ? 1 : BYTES_PER_ALLOWED_STEP);
         if (isBounded && !isLight) {
             limit = Math.min(limit + steps * STEP_BYTES, (COMMAND_STEPS + ALLOWED_STEPS_MAX) * STEP_BYTES);
         }

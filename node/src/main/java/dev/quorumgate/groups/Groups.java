@@ -8,6 +8,7 @@ import dev.quorumgate.tree.SortedTree;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * All groups as of one log entry: the view. It is immutable and shares structure with the views before and after it. Readers may
@@ -202,7 +203,13 @@ public final class Groups {
 
     /** Returns the effect that a command would have now. This view does not change. */
     public Transition tried(Command command) {
-        return apply(new Batch(position.appliedIndex + 1, position.timeNanos, List.of(command)));
+        // Its work is bounded if that of real entries is.
+        return apply(new Batch(
+                position.appliedIndex + 1,
+                position.timeNanos,
+                List.of(command),
+                Batch.HISTORY_FORMAT,
+                OptionalLong.of(Long.MAX_VALUE)));
     }
 
     /** Returns the same groups at a later index, for log entries that only concern Raft. */

@@ -111,6 +111,19 @@ final class GroupsDelta {
         rules = next;
     }
 
+    /** Returns why a key is too long for the patterns of the rules, or of those that are being counted. */
+    Optional<String> tooLong(GroupingKey key) {
+        return rules.document()
+                .tooLong(key)
+                .or(() -> backlog.rules().flatMap(next -> next.document().tooLong(key)));
+    }
+
+    /** Returns the number of pushed series of a group, which needs a look at each family. */
+    long seriesOf(Group group) {
+        work.spendExcused(1 + group.families().size() / 2, 0);
+        return group.families().seriesCount();
+    }
+
     void advanceExpiryClock(long nanos) {
         rules = rules.later(nanos);
     }
@@ -198,7 +211,9 @@ final class GroupsDelta {
     void write(Group group, List<GroupFamily> written, List<String> removed, long sequence) {
         GroupingKey key = group.key();
         long seriesBefore = seriesCount + (group(key) == null ? TimeFamilies.EACH : 0);
-        work.spendExcused(FAMILY_STEPS * written.size(), group.families().workToUnpack());
+        work.spendExcused(
+                FAMILY_STEPS * (written.size() + removed.size()),
+                group.families().workToUnpack());
         @Nullable GroupFamily[] old = new GroupFamily[written.size()];
         List<GroupFamily> next = new ArrayList<>(written.size());
         for (int i = 0; i < old.length; i++) {
@@ -287,13 +302,13 @@ final class GroupsDelta {
     }
 
     private void removeFamilies(Group group) {
-        work.spendExcused(0, group.families().workToUnpack());
+        work.spendExcused(
+                FAMILY_STEPS * group.families().size(), group.families().workToUnpack());
         group.families().all().forEach(held -> removeFamily(group.key(), held));
         countForLimits(group.key(), 0, -group.families().seriesCount());
     }
 
     private void removeFamily(GroupingKey key, GroupFamily old) {
-        work.spendExcused(FAMILY_STEPS, 0);
         account(key, old, null);
         names.remove(key, old);
     }

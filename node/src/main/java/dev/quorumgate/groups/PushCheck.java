@@ -43,12 +43,8 @@ final class PushCheck {
         if (excess != null) {
             return new Refusal(Outcome.Cause.LIMIT, excess);
         }
-        Refusal byRule = delta.rules()
-                .excess(
-                        before.rules(),
-                        () -> Objects.requireNonNull(delta.group(key))
-                                .families()
-                                .seriesCount());
+        Refusal byRule =
+                delta.rules().excess(before.rules(), () -> delta.seriesOf(Objects.requireNonNull(delta.group(key))));
         return byRule == null && checksConsistency ? conflicts(key) : byRule;
     }
 

@@ -18,9 +18,6 @@ final class PushExecutor {
                     + " use a new key for each push, and the same key and body for its retries",
             0);
 
-    private static final long ALLOWED_FAMILY_STEPS = 30;
-    private static final long BYTES_PER_ALLOWED_STEP = 16;
-
     private final GroupsDelta delta;
     private final HistoryDelta history;
     private final long timeNanos;
@@ -80,16 +77,16 @@ final class PushExecutor {
     }
 
     private @Nullable Refusal store(Command.Push push, boolean isFurther, long sequence) {
-        Optional<String> tooLong = delta.rules().document().tooLong(push.key());
+        Optional<String> tooLong = delta.tooLong(push.key());
         if (tooLong.isPresent()) {
             return new Refusal(Outcome.Cause.TOO_LARGE, tooLong.get());
         }
         try {
-            delta.work().allow(allowedSteps(push));
+            Optional<Aggregation> aggregation = aggregationOf(push);
+            push.families().forEach(family -> delta.work().allowFor(family, aggregation.isPresent()));
             if (isFurther) {
                 delta.work().beginFurtherGroup();
             }
-            Optional<Aggregation> aggregation = aggregationOf(push);
             return new PushTransaction(
                             delta,
                             aggregation.isPresent() ? totals(push, aggregation.get()) : push,
@@ -103,15 +100,6 @@ final class PushExecutor {
         } catch (EntryWork.ExceededException e) {
             return Refusal.because(e, delta.work());
         }
-    }
-
-    /** A large request may take longer, so that the limit on its size usually remains the one that matters. */
-    private static long allowedSteps(Command.Push push) {
-        long steps = 0;
-        for (MetricFamily family : push.families()) {
-            steps += ALLOWED_FAMILY_STEPS + family.metrics().length / BYTES_PER_ALLOWED_STEP;
-        }
-        return steps;
     }
 
     /** An import has totals already, and may be repeated. */
@@ -158,7 +146,7 @@ final class PushExecutor {
         }
         Rules rules = delta.rules().document();
         if (!command.limits().equals(StoreLimits.UNLIMITED)
-                || rules.tooLong(command.key()).isPresent()
+                || delta.tooLong(command.key()).isPresent()
                 || rules.limits(command.key(), delta.matching())) {
             return;
         }

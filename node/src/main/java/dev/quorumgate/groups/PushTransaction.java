@@ -75,8 +75,11 @@ final class PushTransaction {
                 GroupFamilies.none(),
                 delta.rules().renewal(),
                 old.isExpired());
+        delta.work().spendExcused(old.families().size(), 0);
+        List<GroupFamily> families = old.families().all();
+        families.forEach(held -> delta.work().allowFor(held.family(), false));
         return new PushCheck(delta, command.checked(), command.limits())
-                .change(old.key(), () -> delta.write(restored, old.families().all(), List.of(), sequence));
+                .change(old.key(), () -> delta.write(restored, families, List.of(), sequence));
     }
 
     private void replaceGroup(@Nullable Group old) {
@@ -88,6 +91,7 @@ final class PushTransaction {
         // It is normal that several sources add to one group (POST).
         RecentPushers sourcesNow = push.scope() == Command.Scope.GROUP ? sources.with(push.source()) : sources;
         GroupFamilies families = old == null ? GroupFamilies.none() : old.families();
+        delta.work().spendExcused(push.scope() == Command.Scope.GROUP ? families.size() / 2 : 0, 0);
         List<GroupFamily> written = new ArrayList<>(push.families().size());
         for (MetricFamily family : push.families()) {
             if (family.metricCount() > 0) {

@@ -5,8 +5,8 @@ record Refusal(Outcome.Cause cause, String reason) {
     static final Refusal TOO_MUCH_WORK = new Refusal(
             Outcome.Cause.TOO_LARGE,
             "the request needs so much work that it would delay all other pushes; send fewer groups or metrics at a time. The work grows"
-                    + " with the number of metric names, with the size of the totals that are added to, and with the kinds of grouping"
-                    + " keys that the labels of the series contain");
+                    + " with the number of metric names, the size of the totals that are added to, the regular expressions in the"
+                    + " rules, and the other groups of the job that could have the same series");
 
     /** Returns the refusal for too much work. A light command is not refused, but deferred as a whole, so its exception is thrown again. */
     static Refusal because(EntryWork.ExceededException exceeded, EntryWork work) {

@@ -65,12 +65,12 @@ final class RulesExecutor {
 
     private static Optional<GroupingKey> count(
             GroupsDelta delta, GroupSelector selector, GroupingKey from, List<ActiveRules.Usage> usage, int rule) {
-        return new GroupScan(delta, EntryWork.SLICE_STEPS).run(selector, from, group -> !group.isExpired(), group -> {
-            delta.work().spendExcused(1 + group.families().size() / 4, 0);
-            usage.set(
-                    rule,
-                    usage.get(rule)
-                            .plus(new ActiveRules.Usage(1, group.families().seriesCount())));
-        });
+        return new GroupScan(delta, EntryWork.SLICE_STEPS)
+                .run(
+                        selector,
+                        from,
+                        group -> !group.isExpired(),
+                        group ->
+                                usage.set(rule, usage.get(rule).plus(new ActiveRules.Usage(1, delta.seriesOf(group)))));
     }
 }

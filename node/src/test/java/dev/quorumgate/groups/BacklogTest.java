@@ -142,8 +142,7 @@ class BacklogTest {
         for (String kind : List.of("keys", "wipe")) {
             CompletableFuture<Outcome> outcome = CommandSteps.run(
                     deletion(kind),
-                    first -> CompletableFuture.completedFuture(
-                            replica.entry(List.of(first)).get(0)),
+                    replica::append,
                     later -> CompletableFuture.failedFuture(new NotAppendedException("there is no leader")));
 
             assertThatThrownBy(outcome::join)
@@ -152,6 +151,20 @@ class BacklogTest {
                     .hasMessageContaining(
                             kind.equals("keys") ? "at least 500 of 4000 groups" : "completes it by itself");
         }
+    }
+
+    @Test
+    void aDenialAfterTheFirstStepSaysWhatWasDone() {
+        Command.SetRules denying = TestRules.set("access: [{user: ann, may: [scrape]}]");
+
+        Outcome outcome = CommandSteps.run(deletion("keys"), replica::append, later -> {
+                    replica.run(denying);
+                    return replica.append(new Command.Request(later, List.of("ann"), Optional.empty()));
+                })
+                .join();
+
+        assertThat(outcome.toString()).contains("DENIED", "it was carried out for 500 of 4000 groups");
+        assertThat(storedKeys()).hasSize(GROUPS - 500);
     }
 
     @Test
@@ -180,6 +193,8 @@ class BacklogTest {
             assertThat(replica.view().rules().version())
                     .as("the old rules apply")
                     .isZero();
+            assertThat(replica.run(put(key("ci", "run", "x".repeat(5000)))).toString())
+                    .contains("the grouping key has");
             competing.addAll(replica.entry(List.of(TestRules.set("rules: []"))));
             for (int i = 0; i < 50; i++) {
                 GroupingKey key = keyOf(random.nextInt(GROUPS + 100));

@@ -81,6 +81,48 @@ class BoundedWorkTest {
     }
 
     @Test
+    void manyKindsOfKeysDoNotMakeEachFamilyExpensive() {
+        List<String> labels = new ArrayList<>();
+        for (int i = 0; i < 12; i++) {
+            labels.addAll(List.of("l" + i, "v"));
+            replica.run(put(key("other", "l" + i, "v")));
+        }
+        PushedFamily[] names = names("n", 4000);
+        replica.store(groups(6, i -> key("a", "instance", "i" + i), names));
+
+        assertThat(replica.run(put(key("a", labels.toArray(String[]::new)), names)))
+                .isEqualTo(Outcome.ACCEPTED);
+        replica.run(put(key("a"), names("m", PushTransaction.FAMILIES_MAX)));
+        assertThat(replica.run(put(key("a", labels.toArray(String[]::new)), names("m", 20_000))))
+                .isEqualTo(Outcome.ACCEPTED);
+    }
+
+    @Test
+    void aGroupThatNeededAllItsAllowedWorkCanBeRestored() {
+        replica.store(groups(36_000, i -> key("a", "instance", "i" + i), gauge("f", 1)));
+        replica.takeSteps();
+        replica.store(List.of(put(key("a"), gauge("f", 36_000, "instance"))));
+        assertThat(replica.takeSteps()).isGreaterThan(EntryWork.COMMAND_STEPS);
+        replica.run(new Command.Delete(key("a")));
+
+        assertThat(replica.run(Command.Restore.of(List.of(key("a")), PushRules.CHECKED)))
+                .isEqualTo(new Outcome.Restored(1, 0, ""));
+    }
+
+    @Test
+    void smallPushesToAGroupWithManyNamesAreCountedBeforeTheyAreTakenBack() {
+        replica.run(put(key("a"), names("n", 20_000)));
+        replica.run(TestRules.set("rules: [{match: '{job=\"a\"}', max_series: 20000}]"));
+
+        List<Outcome> refused = replica.entry(Collections.nCopies(512, post(key("a"), gauge("another", 1))));
+        List<Command> replacing = new ArrayList<>(List.of(put(key("b"), names("m", 15_000))));
+        replacing.addAll(Collections.nCopies(40, put(key("a"), gauge("only", 1))));
+
+        assertThat(refused).contains(new Outcome.Deferred());
+        assertThat(replica.entry(replacing).subList(1, 41)).containsOnly(new Outcome.Deferred());
+    }
+
+    @Test
     void aGroupCannotGrowBeyondWhatOneEntryCanDelete() {
         replica.run(put(key("a"), names("n", PushTransaction.FAMILIES_MAX)));
 
@@ -120,10 +162,12 @@ class BoundedWorkTest {
 
         for (int i = 0; i < 2; i++) {
             replica.store(List.of(
-                    put(SUM, counters), put(SUM, classicHistogram("h", 3000, 15)), put(SUM, gauge("g", 15_000))));
+                    put(SUM, counters),
+                    put(SUM, classicHistogram("h", 3000, 15), classicHistogram("i", 3000, 12)),
+                    put(SUM, gauge("g", 15_000))));
         }
 
-        assertThat(replica.view().pushedSeriesCount()).isEqualTo(68_000);
+        assertThat(replica.view().pushedSeriesCount()).isEqualTo(71_000);
     }
 
     @Test

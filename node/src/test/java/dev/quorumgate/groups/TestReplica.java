@@ -122,7 +122,7 @@ public final class TestReplica {
         return step.outcomes();
     }
 
-    private CompletableFuture<Outcome> append(Command command) {
+    public CompletableFuture<Outcome> append(Command command) {
         return CompletableFuture.completedFuture(entry(List.of(command)).get(0));
     }
 }

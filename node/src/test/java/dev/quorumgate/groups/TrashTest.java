@@ -174,10 +174,9 @@ class TrashTest {
         apply(new Command.Wipe());
         long index = groups.position().appliedIndex();
 
-        Outcome.Restored result = (Outcome.Restored) CommandSteps.run(
-                        Command.Restore.of(keys, PushRules.CHECKED),
-                        command -> CompletableFuture.completedFuture(apply(command)))
-                .join();
+        Outcome.Restored result = (Outcome.Restored)
+                CommandSteps.run(Command.Restore.of(keys, PushRules.CHECKED), this::append, this::append)
+                        .join();
 
         assertThat(result).isEqualTo(new Outcome.Restored(1200, 0, ""));
         assertThat(groups.position().appliedIndex()).isEqualTo(index + 3);
@@ -188,6 +187,10 @@ class TrashTest {
     }
 
     /** Applies commands a second apart, and returns the last outcome. */
+    private CompletableFuture<Outcome> append(Command command) {
+        return CompletableFuture.completedFuture(apply(command));
+    }
+
     private Outcome apply(Command... commands) {
         Outcome last = Outcome.ACCEPTED;
         for (Command command : commands) {

@@ -7,7 +7,6 @@ import dev.quorumgate.concurrent.PauseWatch;
 import dev.quorumgate.groups.AbandonedException;
 import dev.quorumgate.groups.Command;
 import dev.quorumgate.groups.CommandLog;
-import dev.quorumgate.groups.CommandSteps;
 import dev.quorumgate.groups.Hint;
 import dev.quorumgate.groups.NotAppendedException;
 import dev.quorumgate.groups.Outcome;
@@ -51,11 +50,12 @@ public record CommandAppender(CommandLog log, PauseWatch pauses, Duration held) 
     public CompletableFuture<Outcome> append(Exchange exchange, Command command) {
         List<String> userNames = exchange.userNames();
         Optional<UUID> key = IdempotencyKeyHeader.of(exchange);
-        CompletableFuture<Outcome> result = CommandSteps.run(
-                command,
-                first -> appended(exchange, new Command.Request(first, userNames, key)),
-                later -> log.append(new Command.Request(later, userNames, key)));
-        return AuditLog.watch(exchange.actor(), command, result, exchange.pool())
+        return AuditLog.run(
+                        exchange.actor(),
+                        command,
+                        first -> appended(exchange, new Command.Request(first, userNames, key)),
+                        later -> log.append(new Command.Request(later, userNames, key)),
+                        exchange.pool())
                 // The thread that completes the outcome serves all commands, and must be free for the next batch.
                 .handleAsync(
                         (outcome, failure) -> {
