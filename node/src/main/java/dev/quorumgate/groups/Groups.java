@@ -126,6 +126,12 @@ public final class Groups {
         return client.mayAll(right) ? this : PartialView.of(this, key -> client.may(right, key));
     }
 
+    /** Returns whether this is a {@linkplain #permitted part} of a view. Then {@link #byName} also has keys that {@link #byKey} lacks. */
+    public boolean isPartial() {
+        SharedFamily ofEachGroup = byName.get(TimeFamilies.PUSH_TIME.name());
+        return ofEachGroup != null && ofEachGroup.holders().get(0).byKey().size() > byKey.size();
+    }
+
     /** Returns whether the job has a group. */
     public boolean hasJob(String job) {
         return hasJob(byKey, job);

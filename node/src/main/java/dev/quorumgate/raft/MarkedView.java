@@ -25,6 +25,10 @@ final class MarkedView {
         return Optional.ofNullable(kept).map(Kept::view);
     }
 
+    void forget() {
+        kept = null;
+    }
+
     /** Drops an old view. */
     void forgetOld() {
         Kept now = kept;

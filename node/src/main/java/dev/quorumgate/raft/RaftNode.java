@@ -227,6 +227,13 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
         return running.isDone() ? running.join().stateMachine().marked().get() : Optional.empty();
     }
 
+    /** Drops the view at the last mark, to free its memory. */
+    public void forgetMarked() {
+        if (running.isDone()) {
+            running.join().stateMachine().marked().forget();
+        }
+    }
+
     @Override
     public Optional<Iterator<GroupDigest>> digests(long index) {
         return marked().filter(view -> view.position().appliedIndex() == index).map(GroupDigests::new);
