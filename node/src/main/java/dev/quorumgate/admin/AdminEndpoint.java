@@ -20,6 +20,7 @@ import dev.quorumgate.proto.admin.GetGroupReply;
 import dev.quorumgate.proto.admin.GetGroupRequest;
 import dev.quorumgate.proto.admin.GetRulesReply;
 import dev.quorumgate.proto.admin.GetRulesRequest;
+import dev.quorumgate.proto.admin.GroupPart;
 import dev.quorumgate.proto.admin.GroupSummary;
 import dev.quorumgate.proto.admin.HealthReply;
 import dev.quorumgate.proto.admin.HealthRequest;
@@ -285,6 +286,11 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase i
     @Override
     public void getGroup(GetGroupRequest request, StreamObserver<GetGroupReply> observer) {
         budget.answer(observer, deadline -> groups.get(request, deadline));
+    }
+
+    @Override
+    public void streamGroup(GetGroupRequest request, StreamObserver<GroupPart> observer) {
+        budget.stream(observer, (deadline, out) -> groups.stream(request, deadline, out));
     }
 
     @Override

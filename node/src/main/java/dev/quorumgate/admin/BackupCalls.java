@@ -32,7 +32,8 @@ final class BackupCalls {
                     .asRuntimeException();
         }
         try {
-            PartStream parts = new PartStream(out);
+            PartStream<BackupPart> parts = new PartStream<>(
+                    out, bytes -> BackupPart.newBuilder().setBytes(bytes).build());
             long groups = source.writeTo(parts, allowStale);
             parts.flush();
             AuditLog.write(Operators.current(), BACKUP, AuditLog.DONE, groups);

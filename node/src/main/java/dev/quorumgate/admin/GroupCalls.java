@@ -1,5 +1,6 @@
 package dev.quorumgate.admin;
 
+import com.google.protobuf.ByteString;
 import dev.quorumgate.api.GroupPage;
 import dev.quorumgate.api.GroupQuery;
 import dev.quorumgate.api.GroupSize;
@@ -7,31 +8,28 @@ import dev.quorumgate.api.InvalidParameterException;
 import dev.quorumgate.api.SelectorParser;
 import dev.quorumgate.cluster.ClusterAdmin;
 import dev.quorumgate.cluster.RefusedException;
-import dev.quorumgate.exposition.write.ExpositionFormat;
 import dev.quorumgate.groups.Command;
 import dev.quorumgate.groups.Group;
-import dev.quorumgate.groups.GroupFamily;
 import dev.quorumgate.groups.GroupSelector;
 import dev.quorumgate.groups.Groups;
 import dev.quorumgate.groups.Hint;
 import dev.quorumgate.groups.Outcome;
 import dev.quorumgate.groups.Selection;
 import dev.quorumgate.model.GroupingKey;
-import dev.quorumgate.model.MetricFamily;
 import dev.quorumgate.proto.admin.DeleteGroupsReply;
 import dev.quorumgate.proto.admin.DeleteGroupsRequest;
 import dev.quorumgate.proto.admin.GetGroupReply;
 import dev.quorumgate.proto.admin.GetGroupRequest;
+import dev.quorumgate.proto.admin.GroupPart;
 import dev.quorumgate.proto.admin.GroupSummary;
 import dev.quorumgate.proto.admin.ListGroupsRequest;
 import dev.quorumgate.proto.admin.WipeReply;
 import dev.quorumgate.proto.admin.WipeRequest;
 import dev.quorumgate.rpc.FlowControlledStream;
-import dev.quorumgate.scrape.Compression;
-import dev.quorumgate.scrape.Scrape;
-import java.io.ByteArrayOutputStream;
+import dev.quorumgate.scrape.GroupText;
+import io.grpc.Status;
+import java.io.FilterOutputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -42,6 +40,12 @@ final class GroupCalls {
     private static final int LIMIT = 100;
     private static final int LIMIT_MAX = 100_000;
     private static final int NAMED_MAX = 20;
+
+    /** The number of groups of a list that are sorted at a time. */
+    private static final int SORTED_MAX = 5000;
+
+    /** The longest text in one message, which is copied several times on its way. */
+    private static final long TEXT_BYTES_MAX = Runtime.getRuntime().maxMemory() / 64;
 
     private final ClusterAdmin admin;
     private final GroupAccess groups;
@@ -54,14 +58,37 @@ final class GroupCalls {
     void list(ListGroupsRequest request, CallDeadline deadline, FlowControlledStream<GroupSummary> out)
             throws Exception {
         int limit = request.getLimit() == 0 ? LIMIT : Math.min(request.getLimit(), LIMIT_MAX);
-        GroupQuery query = GroupQuery.of(selector(request.getSelector()), request.getSort(), Math.max(1, limit));
-        Groups view = view(deadline);
-        for (Group group : GroupPage.of(view, query).groups()) {
-            out.send(summary(group));
+        int left = Math.max(1, limit);
+        GroupQuery query =
+                GroupQuery.of(selector(request.getSelector()), request.getSort(), Math.min(left, SORTED_MAX));
+        List<Group> matching = query.groups(view(deadline));
+        for (left = Math.min(left, matching.size()); left > 0; left -= query.limit()) {
+            GroupPage page = GroupPage.of(matching, query);
+            for (Group group : page.groups().subList(0, Math.min(left, query.limit()))) {
+                out.send(summary(group));
+            }
+            query = query.after(page.nextCursor());
         }
     }
 
     GetGroupReply get(GetGroupRequest request, CallDeadline deadline) throws Exception {
+        Group group = group(request, deadline);
+        return GetGroupReply.newBuilder()
+                .setSummary(summary(group))
+                .setExpositionBytes(text(group))
+                .build();
+    }
+
+    void stream(GetGroupRequest request, CallDeadline deadline, FlowControlledStream<GroupPart> out) throws Exception {
+        Group group = group(request, deadline);
+        out.send(GroupPart.newBuilder().setSummary(summary(group)).build());
+        PartStream<GroupPart> parts = new PartStream<>(
+                out, bytes -> GroupPart.newBuilder().setExposition(bytes).build());
+        GroupText.write(group, parts);
+        parts.flush();
+    }
+
+    private Group group(GetGroupRequest request, CallDeadline deadline) throws Exception {
         GroupingKey key = GroupKeys.of(request.getLabelsList(), groups.names());
         Groups view = view(deadline);
         Group group = view.byKey().get(key);
@@ -71,10 +98,7 @@ final class GroupCalls {
                             ? "; the job has others: 'group list' shows their labels, and -g NAME=VALUE selects one"
                             : ""));
         }
-        return GetGroupReply.newBuilder()
-                .setSummary(summary(group))
-                .setExposition(text(group))
-                .build();
+        return group;
     }
 
     DeleteGroupsReply delete(DeleteGroupsRequest request, CallDeadline deadline) throws Exception {
@@ -158,15 +182,20 @@ final class GroupCalls {
                 .build();
     }
 
-    private static String text(Group group) throws IOException {
-        List<MetricFamily> families =
-                group.families().all().stream().map(GroupFamily::family).toList();
-        ByteArrayOutputStream text = new ByteArrayOutputStream();
-        new Scrape(
-                        Groups.EMPTY,
-                        families,
-                        ExpositionFormat.negotiate("text/plain; version=0.0.4; escaping=allow-utf-8"))
-                .write(Compression.IDENTITY, text);
-        return text.toString(StandardCharsets.UTF_8);
+    private static ByteString text(Group group) throws IOException {
+        ByteString.Output text = ByteString.newOutput();
+        GroupText.write(group, new FilterOutputStream(text) {
+            @Override
+            public void write(byte[] bytes, int from, int length) {
+                if (text.size() + length > TEXT_BYTES_MAX) {
+                    throw Status.RESOURCE_EXHAUSTED
+                            .withDescription(
+                                    "the group is too large for one message; use the call StreamGroup, or a newer command line")
+                            .asRuntimeException();
+                }
+                text.write(bytes, from, length);
+            }
+        });
+        return text.toByteString();
     }
 }

@@ -1,21 +1,24 @@
 package dev.quorumgate.admin;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import dev.quorumgate.proto.admin.BackupPart;
 import dev.quorumgate.rpc.FlowControlledStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
+import java.util.function.Function;
 
-/** Sends the written bytes as parts of a backup, and blocks while the receiver is busy. */
-final class PartStream extends OutputStream {
+/** Sends the written bytes in parts, and blocks while the receiver is busy. */
+final class PartStream<A> extends OutputStream {
     static final int PART_BYTES = 256 << 10;
 
-    private final FlowControlledStream<BackupPart> out;
+    private final FlowControlledStream<A> out;
+    private final Function<ByteString, A> message;
     private byte[] part = new byte[PART_BYTES];
     private int filled;
 
-    PartStream(FlowControlledStream<BackupPart> out) {
+    PartStream(FlowControlledStream<A> out, Function<ByteString, A> message) {
+        this.message = message;
         this.out = out;
     }
 
@@ -45,9 +48,7 @@ final class PartStream extends OutputStream {
             return;
         }
         try {
-            out.send(BackupPart.newBuilder()
-                    .setBytes(UnsafeByteOperations.unsafeWrap(part, 0, filled))
-                    .build());
+            out.send(message.apply(UnsafeByteOperations.unsafeWrap(part, 0, filled)));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("this node is stopping");

@@ -3,17 +3,10 @@ package dev.quorumgate.admin;
 import dev.quorumgate.api.GroupSize;
 import dev.quorumgate.cluster.ClusterAdmin;
 import dev.quorumgate.groups.Group;
-import dev.quorumgate.groups.Groups;
-import dev.quorumgate.model.GroupingKey;
 import dev.quorumgate.proto.admin.TopReply;
 import dev.quorumgate.proto.admin.TopRequest;
-import dev.quorumgate.tree.Leaf;
+import dev.quorumgate.tree.FirstFew;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.PriorityQueue;
-import java.util.stream.Stream;
 
 /** Lists the largest groups and jobs, from this node's data and without a confirmation by a majority. */
 final class TopCalls {
@@ -32,56 +25,35 @@ final class TopCalls {
 
     private record Sized(Group group, GroupSize size) {}
 
-    private static final class Job {
-        long groups;
-        long series;
-        long bytes;
-    }
-
     TopReply top(TopRequest request, CallDeadline deadline) {
         int limit = request.getLimit() == 0 ? LIMIT : Math.min(request.getLimit(), LIMIT_MAX);
-        PriorityQueue<Sized> largest =
-                new PriorityQueue<>(Comparator.comparingLong((Sized each) -> each.size.series()));
-        Map<String, Job> jobs = new HashMap<>();
-        Groups view = groups.reader().latest();
-        for (Leaf<GroupingKey, Group> leaf : view.byKey()) {
-            List<GroupSize> sizes = GroupSize.of(leaf);
-            for (int i = 0; i < leaf.size(); i++) {
-                Job job = jobs.computeIfAbsent(leaf.key(i).job(), any -> new Job());
-                job.groups++;
-                job.series += sizes.get(i).series();
-                job.bytes += sizes.get(i).bytes();
-                largest.add(new Sized(leaf.value(i), sizes.get(i)));
-                if (largest.size() > limit) {
-                    largest.poll();
-                }
+        FirstFew<Sized> largestGroups = new FirstFew<>(
+                Comparator.comparingLong((Sized each) -> -each.size.series()).thenComparing(each -> each.group.key()),
+                limit);
+        FirstFew<TopReply.Job> largestJobs = new FirstFew<>(
+                Comparator.comparingLong((TopReply.Job job) -> -job.getSeries()).thenComparing(TopReply.Job::getJob),
+                limit);
+        TopReply.Job.Builder job = TopReply.Job.newBuilder();
+        groups.reader().latest().byKey().forEachEntry((key, group) -> {
+            // Keys are sorted by job first.
+            if (job.getGroups() > 0 && !job.getJob().equals(key.job())) {
+                largestJobs.offer(job.build());
+                job.clear();
             }
+            GroupSize size = GroupSize.of(group);
+            largestGroups.offer(new Sized(group, size));
+            job.setJob(key.job())
+                    .setGroups(job.getGroups() + 1)
+                    .setSeries(job.getSeries() + size.series())
+                    .setBytes(job.getBytes() + size.bytes());
+        });
+        if (job.getGroups() > 0) {
+            largestJobs.offer(job.build());
         }
         TopReply.Builder reply =
-                TopReply.newBuilder().setAnsweredBy(admin.self().name());
-        largest.stream()
-                .sorted(Comparator.comparingLong((Sized each) -> each.size.series())
-                        .reversed()
-                        .thenComparing(each -> each.group.key()))
-                .forEach(each -> reply.addGroupsBySeries(GroupCalls.summary(each.group, each.size)));
-        largestJobs(jobs, limit).forEach(each -> reply.addJobsBySeries(message(each.getKey(), each.getValue())));
+                TopReply.newBuilder().setAnsweredBy(admin.self().name()).addAllJobsBySeries(largestJobs.sorted());
+        largestGroups.sorted().forEach(each -> reply.addGroupsBySeries(GroupCalls.summary(each.group, each.size)));
         refusals.addTo(reply, limit, deadline);
         return reply.build();
-    }
-
-    private static Stream<Map.Entry<String, Job>> largestJobs(Map<String, Job> jobs, int limit) {
-        Comparator<Map.Entry<String, Job>> bySeries = Comparator.comparingLong(each -> each.getValue().series);
-        return jobs.entrySet().stream()
-                .sorted(bySeries.reversed().thenComparing(Map.Entry.comparingByKey()))
-                .limit(limit);
-    }
-
-    private static TopReply.Job message(String name, Job job) {
-        return TopReply.Job.newBuilder()
-                .setJob(name)
-                .setGroups(job.groups)
-                .setSeries(job.series)
-                .setBytes(job.bytes)
-                .build();
     }
 }

@@ -48,6 +48,12 @@ final class HeapGauge {
         return usedBytes;
     }
 
+    /** Runs a full collection. Its notification may come too late for the next check. */
+    void collect() {
+        System.gc();
+        usedBytes = Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
+    }
+
     private void record(Notification notification) {
         if (notification.getType().equals(GarbageCollectionNotificationInfo.GARBAGE_COLLECTION_NOTIFICATION)) {
             usedBytes =

@@ -53,12 +53,12 @@ public record GroupOrder(Sort sort, Direction direction) {
      */
     public record Place(long value, GroupingKey key) {}
 
-    /** Returns the place of a group. {@code bytes} is used only in the order by size. */
-    Place place(Group group, long bytes) {
+    /** Returns the place of a group. */
+    Place place(Group group) {
         long value = switch (sort) {
             case KEY -> 0;
             case AGE -> -group.pushTimeNanos();
-            case SIZE -> bytes;
+            case SIZE -> group.families().metricBytes();
             case LAST_FAILURE -> group.failure().timeNanos();
         };
         return new Place(value, group.key());

@@ -3,11 +3,9 @@ package dev.quorumgate.api;
 import dev.quorumgate.groups.Group;
 import dev.quorumgate.groups.GroupSelector;
 import dev.quorumgate.groups.Groups;
-import dev.quorumgate.groups.Selection;
 import dev.quorumgate.groups.TooMuchToMatchException;
 import dev.quorumgate.model.GroupingKey;
 import dev.quorumgate.model.Label;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -89,13 +87,9 @@ public record GroupQuery(
 
     /** Returns the groups of all pages, in the order of their keys. */
     public List<Group> groups(Groups view) throws TooMuchToMatchException {
-        Selection selection = new Selection(selector, Selection.STEPS_MAX);
-        List<Group> matching = new ArrayList<>();
-        for (Group group : search.groups(view)) {
-            if (selection.chooses(group.key()) && (text.isEmpty() || hasText(group.key()))) {
-                matching.add(group);
-            }
-        }
+        List<Group> matching = search.groups(view);
+        Selections.retain(matching, selector);
+        matching.removeIf(group -> !text.isEmpty() && !hasText(group.key()));
         return matching;
     }
 

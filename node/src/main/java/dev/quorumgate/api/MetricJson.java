@@ -1,5 +1,6 @@
 package dev.quorumgate.api;
 
+import dev.quorumgate.exposition.write.StoredDistribution;
 import dev.quorumgate.exposition.write.StoredMetric;
 import dev.quorumgate.model.Label;
 import dev.quorumgate.model.MetricCursor;
@@ -7,12 +8,12 @@ import dev.quorumgate.model.MetricFamily;
 import dev.quorumgate.model.MetricType;
 import dev.quorumgate.proto.client.Bucket;
 import dev.quorumgate.proto.client.Histogram;
-import dev.quorumgate.proto.client.Metric;
 import dev.quorumgate.proto.client.Quantile;
-import dev.quorumgate.proto.client.Summary;
 import java.util.List;
-import java.util.SortedMap;
+import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
 import tools.jackson.core.JsonGenerator;
 
 /**
@@ -22,6 +23,9 @@ import tools.jackson.core.JsonGenerator;
  * returns only {@code "value":"0"}.
  */
 final class MetricJson {
+    /** The number of buckets or quantiles that are sorted at a time. */
+    private static final int SORTED_MAX = 4096;
+
     private MetricJson() {}
 
     /** Writes the metrics of a family as an array. */
@@ -29,7 +33,7 @@ final class MetricJson {
         json.writeStartArray();
         for (MetricCursor metric = family.cursor(); metric.nextMetric(); ) {
             json.writeStartObject();
-            write(json, family.type(), metric.labels(), StoredMetric.decode(metric));
+            write(json, family.type(), metric.labels(), metric);
             json.writeEndObject();
         }
         json.writeEndArray();
@@ -44,13 +48,12 @@ final class MetricJson {
         json.writeEndObject();
     }
 
-    private static void write(JsonGenerator json, MetricType type, List<Label> labels, Metric metric) {
+    private static void write(JsonGenerator json, MetricType type, List<Label> labels, MetricCursor metric) {
         switch (type) {
-            case COUNTER -> writePlain(json, labels, metric.getCounter().getValue());
-            case GAUGE -> writePlain(json, labels, metric.getGauge().getValue());
-            case UNTYPED -> writePlain(json, labels, metric.getUntyped().getValue());
-            case SUMMARY -> writeSummary(json, labels, metric.getSummary());
-            case HISTOGRAM, GAUGE_HISTOGRAM -> writeHistogram(json, labels, metric.getHistogram());
+            case COUNTER, GAUGE, UNTYPED ->
+                writePlain(json, labels, StoredMetric.number(type, StoredMetric.decode(metric)));
+            case SUMMARY -> writeSummary(json, labels, new StoredDistribution(type, metric));
+            case HISTOGRAM, GAUGE_HISTOGRAM -> writeHistogram(json, labels, new StoredDistribution(type, metric));
         }
     }
 
@@ -59,51 +62,70 @@ final class MetricJson {
         json.writeStringProperty("value", Numbers.format(value));
     }
 
-    private static void writeSummary(JsonGenerator json, List<Label> labels, Summary summary) {
-        json.writeStringProperty("count", Long.toUnsignedString(summary.getSampleCount()));
-        writeLabels(json, labels);
-        SortedMap<String, String> quantiles = new TreeMap<>();
-        for (Quantile quantile : summary.getQuantileList()) {
-            quantiles.put(Numbers.format(quantile.getQuantile()), Numbers.format(quantile.getValue()));
-        }
-        writeMap(json, "quantiles", quantiles);
-        json.writeStringProperty("sum", Numbers.format(summary.getSampleSum()));
-    }
-
-    private static void writeHistogram(JsonGenerator json, List<Label> labels, Histogram histogram) {
-        if (NativeBucketRows.isNative(histogram)) {
-            writeRows(json, NativeBucketRows.of(histogram));
-        } else {
-            SortedMap<String, String> buckets = new TreeMap<>();
-            for (Bucket bucket : histogram.getBucketList()) {
-                buckets.put(
-                        Numbers.format(bucket.getUpperBound()),
-                        Numbers.formatCount(bucket.getCumulativeCountFloat(), bucket.getCumulativeCount()));
-            }
-            writeMap(json, "buckets", buckets);
-        }
+    private static void writeSummary(JsonGenerator json, List<Label> labels, StoredDistribution summary) {
         json.writeStringProperty(
-                "count", Numbers.formatCount(histogram.getSampleCountFloat(), histogram.getSampleCount()));
+                "count", Long.toUnsignedString(summary.numbers().getSampleCount()));
         writeLabels(json, labels);
-        json.writeStringProperty("sum", Numbers.format(histogram.getSampleSum()));
+        writeMap(
+                json,
+                "quantiles",
+                summary.quantiles(),
+                Quantile::getQuantile,
+                quantile -> Numbers.format(quantile.getValue()));
+        json.writeStringProperty("sum", Numbers.format(summary.numbers().getSampleSum()));
     }
 
-    private static void writeRows(JsonGenerator json, List<NativeBucketRows.Row> rows) {
-        json.writeName("buckets").writeStartArray();
-        for (NativeBucketRows.Row row : rows) {
-            json.writeStartArray();
-            json.writeNumber(row.rule());
-            json.writeString(Numbers.format(row.lower()));
-            json.writeString(Numbers.format(row.upper()));
-            json.writeString(row.count());
+    private static void writeHistogram(JsonGenerator json, List<Label> labels, StoredDistribution histogram) {
+        if (NativeBucketRows.isNative(histogram)) {
+            json.writeName("buckets").writeStartArray();
+            NativeBucketRows.forEach(histogram, row -> writeRow(json, row));
             json.writeEndArray();
+        } else {
+            writeMap(
+                    json,
+                    "buckets",
+                    histogram.buckets(),
+                    Bucket::getUpperBound,
+                    bucket -> Numbers.formatCount(bucket.getCumulativeCountFloat(), bucket.getCumulativeCount()));
         }
+        Histogram numbers = histogram.numbers();
+        json.writeStringProperty("count", Numbers.formatCount(numbers.getSampleCountFloat(), numbers.getSampleCount()));
+        writeLabels(json, labels);
+        json.writeStringProperty("sum", Numbers.format(numbers.getSampleSum()));
+    }
+
+    private static void writeRow(JsonGenerator json, NativeBucketRows.Row row) {
+        json.writeStartArray();
+        json.writeNumber(row.rule());
+        json.writeString(Numbers.format(row.lower()));
+        json.writeString(Numbers.format(row.upper()));
+        json.writeString(row.count());
         json.writeEndArray();
     }
 
-    private static void writeMap(JsonGenerator json, String name, SortedMap<String, String> entries) {
+    /** Writes an object that is sorted by the texts of the bounds. A very long list is read once for each part of it. */
+    private static <T> void writeMap(
+            JsonGenerator json,
+            String name,
+            Iterable<T> elements,
+            ToDoubleFunction<T> bound,
+            Function<T, String> value) {
         json.writeName(name).writeStartObject();
-        entries.forEach(json::writeStringProperty);
+        NavigableMap<String, T> part = new TreeMap<>();
+        do {
+            String written = part.isEmpty() ? "" : part.lastKey();
+            part.clear();
+            for (T element : elements) {
+                String key = Numbers.format(bound.applyAsDouble(element));
+                if (key.compareTo(written) > 0 && (part.size() < SORTED_MAX || key.compareTo(part.lastKey()) <= 0)) {
+                    part.put(key, element);
+                    if (part.size() > SORTED_MAX) {
+                        part.pollLastEntry();
+                    }
+                }
+            }
+            part.forEach((key, element) -> json.writeStringProperty(key, value.apply(element)));
+        } while (part.size() == SORTED_MAX);
         json.writeEndObject();
     }
 }

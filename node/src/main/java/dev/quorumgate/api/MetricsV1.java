@@ -7,9 +7,9 @@ import dev.quorumgate.groups.TimeFamilies;
 import dev.quorumgate.model.CodePointOrder;
 import dev.quorumgate.model.MetricFamily;
 import java.time.ZoneId;
+import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.stream.Stream;
 import tools.jackson.core.JsonGenerator;
 
 /**
@@ -19,6 +19,8 @@ import tools.jackson.core.JsonGenerator;
 public final class MetricsV1 {
     private static final String LABELS = "labels";
     private static final String LAST_PUSH_SUCCESSFUL = "last_push_successful";
+    private static final List<String> FIXED =
+            List.of(LABELS, LAST_PUSH_SUCCESSFUL, TimeFamilies.PUSH_TIME.name(), TimeFamilies.FAILURE_TIME.name());
 
     private final JsonGenerator json;
     private final Timestamps timestamps;
@@ -40,12 +42,10 @@ public final class MetricsV1 {
     }
 
     private void write(Group group) {
-        Set<String> keys = new TreeSet<>(CodePointOrder.INSTANCE);
-        keys.addAll(group.familyNames());
-        keys.add(TimeFamilies.PUSH_TIME.name());
-        keys.add(TimeFamilies.FAILURE_TIME.name());
-        keys.add(LABELS);
-        keys.add(LAST_PUSH_SUCCESSFUL);
+        List<String> keys = Stream.concat(
+                        group.familyNames().stream().filter(name -> !FIXED.contains(name)), FIXED.stream())
+                .sorted(CodePointOrder.INSTANCE)
+                .toList();
         json.writeStartObject();
         for (String key : keys) {
             switch (key) {

@@ -1,10 +1,12 @@
 package dev.quorumgate.api;
 
+import dev.quorumgate.exposition.write.StoredDistribution;
 import dev.quorumgate.proto.client.BucketSpan;
 import dev.quorumgate.proto.client.Histogram;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.List;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.function.Consumer;
 
 /**
  * The buckets of a native histogram as rows with boundary rule, lower bound, upper bound and count: the negative ones from the
@@ -17,6 +19,9 @@ public final class NativeBucketRows {
     private static final int UPPER_EXCLUSIVE = 1;
     private static final int INCLUSIVE = 3;
 
+    /** The number of negative buckets that are reversed at a time. */
+    private static final int REVERSED_MAX = 4096;
+
     private NativeBucketRows() {}
 
     /**
@@ -28,82 +33,99 @@ public final class NativeBucketRows {
     public record Row(int rule, double lower, double upper, String count) {}
 
     /** Returns whether the Pushgateway shows the native buckets of a histogram, and not the classic ones. */
-    public static boolean isNative(Histogram histogram) {
-        return histogram.getPositiveSpanCount() > 0 || histogram.getNegativeSpanCount() > 0;
+    public static boolean isNative(StoredDistribution histogram) {
+        return histogram.positive().spans().iterator().hasNext()
+                || histogram.negative().spans().iterator().hasNext();
     }
 
-    /** Returns the rows of a native histogram. */
-    public static List<Row> of(Histogram histogram) {
-        boolean floats = histogram.getSampleCountFloat() > 0 || histogram.getZeroCountFloat() > 0;
-        int schema = histogram.getSchema();
-
-        List<Row> rows = new ArrayList<>();
-        List<String> negative =
-                floats ? absolute(histogram.getNegativeCountList()) : summedUp(histogram.getNegativeDeltaList());
-        forEachBucket(
-                histogram.getNegativeSpanList(),
-                negative,
-                (index, count) -> rows.add(new Row(
-                        UPPER_EXCLUSIVE,
-                        -NativeBounds.upper(index, schema),
-                        -NativeBounds.upper(index - 1, schema),
-                        count)));
-        Collections.reverse(rows);
-        double threshold = histogram.getZeroThreshold();
-        String zeros = floats
-                ? Numbers.format(histogram.getZeroCountFloat())
-                : Long.toUnsignedString(histogram.getZeroCount());
+    /** Visits the rows of a native histogram. */
+    public static void forEach(StoredDistribution histogram, Consumer<Row> action) {
+        Histogram numbers = histogram.numbers();
+        boolean floats = numbers.getSampleCountFloat() > 0 || numbers.getZeroCountFloat() > 0;
+        int schema = numbers.getSchema();
+        forEachNegative(histogram.negative(), floats, schema, action);
+        double threshold = numbers.getZeroThreshold();
+        String zeros =
+                floats ? Numbers.format(numbers.getZeroCountFloat()) : Long.toUnsignedString(numbers.getZeroCount());
         if (!zeros.equals("0")) {
-            rows.add(new Row(INCLUSIVE, -threshold, threshold, zeros));
+            action.accept(new Row(INCLUSIVE, -threshold, threshold, zeros));
         }
-        List<String> positive =
-                floats ? absolute(histogram.getPositiveCountList()) : summedUp(histogram.getPositiveDeltaList());
-        forEachBucket(
-                histogram.getPositiveSpanList(),
-                positive,
-                (index, count) -> rows.add(new Row(
-                        LOWER_EXCLUSIVE,
-                        NativeBounds.upper(index - 1, schema),
-                        NativeBounds.upper(index, schema),
-                        count)));
-
-        return rows;
+        for (Buckets bucket = new Buckets(histogram.positive(), floats); bucket.next(); ) {
+            action.accept(new Row(
+                    LOWER_EXCLUSIVE,
+                    NativeBounds.upper(bucket.index - 1, schema),
+                    NativeBounds.upper(bucket.index, schema),
+                    bucket.count()));
+        }
     }
 
-    /** Receives a bucket that is not empty. */
-    private interface Bucket {
-        void at(int index, String count);
-    }
-
-    private static void forEachBucket(List<BucketSpan> spans, List<String> counts, Bucket action) {
-        int index = 0;
-        int next = 0;
-        for (BucketSpan span : spans) {
-            index += span.getOffset();
-            // Pushes with more or fewer counts than buckets are refused. This condition only avoids reading past the
-            // end.
-            for (int i = 0; i < span.getLength() && next < counts.size(); i++) {
-                String count = counts.get(next++);
-                if (!count.equals("0")) {
-                    action.at(index, count);
+    /** The lowest negative bucket is stored last. */
+    private static void forEachNegative(
+            StoredDistribution.Side side, boolean floats, int schema, Consumer<Row> action) {
+        int count = 0;
+        for (Buckets bucket = new Buckets(side, floats); bucket.next(); ) {
+            count++;
+        }
+        for (int end = count; end > 0; end -= REVERSED_MAX) {
+            Deque<Row> rows = new ArrayDeque<>();
+            Buckets bucket = new Buckets(side, floats);
+            for (int i = 0; i < end && bucket.next(); i++) {
+                if (i >= end - REVERSED_MAX) {
+                    rows.push(new Row(
+                            UPPER_EXCLUSIVE,
+                            -NativeBounds.upper(bucket.index, schema),
+                            -NativeBounds.upper(bucket.index - 1, schema),
+                            bucket.count()));
                 }
-                index++;
             }
+            rows.forEach(action);
         }
     }
 
-    private static List<String> absolute(List<Double> counts) {
-        return counts.stream().map(Numbers::format).toList();
-    }
+    /** A cursor over the buckets of one sign that are not empty. */
+    private static final class Buckets {
+        private final Iterator<BucketSpan> spans;
+        private final Iterator<Long> deltas;
+        private final Iterator<Double> counts;
+        private final boolean floats;
+        private int index = -1;
+        private int leftInSpan;
+        private long wholeCount;
+        private double floatCount;
 
-    /** Adds up whole counts, each of which is stored as the difference to the one before. */
-    private static List<String> summedUp(List<Long> deltas) {
-        List<String> counts = new ArrayList<>(deltas.size());
-        long count = 0;
-        for (long delta : deltas) {
-            count += delta;
-            counts.add(Long.toString(count));
+        Buckets(StoredDistribution.Side side, boolean floats) {
+            this.spans = side.spans().iterator();
+            this.deltas = side.deltas().iterator();
+            this.counts = side.counts().iterator();
+            this.floats = floats;
         }
-        return counts;
+
+        boolean next() {
+            while ((floats ? counts : deltas).hasNext() && nextIndex()) {
+                if (floats) {
+                    floatCount = counts.next();
+                } else {
+                    wholeCount += deltas.next();
+                }
+                if (Double.compare(floatCount, 0) != 0 || wholeCount != 0) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        String count() {
+            return floats ? Numbers.format(floatCount) : Long.toString(wholeCount);
+        }
+
+        private boolean nextIndex() {
+            while (leftInSpan <= 0 && spans.hasNext()) {
+                BucketSpan span = spans.next();
+                index += span.getOffset();
+                leftInSpan = span.getLength();
+            }
+            index++;
+            return leftInSpan-- > 0;
+        }
     }
 }

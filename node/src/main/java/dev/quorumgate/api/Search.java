@@ -73,10 +73,14 @@ public record Search(GroupSelector selector, List<String> words) {
         return equals(ALL);
     }
 
-    /** Returns the groups that are found, in the order of their keys. */
+    /** Returns the groups that are found, in the order of their keys. The caller may change the list. */
     public List<Group> groups(Groups view) throws TooMuchToMatchException {
-        Selection selection = new Selection(selector, Selection.STEPS_MAX);
-        return words.isEmpty() ? selection.from(view.byKey()) : new WordMatcher(words).find(view, selection);
+        List<Group> found = new ArrayList<>(view.byKey().size());
+        view.byKey().forEachEntry((key, group) -> found.add(group));
+        Selections.retain(found, selector);
+        WordMatcher matcher = new WordMatcher(words);
+        found.removeIf(group -> !matcher.matches(group));
+        return found;
     }
 
     /** Returns whether deleting the result of {@link #groups} needs the permission to delete everything. */

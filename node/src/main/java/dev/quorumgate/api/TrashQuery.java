@@ -66,7 +66,7 @@ public record TrashQuery(Search search, OptionalLong deletion, OptionalLong maxA
         for (Leaf<GroupingKey, DeletedGroup> leaf : view.history().trash().byKey()) {
             for (int i = 0; i < leaf.size(); i++) {
                 DeletedGroup group = leaf.value(i);
-                if (!(isCandidate(group, nowNanos) && selection.chooses(group.key()) && words.matches(group))) {
+                if (!(isCandidate(group, nowNanos) && selection.chooses(group.key()) && words.matches(group.group()))) {
                     continue;
                 }
                 Group present = view.byKey().get(group.key());

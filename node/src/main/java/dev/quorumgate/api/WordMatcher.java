@@ -1,106 +1,87 @@
 package dev.quorumgate.api;
 
-import dev.quorumgate.groups.DeletedGroup;
 import dev.quorumgate.groups.Group;
-import dev.quorumgate.groups.GroupFamily;
-import dev.quorumgate.groups.Groups;
-import dev.quorumgate.groups.Selection;
-import dev.quorumgate.groups.TooMuchToMatchException;
 import dev.quorumgate.model.GroupingKey;
+import dev.quorumgate.model.Label;
 import dev.quorumgate.model.MetricCursor;
-import dev.quorumgate.tree.Leaf;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Set;
-import java.util.stream.IntStream;
 
-/** Finds words in metric names and label values, in any case. For one thread. */
+/** Finds words in metric names and label values, in any case. It keeps nothing: an index of the values could be as large as the groups. */
 final class WordMatcher {
     private final List<String> words;
-    private final Map<String, String> lowerNames = new HashMap<>();
-
-    /** The label values of each group of a leaf. The leaf keeps them, so the next letter that a user types reads no series. */
-    private record OfLeaf(List<String> values) {}
 
     /** @param words in lower case */
     WordMatcher(List<String> words) {
         this.words = words;
     }
 
-    /** Returns the selected groups that have all words, in the order of their keys. */
-    List<Group> find(Groups view, Selection selection) throws TooMuchToMatchException {
-        List<Group> found = new ArrayList<>();
-        for (Leaf<GroupingKey, Group> leaf : view.byKey()) {
-            for (int i = 0; i < leaf.size(); i++) {
-                if (selection.chooses(leaf.key(i))
-                        && hasAll(labelValues(leaf).get(i), leaf.value(i).familyNames())) {
-                    found.add(leaf.value(i));
-                }
-            }
-        }
-        return found;
-    }
-
-    boolean matches(DeletedGroup deleted) {
-        return words.isEmpty()
-                || hasAll(
-                        labelValues(deleted.key(), deleted.families()),
-                        deleted.group().familyNames());
-    }
-
-    boolean matches(GroupingKey key) {
-        return hasAll(labelValues(key, List.of()), List.of());
-    }
-
-    private boolean hasAll(String labelValues, List<String> metricNames) {
+    /** Returns whether the group has all words. */
+    boolean matches(Group group) {
         for (String word : words) {
-            if (!labelValues.contains(word) && !isInAny(word, metricNames)) {
+            if (!isIn(word, group.key()) && !isInFamilies(word, group)) {
                 return false;
             }
         }
         return true;
     }
 
-    private boolean isInAny(String word, List<String> metricNames) {
-        for (String name : metricNames) {
-            if (lowerNames
-                    .computeIfAbsent(name, each -> each.toLowerCase(Locale.ROOT))
-                    .contains(word)) {
+    boolean matches(GroupingKey key) {
+        return words.stream().allMatch(word -> isIn(word, key));
+    }
+
+    private static boolean isIn(String word, GroupingKey key) {
+        for (Label label : key.labels()) {
+            if (isIn(word, label.value())) {
                 return true;
             }
         }
         return false;
     }
 
-    private static List<String> labelValues(Leaf<GroupingKey, Group> leaf) {
-        return leaf.derived(
-                        OfLeaf.class,
-                        same -> new OfLeaf(IntStream.range(0, same.size())
-                                .mapToObj(i -> labelValues(
-                                        same.key(i), same.value(i).families().all()))
-                                .toList()))
-                .values;
-    }
-
-    /** Returns the distinct values in lower case, one on each line. */
-    private static String labelValues(GroupingKey key, List<GroupFamily> families) {
-        Set<String> values = new LinkedHashSet<>();
-        key.labels().forEach(label -> values.add(label.value()));
-        for (GroupFamily held : families) {
-            for (MetricCursor metric = held.family().cursor(); metric.nextMetric(); ) {
-                int labels = 0;
+    private static boolean isInFamilies(String word, Group group) {
+        List<String> names = group.familyNames();
+        for (String name : names) {
+            if (isIn(word, name)) {
+                return true;
+            }
+        }
+        MetricCursor metric = new MetricCursor();
+        for (String name : names) {
+            for (metric.restart(group.metrics(name)); metric.nextMetric(); ) {
                 while (metric.nextLabel()) {
-                    labels++;
-                }
-                if (labels > key.labels().size()) { // otherwise it has only the grouping labels
-                    metric.labels().forEach(label -> values.add(label.value()));
+                    if (isIn(word, metric.bytes(), metric.labelValueStart(), metric.labelValueEnd())) {
+                        return true;
+                    }
                 }
             }
         }
-        return String.join("\n", values).toLowerCase(Locale.ROOT);
+        return false;
+    }
+
+    /** Decodes only values that are not ASCII. */
+    private static boolean isIn(String word, byte[] bytes, int from, int to) {
+        for (int start = from; start < to; start++) {
+            if (bytes[start] < 0) {
+                return isIn(word, new String(bytes, from, to - from, StandardCharsets.UTF_8));
+            }
+            int same = 0;
+            while (same < word.length() && start + same < to && lower(bytes[start + same]) == word.charAt(same)) {
+                same++;
+            }
+            if (same == word.length()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static int lower(byte ascii) {
+        return ascii >= 'A' && ascii <= 'Z' ? ascii + ('a' - 'A') : ascii;
+    }
+
+    private static boolean isIn(String word, String text) {
+        return text.toLowerCase(Locale.ROOT).contains(word);
     }
 }

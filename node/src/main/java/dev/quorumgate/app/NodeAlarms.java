@@ -15,6 +15,7 @@ import dev.quorumgate.cluster.RaftStatus;
 import dev.quorumgate.concurrent.Futures;
 import dev.quorumgate.concurrent.OwnerThread;
 import dev.quorumgate.config.NodeConfig;
+import dev.quorumgate.http.server.ReadMemory;
 import dev.quorumgate.peer.PeerClient;
 import dev.quorumgate.peer.PeerNotifications;
 import dev.quorumgate.raft.NodeFaults;
@@ -48,6 +49,7 @@ final class NodeAlarms implements PeerNotifications, Closeable {
     private final PushAdmission admission = new PushAdmission();
     private final Leaderless leaderless = new Leaderless();
     private final Closer watches = new Closer();
+    private final ReadMemory readMemory = new ReadMemory(Runtime.getRuntime().maxMemory());
     private volatile BooleanSupplier snapshotCheck = () -> false;
     private volatile Optional<DiskWatch> disk = Optional.empty();
     private volatile Optional<HeapWatch> heap = Optional.empty();
@@ -63,6 +65,27 @@ final class NodeAlarms implements PeerNotifications, Closeable {
         this.termination = termination;
         // A leader decides at once: a second of further pushes could fill the rest of its heap or disk.
         this.board = new AlarmBoard(clock, this::askMembers);
+    }
+
+    ReadMemory readMemory() {
+        return readMemory;
+    }
+
+    private HeapWatch.Reads reads(RaftNode node) {
+        return new HeapWatch.Reads() {
+            @Override
+            public void limitGrowth(long room) {
+                readMemory.cache().limitGrowth(room);
+            }
+
+            @Override
+            public long giveWay() {
+                return readMemory.giveWay(
+                        node.latest(),
+                        node.marked().map(view -> new ReadMemory.HeldView(view, node::forgetMarked)).stream()
+                                .toList());
+            }
+        };
     }
 
     AlarmBoard board() {
@@ -129,7 +152,8 @@ final class NodeAlarms implements PeerNotifications, Closeable {
                 DiskWatch.start(
                         self.name(), config.storage(), config.storageReserveBytes(), board, ownerOf(node, faults)));
         disk = Optional.of(watch);
-        heap = Optional.of(watches.opened("heap watch", HeapWatch.start(self.name(), board)));
+        heap = Optional.of(watches.opened(
+                "heap watch", HeapWatch.start(() -> node.latest().seriesCount(), reads(node), self.name(), board)));
         syncs = Optional.of(watches.opened("sync watch", SyncWatch.start(node::figures, self.name(), board)));
         round = Optional.of(watches.opened(
                 "leader's round",

@@ -293,7 +293,7 @@ final class NodeAssembly implements Closeable {
         metrics.showReplication(node::status, node::figures);
         metrics.showAlarms(alarms.board()::all, alarms::disk);
         metrics.showStore(() -> figures(node.latest()));
-        metrics.showOverdueJobs(() -> Schedules.overdue(node.latest(), Instant.now()));
+        metrics.showOverdueJobs(() -> Schedules.overdue(node.latest(), Instant.now(), NodeMetrics.OVERDUE_JOBS_MAX));
         return metrics;
     }
 
@@ -324,6 +324,7 @@ final class NodeAssembly implements Closeable {
                 config.push(),
                 config.limits(),
                 config.scrape(),
+                alarms.readMemory(),
                 termination::ask);
     }
 

@@ -3,14 +3,42 @@ package dev.quorumgate.exposition;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/** A growing array of bytes. Used by one thread. */
+/** An array of bytes that grows, or that passes its content on when it is full. Used by one thread. */
 public final class ByteBuilder {
+    /** The number of characters that are encoded at a time. */
+    private static final int CHARS_MAX = 4096;
+
+    private final @Nullable Consumer<ByteBuilder> drain;
     private byte[] bytes;
     private int length;
 
     public ByteBuilder(int capacity) {
-        bytes = new byte[capacity];
+        this(capacity, null);
+    }
+
+    private ByteBuilder(int capacity, @Nullable Consumer<ByteBuilder> drain) {
+        this.bytes = new byte[capacity];
+        this.drain = drain;
+    }
+
+    /**
+     * Creates a builder of a fixed size. When an append does not fit, {@code drain} receives the content first, and the builder is cleared. The
+     * same appends to an empty builder always result in the same parts.
+     */
+    public static ByteBuilder draining(int capacity, Consumer<ByteBuilder> drain) {
+        return new ByteBuilder(capacity, drain);
+    }
+
+    /** Passes the content of a {@linkplain #draining draining} builder on, if there is any. */
+    public void drain() {
+        if (length > 0) {
+            Objects.requireNonNull(drain).accept(this);
+            length = 0;
+        }
     }
 
     /** The array; only the first {@link #length} bytes count, and the next append may replace it. */
@@ -45,6 +73,12 @@ public final class ByteBuilder {
     }
 
     public ByteBuilder append(byte[] source, int from, int to) {
+        if (drain != null && to - from > bytes.length) {
+            for (int at = from; at < to; at += bytes.length) {
+                append(source, at, at + Math.min(bytes.length, to - at));
+            }
+            return this;
+        }
         reserve(to - from);
         System.arraycopy(source, from, bytes, length, to - from);
         length += to - from;
@@ -61,7 +95,22 @@ public final class ByteBuilder {
     }
 
     public ByteBuilder append(String text) {
-        return append(text.getBytes(StandardCharsets.UTF_8));
+        if (text.length() <= CHARS_MAX) {
+            return append(text.getBytes(StandardCharsets.UTF_8));
+        }
+        inUtf8(text, this::append);
+        return this;
+    }
+
+    /** Encodes a text in small parts, so that a long one is never copied as a whole. */
+    public static void inUtf8(String text, Consumer<byte[]> parts) {
+        int from = 0;
+        while (from < text.length()) {
+            int to = Math.min(from + CHARS_MAX, text.length());
+            to += to < text.length() && Character.isLowSurrogate(text.charAt(to)) ? 1 : 0;
+            parts.accept(text.substring(from, to).getBytes(StandardCharsets.UTF_8));
+            from = to;
+        }
     }
 
     /** Removes the last byte. */
@@ -93,7 +142,17 @@ public final class ByteBuilder {
         return this;
     }
 
-    private void reserve(int more) {
+    /** Makes room, so that the next appends of this size follow the current content in the {@link #array}, or begin it. */
+    public void reserve(int more) {
+        if (more > bytes.length - length) {
+            makeRoom(more);
+        }
+    }
+
+    private void makeRoom(int more) {
+        if (drain != null) {
+            drain();
+        }
         int needed = Math.addExact(length, more);
         if (needed > bytes.length) {
             bytes = Arrays.copyOf(bytes, (int) Math.min(Math.max(needed, bytes.length * 2L), Integer.MAX_VALUE - 8));

@@ -33,6 +33,7 @@ import dev.quorumgate.http.query.WipeHandler;
 import dev.quorumgate.http.scrape.ScrapeHandler;
 import dev.quorumgate.http.server.HttpServer;
 import dev.quorumgate.http.server.MemoryBudget;
+import dev.quorumgate.http.server.ReadMemory;
 import dev.quorumgate.http.server.RequestBodies;
 import dev.quorumgate.http.server.Resource;
 import dev.quorumgate.http.server.Router;
@@ -71,6 +72,7 @@ public record NodeApi(
         NodeConfig.Push push,
         NodeConfig.Limits limits,
         NodeConfig.Scrape scrape,
+        ReadMemory readMemory,
         Runnable quit) {
     /** These show or stop the node itself. */
     private static final List<String> ADMIN_PATHS =
@@ -115,6 +117,7 @@ public record NodeApi(
         PushMonitor monitor = new PushMonitor(metrics, refusals, nodeName);
         LinearizableReads reads = new LinearizableReads(
                 reader,
+                readMemory,
                 new SendingSlots(HttpServer.API_READS_MAX, SendingSlots.SLOW_AFTER, "answers of the query API"));
 
         Map<String, Resource> fixed = new HashMap<>();
@@ -124,7 +127,8 @@ public record NodeApi(
         fixed.put("/-/leader", Resource.readable("leader", health::leader));
         fixed.put(
                 web.telemetryPath(),
-                Resource.readable("", new ScrapeHandler(reader, metrics, nodeName, scrape.maxStaleness(), scrapes)));
+                Resource.readable(
+                        "", new ScrapeHandler(reader, metrics, nodeName, scrape.maxStaleness(), scrapes, readMemory)));
         if (web.adminApi()) {
             fixed.put(WipeHandler.PATH, new WipeHandler(appender).resource(csrf));
         }

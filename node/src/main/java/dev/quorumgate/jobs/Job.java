@@ -45,6 +45,10 @@ public record Job(
         }
     }
 
+    Job with(Optional<Schedule> known) {
+        return new Job(name, state, groups, failingGroups, pushTimeNanos, known, failure);
+    }
+
     private long latestNanos() {
         return failure.isPresent() ? failure.get().timeNanos() : pushTimeNanos;
     }

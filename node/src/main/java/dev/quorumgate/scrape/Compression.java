@@ -9,7 +9,7 @@ public enum Compression {
     IDENTITY {
         @Override
         Sink sink(OutputStream out) {
-            return Sink.identity(out);
+            return new Sink(out);
         }
     },
     GZIP {

@@ -1,26 +1,19 @@
 package dev.quorumgate.scrape;
 
-import dev.quorumgate.exposition.write.Escaping;
 import dev.quorumgate.exposition.write.OpenMetricsRules;
 import dev.quorumgate.groups.SharedFamily;
 import dev.quorumgate.model.MetricFamily;
 import dev.quorumgate.model.MetricType;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * One family of an answer: one of the node, a pushed one, or both together. At least one of them is present.
  *
  * @param name the name for the scraper
- * @param leaves the pushed metrics, in the order of the scrape
  */
-record ExposedFamily(
-        String name, Optional<MetricFamily> own, Optional<SharedFamily> pushed, List<RenderedLeaf> leaves) {
-    ExposedFamily named(String newName) {
-        return new ExposedFamily(newName, own, pushed, leaves);
-    }
-
+record ExposedFamily(String name, Optional<MetricFamily> own, Optional<SharedFamily> pushed, Blocks blocks) {
     MetricType type() {
         return own.map(MetricFamily::type)
                 .or(() -> pushed.map(SharedFamily::type))
@@ -37,45 +30,57 @@ record ExposedFamily(
         return unit.filter(text -> OpenMetricsRules.allowUnit(name, type(), text));
     }
 
-    /** Returns the names of all its samples, and its own name. */
-    List<String> sampleNames() {
-        List<String> names = new ArrayList<>(List.of(name));
-        if (type().hasSumAndCount()) {
-            names.add(name + "_sum");
-            names.add(name + "_count");
-        }
-        if (type().hasBuckets()) {
-            names.add(name + "_bucket");
-        }
-        return names;
+    /** Returns whether the scraper gets another name than that in the store. */
+    boolean isRenamed() {
+        return pushed.isPresent() && !pushed.get().name().equals(name);
     }
 
-    /** Returns whether this escaping gives the scraper other names than those in the store. */
-    boolean isChangedBy(Escaping escaping) {
-        if (escaping == Escaping.ALLOW_UTF8) {
-            return false;
-        }
-        if (pushed.isPresent() && !pushed.get().name().equals(name)) {
-            return true;
-        }
-        for (RenderedLeaf leaf : leaves) {
-            if (leaf.hasForeignLabels()) {
-                return true;
-            }
-        }
-        return false;
+    /** Returns whether its name, or that of one of its samples, belongs to one of the other families. */
+    boolean sharesSampleName(OpenMetricsRules.Types others) {
+        return isTaken(name, others)
+                || (type().hasSumAndCount() && (isTaken(name + "_sum", others) || isTaken(name + "_count", others)))
+                || (type().hasBuckets() && isTaken(name + "_bucket", others));
+    }
+
+    private static boolean isTaken(String sample, OpenMetricsRules.Types others) {
+        return others.of(sample).isPresent() || OpenMetricsRules.isSumCountOrBucket(sample, others);
+    }
+
+    /** Returns whether a label of a pushed metric has a name that is not plain. */
+    boolean hasForeignLabels() {
+        return !allBlocksMatch(block -> !block.hasForeignLabels());
     }
 
     /** Returns whether OpenMetrics allows the values. */
     boolean isAllowedInOpenMetrics() {
-        if (own.isPresent() && !OpenMetricsRules.allowValues(own.get())) {
-            return false;
-        }
-        for (RenderedLeaf leaf : leaves) {
-            if (!leaf.isAllowedInOpenMetrics(type())) {
-                return false;
-            }
-        }
-        return true;
+        return !OpenMetricsRules.restrictValues(pushed.map(SharedFamily::name).orElse(name), type())
+                || (own.map(family -> OpenMetricsRules.allowValues(family, type()))
+                                .orElse(true)
+                        && allBlocksMatch(Block::isAllowedInOpenMetrics));
+    }
+
+    /** Returns the size of the unescaped metrics in protobuf. */
+    long protobufLength() {
+        long[] sum = {own.map(family -> family.metrics().length).orElse(0)};
+        forEachBlock(block -> sum[0] += block.protobufLength());
+        return sum[0];
+    }
+
+    /** Visits the unescaped metrics of the node, and then those of each group. */
+    void forEachPart(Consumer<MetricFamily> action) {
+        own.ifPresent(action);
+        forEachBlock(block -> block.forEach(action));
+    }
+
+    /** Visits the pushed metrics in the order of the scrape. */
+    void forEachBlock(Consumer<Block> action) {
+        allBlocksMatch(block -> {
+            action.accept(block);
+            return true;
+        });
+    }
+
+    private boolean allBlocksMatch(Predicate<Block> test) {
+        return pushed.isEmpty() || blocks.allMatch(pushed.get(), type(), test);
     }
 }

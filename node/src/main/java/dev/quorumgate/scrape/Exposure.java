@@ -1,119 +1,168 @@
 package dev.quorumgate.scrape;
 
 import dev.quorumgate.exposition.write.Escaping;
+import dev.quorumgate.exposition.write.ExpositionFormat;
+import dev.quorumgate.exposition.write.HashedKeys;
 import dev.quorumgate.exposition.write.OpenMetricsRules;
 import dev.quorumgate.groups.Groups;
 import dev.quorumgate.groups.SharedFamily;
 import dev.quorumgate.model.CodePointOrder;
+import dev.quorumgate.model.Hash64;
 import dev.quorumgate.model.MetricFamily;
 import dev.quorumgate.model.MetricType;
 import dev.quorumgate.tree.Leaf;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
+import java.util.BitSet;
 import java.util.Collection;
-import java.util.Collections;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 
 /**
- * The families of an answer, in the order of their unescaped names: a view and the families of the node, merged by name.
- *
- * @param hiddenFamilies number of families that were left out: those of the node if a pushed one has the same name and another
- *     type, and those whose escaped name belongs to another family or its samples. Plain names take precedence, then the first
- *     ones in order
+ * The families of an answer, in the order of their unescaped names: a view and the families of the node, merged by name. Each family exists
+ * only while it is visited, so that a scrape needs no memory for each name. For one thread.
  */
-record Exposure(List<ExposedFamily> families, int hiddenFamilies) {
-    static Exposure of(Groups groups, Collection<MetricFamily> own, Escaping escaping) {
-        Merge merge = new Merge(own);
-        for (Leaf<String, SharedFamily> leaf : groups.byName()) {
+final class Exposure {
+    private static final List<MetricType> TYPES = List.of(MetricType.values());
+
+    private final Groups view;
+    private final Blocks blocks;
+    private final Escaping escaping;
+    private final NavigableMap<String, MetricFamily> own = new TreeMap<>(CodePointOrder.INSTANCE);
+
+    /** The positions of the families whose escaped names are taken. */
+    private final BitSet displaced = new BitSet();
+
+    private final int hiddenOwnFamilies;
+    private boolean areNamesAllowedInOpenMetrics = true;
+    private boolean areValuesAllowedInOpenMetrics = true;
+
+    Exposure(Groups view, Collection<MetricFamily> ownFamilies, ExpositionFormat format, ScrapeCache cache) {
+        this.view = view;
+        this.blocks = new Blocks(view, cache);
+        this.escaping = format.escaping();
+        for (MetricFamily family : ownFamilies) {
+            if (pushed(family.name())
+                    .filter(pushed -> !family.type().fits(pushed.type()))
+                    .isEmpty()) {
+                own.put(family.name(), family);
+            }
+        }
+        hiddenOwnFamilies = ownFamilies.size() - own.size();
+        boolean isOpenMetrics = format.encoding() == ExpositionFormat.Encoding.OPENMETRICS;
+        if (hasForeignNames()) {
+            HashedKeys.use(escapedNames -> checkNames(Optional.of(escapedNames), isOpenMetrics));
+        } else {
+            checkNames(Optional.empty(), isOpenMetrics);
+        }
+        if (isOpenMetrics && areNamesAllowedInOpenMetrics) {
+            forEach(family ->
+                    areValuesAllowedInOpenMetrics = areValuesAllowedInOpenMetrics && family.isAllowedInOpenMetrics());
+        }
+    }
+
+    /** Returns whether the format can express all families. Only OpenMetrics forbids some. */
+    boolean isExpressible() {
+        return areNamesAllowedInOpenMetrics && areValuesAllowedInOpenMetrics;
+    }
+
+    /**
+     * Returns the number of families that are left out: those of the node if a pushed one has the same name and another type, and those whose
+     * escaped name belongs to another family or its samples.
+     */
+    int hiddenFamilies() {
+        return hiddenOwnFamilies + displaced.cardinality();
+    }
+
+    /** Visits the families that are exposed. */
+    void forEach(Consumer<ExposedFamily> action) {
+        forEachMerged((family, position) -> {
+            if (!displaced.get(position)) {
+                action.accept(family);
+            }
+        });
+    }
+
+    private void forEachMerged(ObjIntConsumer<ExposedFamily> action) {
+        Deque<MetricFamily> ownLeft = new ArrayDeque<>(own.values());
+        int position = 0;
+        for (Leaf<String, SharedFamily> leaf : view.byName()) {
             for (int i = 0; i < leaf.size(); i++) {
-                if (!leaf.value(i).isWithheld()) {
-                    merge.add(leaf.value(i), RenderedLeaf.of(groups, leaf.value(i)));
+                String name = leaf.key(i);
+                if (!blocks.hasAny(leaf.value(i))) {
+                    continue;
+                }
+                while (!ownLeft.isEmpty()
+                        && CodePointOrder.INSTANCE.compare(ownLeft.element().name(), name) < 0) {
+                    action.accept(alone(ownLeft.remove()), position++);
+                }
+                Optional<MetricFamily> same =
+                        !ownLeft.isEmpty() && ownLeft.element().name().equals(name)
+                                ? Optional.of(ownLeft.remove())
+                                : Optional.empty();
+                action.accept(
+                        new ExposedFamily(escaping.metricName(name), same, Optional.of(leaf.value(i)), blocks),
+                        position++);
+            }
+        }
+        for (MetricFamily family : ownLeft) {
+            action.accept(alone(family), position++);
+        }
+    }
+
+    private ExposedFamily alone(MetricFamily family) {
+        return new ExposedFamily(family.name(), Optional.of(family), Optional.empty(), blocks);
+    }
+
+    private Optional<SharedFamily> pushed(String name) {
+        return Optional.ofNullable(view.byName().get(name)).filter(blocks::hasAny);
+    }
+
+    private boolean hasForeignNames() {
+        if (escaping != Escaping.ALLOW_UTF8) {
+            for (Leaf<String, SharedFamily> leaf : view.byName()) {
+                for (int i = 0; i < leaf.size(); i++) {
+                    if (!escaping.metricName(leaf.key(i)).equals(leaf.key(i))) {
+                        return true;
+                    }
                 }
             }
         }
-        merge.addOwnBefore(Optional.empty());
-        Exposure merged = new Exposure(merge.families, merge.hidden);
-        return merge.hasForeignNames && escaping != Escaping.ALLOW_UTF8 ? merged.escaped(escaping) : merged;
+        return false;
     }
 
-    /** Returns whether OpenMetrics allows all of the families. */
-    boolean isAllowedInOpenMetrics() {
-        Map<String, MetricType> types = new HashMap<>();
-        for (ExposedFamily family : families) {
-            types.put(family.name(), family.type());
-        }
-        for (ExposedFamily family : families) {
-            if (!OpenMetricsRules.allowName(family.name(), types) || !family.isAllowedInOpenMetrics()) {
-                return false;
+    /** Plain names take precedence over escaped ones, then the first ones in order. */
+    private void checkNames(Optional<HashedKeys> escapedNames, boolean isOpenMetrics) {
+        OpenMetricsRules.Types types =
+                name -> plainType(name).or(() -> escapedNames.flatMap(taken -> escapedType(taken, name)));
+        escapedNames.ifPresent(taken -> forEachMerged((family, position) -> {
+            if (family.isRenamed() && family.sharesSampleName(types)) {
+                displaced.set(position);
+            } else if (family.isRenamed()) {
+                taken.add(key(family.name(), family.type()));
             }
+        }));
+        if (isOpenMetrics) {
+            forEach(family ->
+                    areNamesAllowedInOpenMetrics &= OpenMetricsRules.allowName(family.name(), family.type(), types));
         }
-        return true;
     }
 
-    private Exposure escaped(Escaping escaping) {
-        Set<String> claimed = new HashSet<>();
-        for (ExposedFamily family : families) {
-            if (escaping.metricName(family.name()).equals(family.name())) {
-                claimed.addAll(family.sampleNames());
-            }
-        }
-        List<ExposedFamily> kept = new ArrayList<>(families.size());
-        for (ExposedFamily family : families) {
-            ExposedFamily named = family.named(escaping.metricName(family.name()));
-            boolean isForeign = !named.name().equals(family.name());
-            if (!isForeign || Collections.disjoint(claimed, named.sampleNames())) {
-                kept.add(named);
-                claimed.addAll(isForeign ? named.sampleNames() : List.of());
-            }
-        }
-        return new Exposure(kept, hiddenFamilies + families.size() - kept.size());
+    private Optional<MetricType> plainType(String name) {
+        return Optional.ofNullable(own.get(name))
+                .map(MetricFamily::type)
+                .or(() -> pushed(name).map(SharedFamily::type));
     }
 
-    /** Merges both kinds of families into one list. */
-    private static final class Merge {
-        private final List<ExposedFamily> families = new ArrayList<>();
-        private NavigableMap<String, MetricFamily> ownLeft = new TreeMap<>(CodePointOrder.INSTANCE);
-        private int hidden;
-        private boolean hasForeignNames;
+    private static Optional<MetricType> escapedType(HashedKeys taken, String name) {
+        return TYPES.stream().filter(type -> taken.contains(key(name, type))).findAny();
+    }
 
-        Merge(Collection<MetricFamily> own) {
-            own.forEach(family -> ownLeft.put(family.name(), family));
-        }
-
-        /** Adds a pushed family. They must be added in the order of their names. */
-        void add(SharedFamily pushed, List<RenderedLeaf> leaves) {
-            String name = pushed.name();
-            addOwnBefore(Optional.of(name));
-            MetricFamily same = ownLeft.get(name);
-            if (same != null) {
-                ownLeft = ownLeft.tailMap(name, false);
-            }
-            if (same != null && !same.type().fits(pushed.type())) {
-                hidden++;
-                same = null;
-            }
-            hasForeignNames |= !Escaping.UNDERSCORES.metricName(name).equals(name);
-            families.add(new ExposedFamily(name, Optional.ofNullable(same), Optional.of(pushed), leaves));
-        }
-
-        /** Adds the families of the node whose names come before {@code name}, or all remaining ones. */
-        void addOwnBefore(Optional<String> name) {
-            for (MetricFamily own : before(name).values()) {
-                families.add(new ExposedFamily(own.name(), Optional.of(own), Optional.empty(), List.of()));
-            }
-            if (name.isPresent()) {
-                ownLeft = ownLeft.tailMap(name.get(), true);
-            }
-        }
-
-        private NavigableMap<String, MetricFamily> before(Optional<String> name) {
-            return name.isPresent() ? ownLeft.headMap(name.get(), false) : ownLeft;
-        }
+    private static long key(String name, MetricType type) {
+        return Hash64.mix(Hash64.of(name), type.number());
     }
 }

@@ -1,32 +1,35 @@
 package dev.quorumgate.scrape;
 
+import dev.quorumgate.exposition.ByteBuilder;
 import dev.quorumgate.exposition.write.ExpositionFormat;
 import dev.quorumgate.exposition.write.TextDialect;
 import dev.quorumgate.model.MetricFamily;
-import java.io.IOException;
-import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /** Writes families in one format. For one thread, and for one answer. */
 interface FamilyWriter {
-    /** Size in bytes at which a part is passed on. */
-    int PART_MAX = 64 << 10;
-
     /**
-     * Writes a family: its metadata, then the metrics of {@code rendered}, which are rendered each time, then those of
-     * {@code leaves}.
+     * Writes what comes before the metrics of a family.
+     *
+     * @param protobufLength computes the size of all its metrics in protobuf
+     * @return the writer of its metrics
      */
-    void write(ExposedFamily family, List<MetricFamily> rendered, List<RenderedLeaf> leaves) throws IOException;
+    Consumer<MetricFamily> begin(ExposedFamily family, LongSupplier protobufLength);
+
+    /** Writes what follows the metrics of a family. */
+    default void endFamily() {}
 
     /** Ends the answer. */
-    void end() throws IOException;
+    default void end() {}
 
-    static FamilyWriter of(ExpositionFormat.Encoding encoding, Sink sink) {
+    static FamilyWriter of(ExpositionFormat.Encoding encoding, ByteBuilder out) {
         return switch (encoding) {
-            case TEXT -> new TextWriter(sink, TextDialect.PROMETHEUS);
-            case OPENMETRICS -> new TextWriter(sink, TextDialect.OPENMETRICS);
-            case PROTOBUF -> new ProtobufWriter(sink);
-            case PROTOBUF_TEXT -> new ProtobufTextWriter(sink, false);
-            case PROTOBUF_COMPACT_TEXT -> new ProtobufTextWriter(sink, true);
+            case TEXT -> new TextWriter(out, TextDialect.PROMETHEUS);
+            case OPENMETRICS -> new TextWriter(out, TextDialect.OPENMETRICS);
+            case PROTOBUF -> new ProtobufWriter(out);
+            case PROTOBUF_TEXT -> new ProtobufTextWriter(out, false);
+            case PROTOBUF_COMPACT_TEXT -> new ProtobufTextWriter(out, true);
         };
     }
 }

@@ -1,39 +1,53 @@
 package dev.quorumgate.scrape;
 
 import dev.quorumgate.exposition.ByteBuilder;
-import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 
-/** Receives the parts of an answer in order, and writes them with or without compression. For one thread. */
-interface Sink extends Closeable {
-    /** Writes the content of {@code part}. */
-    void write(ByteBuilder part) throws IOException;
+/**
+ * Receives the parts of an answer in order, and writes them. This class does not compress; its subclasses do. A failure of the stream is an
+ * {@link UncheckedIOException}, because it passes through the encoders. For one thread.
+ */
+class Sink implements AutoCloseable {
+    private final OutputStream out;
 
-    /** Writes a part that a leaf keeps, in its compressed form if that is worthwhile. */
-    void write(Chunk chunk) throws IOException;
+    Sink(OutputStream out) {
+        this.out = out;
+    }
 
-    /** Ends the answer. The stream remains open. */
+    /** Appends bytes that are not kept. */
+    void append(byte[] bytes, int length) {
+        write(bytes, length);
+    }
+
+    /** Returns the part in a form that can be kept, and that can be appended next. */
+    Piece pieceOf(ByteBuilder part) {
+        return new Piece.Plain(part.toByteArray());
+    }
+
+    /** Returns whether a piece that a sink of this kind has made is valid at this place. */
+    boolean canAppend(Piece piece) {
+        return true;
+    }
+
+    void append(Piece piece) {
+        byte[] bytes = ((Piece.Plain) piece).bytes();
+        append(bytes, bytes.length);
+    }
+
+    /** Ends a complete answer. The stream remains open. */
+    void finish() {}
+
+    /** Frees native memory. */
     @Override
-    void close() throws IOException;
+    public void close() {}
 
-    /** Returns a sink without compression. */
-    static Sink identity(OutputStream out) {
-        return new Sink() {
-            @Override
-            public void write(ByteBuilder part) throws IOException {
-                out.write(part.array(), 0, part.length());
-            }
-
-            @Override
-            public void write(Chunk chunk) throws IOException {
-                out.write(chunk.plain());
-            }
-
-            @Override
-            public void close() {
-                // nothing is buffered
-            }
-        };
+    final void write(byte[] bytes, int length) {
+        try {
+            out.write(bytes, 0, length);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

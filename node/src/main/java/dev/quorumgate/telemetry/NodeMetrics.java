@@ -40,7 +40,7 @@ public final class NodeMetrics {
             "forbidden");
 
     private static final double NANOS_PER_SECOND = 1e9;
-    private static final int OVERDUE_JOBS_MAX = 1000;
+    public static final int OVERDUE_JOBS_MAX = 1000;
 
     private final PrometheusRegistry registry = new PrometheusRegistry();
     private final OwnFamilies families;

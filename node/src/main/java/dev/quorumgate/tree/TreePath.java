@@ -70,12 +70,13 @@ public final class TreePath<K, V> {
         return leaf == null || position < 0 ? null : leaf.value(position);
     }
 
-    @Nullable
-    Leaf<K, V> leaf() {
+    /** Returns the leaf of the key; null if the tree is empty. */
+    public @Nullable Leaf<K, V> leaf() {
         return leaf;
     }
 
-    int position() {
+    /** Returns the position in the {@link #leaf}; negative if the key is not there. */
+    public int position() {
         return position;
     }
 

@@ -1,5 +1,6 @@
 package dev.quorumgate.ui;
 
+import dev.quorumgate.exposition.write.StoredDistribution;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -24,8 +25,8 @@ public record BarChart(int width, int height, List<Bar> bars, String first, Stri
     public record Bar(String x, String y, String width, String height, String title) {}
 
     /** Draws at least one bucket. If there are too many, neighbouring buckets share a bar. */
-    static BarChart of(List<Bucket> buckets) {
-        List<Bucket> drawn = Bucket.merged(buckets, BARS_MAX);
+    static BarChart of(StoredDistribution histogram, int buckets) {
+        List<Bucket> drawn = Bucket.merged(histogram, (buckets + BARS_MAX - 1) / BARS_MAX);
         int step = Math.max(BAR_WIDTH_MIN, Math.min(BAR_WIDTH_MAX, WIDTH_MAX / drawn.size()));
         double most = drawn.stream().mapToDouble(Bucket::count).max().orElse(0);
         List<Bar> bars = new ArrayList<>();

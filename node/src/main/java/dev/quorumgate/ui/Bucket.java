@@ -2,9 +2,10 @@ package dev.quorumgate.ui;
 
 import dev.quorumgate.api.NativeBucketRows;
 import dev.quorumgate.api.Numbers;
-import dev.quorumgate.proto.client.Histogram;
+import dev.quorumgate.exposition.write.StoredDistribution;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * A bucket of a histogram, with the number of observations in it alone.
@@ -12,31 +13,32 @@ import java.util.List;
  * @param upper bound. The lower bound is the upper one of the previous bucket, or part of a native histogram
  */
 record Bucket(double lower, double upper, double count) {
-    /** The buckets of a histogram of either kind, in ascending order. */
-    static List<Bucket> of(Histogram histogram) {
-        return NativeBucketRows.isNative(histogram)
-                ? NativeBucketRows.of(histogram).stream()
-                        .map(row -> new Bucket(row.lower(), row.upper(), Double.parseDouble(row.count())))
-                        .toList()
-                : classic(histogram);
+    /** Visits the buckets of a histogram of either kind, in ascending order. */
+    static void forEach(StoredDistribution histogram, Consumer<Bucket> action) {
+        if (NativeBucketRows.isNative(histogram)) {
+            NativeBucketRows.forEach(
+                    histogram,
+                    row -> action.accept(new Bucket(row.lower(), row.upper(), Double.parseDouble(row.count()))));
+        } else {
+            forEachClassic(histogram, action);
+        }
     }
 
     /** Classic buckets count all observations up to their bound. */
-    private static List<Bucket> classic(Histogram histogram) {
-        List<Bucket> buckets = new ArrayList<>();
+    private static void forEachClassic(StoredDistribution histogram, Consumer<Bucket> action) {
         double lower = Double.NEGATIVE_INFINITY;
         double below = 0;
-        for (dev.quorumgate.proto.client.Bucket bucket : histogram.getBucketList()) {
+        for (dev.quorumgate.proto.client.Bucket bucket : histogram.buckets()) {
             double upTo = count(bucket.getCumulativeCountFloat(), bucket.getCumulativeCount());
-            buckets.add(new Bucket(lower, bucket.getUpperBound(), Math.max(0, upTo - below)));
+            action.accept(new Bucket(lower, bucket.getUpperBound(), Math.max(0, upTo - below)));
             lower = bucket.getUpperBound();
             below = upTo;
         }
-        double all = count(histogram.getSampleCountFloat(), histogram.getSampleCount());
+        double all = count(
+                histogram.numbers().getSampleCountFloat(), histogram.numbers().getSampleCount());
         if (lower != Double.POSITIVE_INFINITY) {
-            buckets.add(new Bucket(lower, Double.POSITIVE_INFINITY, Math.max(0, all - below)));
+            action.accept(new Bucket(lower, Double.POSITIVE_INFINITY, Math.max(0, all - below)));
         }
-        return buckets;
     }
 
     /** The count as a number, from the text in the API. */
@@ -56,20 +58,18 @@ record Bucket(double lower, double upper, double count) {
                 : Format.rounded(lower) + " to " + Format.rounded(upper);
     }
 
-    /** Merges neighbouring buckets until there are at most {@code most}. */
-    static List<Bucket> merged(List<Bucket> buckets, int most) {
-        int together = (buckets.size() + most - 1) / most;
-        if (together <= 1) {
-            return buckets;
-        }
+    /** Returns the buckets of a histogram, of which each run of {@code together} is merged into one. */
+    static List<Bucket> merged(StoredDistribution histogram, int together) {
         List<Bucket> merged = new ArrayList<>();
-        for (int i = 0; i < buckets.size(); i += together) {
-            List<Bucket> part = buckets.subList(i, Math.min(buckets.size(), i + together));
-            merged.add(new Bucket(
-                    part.get(0).lower,
-                    part.get(part.size() - 1).upper,
-                    part.stream().mapToDouble(Bucket::count).sum()));
-        }
+        int[] position = {0};
+        forEach(histogram, bucket -> {
+            if (position[0]++ % together == 0) {
+                merged.add(bucket);
+            } else {
+                Bucket run = merged.remove(merged.size() - 1);
+                merged.add(new Bucket(run.lower, bucket.upper, run.count + bucket.count));
+            }
+        });
         return merged;
     }
 }

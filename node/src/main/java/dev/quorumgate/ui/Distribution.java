@@ -2,11 +2,15 @@ package dev.quorumgate.ui;
 
 import dev.quorumgate.api.NativeBucketRows;
 import dev.quorumgate.api.Numbers;
+import dev.quorumgate.exposition.write.StoredDistribution;
 import dev.quorumgate.proto.client.Histogram;
 import dev.quorumgate.proto.client.Quantile;
-import dev.quorumgate.proto.client.Summary;
+import java.util.ArrayList;
+import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 
 /**
  * The distribution of a summary or histogram.
@@ -24,14 +28,15 @@ public record Distribution(
     /** A row of a table. The length of its bar is a percentage of the longest one. */
     public record Row(String name, String value, String percent) {}
 
-    static Distribution of(Summary summary) {
-        double most = summary.getQuantileList().stream()
+    static Distribution ofSummary(StoredDistribution stored) {
+        Histogram summary = stored.numbers();
+        double most = quantiles(stored)
                 .mapToDouble(Quantile::getValue)
                 .map(Math::abs)
                 .filter(Double::isFinite)
                 .max()
                 .orElse(0);
-        List<Row> rows = summary.getQuantileList().stream()
+        List<Row> rows = quantiles(stored)
                 .limit(ROWS_MAX)
                 .map(quantile -> new Row(
                         Numbers.format(quantile.getQuantile()),
@@ -45,18 +50,30 @@ public record Distribution(
                 mean(summary.getSampleSum(), Bucket.count(0, summary.getSampleCount())),
                 rows,
                 Optional.empty(),
-                summary.getQuantileCount() - rows.size());
+                (int) quantiles(stored).count() - rows.size());
     }
 
-    static Distribution of(Histogram histogram) {
-        List<Bucket> buckets = Bucket.of(histogram);
-        double most = buckets.stream().mapToDouble(Bucket::count).max().orElse(0);
-        List<Row> rows = buckets.stream()
-                .limit(ROWS_MAX)
+    private static Stream<Quantile> quantiles(StoredDistribution summary) {
+        return StreamSupport.stream(summary.quantiles().spliterator(), false);
+    }
+
+    static Distribution ofHistogram(StoredDistribution stored) {
+        Histogram histogram = stored.numbers();
+        List<Bucket> first = new ArrayList<>();
+        DoubleSummaryStatistics counts = new DoubleSummaryStatistics();
+        Bucket.forEach(stored, bucket -> {
+            counts.accept(bucket.count());
+            if (first.size() < ROWS_MAX) {
+                first.add(bucket);
+            }
+        });
+        int buckets = (int) counts.getCount();
+        double most = counts.getMax();
+        List<Row> rows = first.stream()
                 .map(bucket ->
                         new Row(bucket.bounds(), Format.value(bucket.count()), BarChart.percent(bucket.count(), most)))
                 .toList();
-        boolean isNative = NativeBucketRows.isNative(histogram);
+        boolean isNative = NativeBucketRows.isNative(stored);
         return new Distribution(
                 isNative ? "native histogram, resolution " + histogram.getSchema() : "histogram",
                 Numbers.formatCount(histogram.getSampleCountFloat(), histogram.getSampleCount()),
@@ -65,8 +82,8 @@ public record Distribution(
                         histogram.getSampleSum(),
                         Bucket.count(histogram.getSampleCountFloat(), histogram.getSampleCount())),
                 rows,
-                buckets.isEmpty() ? Optional.empty() : Optional.of(BarChart.of(buckets)),
-                buckets.size() - rows.size());
+                buckets == 0 ? Optional.empty() : Optional.of(BarChart.of(stored, buckets)),
+                buckets - rows.size());
     }
 
     private static String mean(double sum, double count) {

@@ -74,13 +74,6 @@ public record GroupView(
                 whole);
     }
 
-    /** All of a group in the text format. */
-    public static byte[] text(Group group) {
-        ByteBuilder text = new ByteBuilder(4096);
-        appendText(text, group.families().all(), Integer.MAX_VALUE);
-        return text.toByteArray();
-    }
-
     /** Appends whole families while they fit into the given number of bytes. Returns false if some are missing. */
     private static boolean appendText(ByteBuilder text, List<GroupFamily> families, int bytesMax) {
         for (GroupFamily held : families) {

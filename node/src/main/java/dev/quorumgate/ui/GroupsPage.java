@@ -11,6 +11,8 @@ import dev.quorumgate.groups.Permissions;
 import dev.quorumgate.groups.Right;
 import dev.quorumgate.groups.TooMuchToMatchException;
 import dev.quorumgate.jobs.JobList;
+import dev.quorumgate.model.GroupingKey;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -62,7 +64,7 @@ public record GroupsPage(
                 .filter(group -> data.failing().of(group).isPresent())
                 .toList();
         List<Group> listed = filter.isFailingOnly() ? failing : matching;
-        GroupPage page = page(view, listed, query);
+        GroupPage page = page(listed, query);
         Optional<JobList> jobs =
                 query.search().isEmpty() ? Optional.empty() : Optional.of(jobs(listed, query.search(), data));
         int values = Math.min(
@@ -85,20 +87,26 @@ public record GroupsPage(
                 matching.stream().allMatch(group -> user.may(Right.DELETE, group.key())));
     }
 
-    private static GroupPage page(Groups view, List<Group> listed, GroupQuery query) throws InvalidParameterException {
-        GroupPage page = GroupPage.of(view, listed, query);
+    private static GroupPage page(List<Group> listed, GroupQuery query) throws InvalidParameterException {
+        GroupPage page = GroupPage.of(listed, query);
         // If all groups of the last page have been deleted, the page before it is the last one now.
         return page.groups().isEmpty() && !listed.isEmpty()
-                ? GroupPage.of(view, listed, query.after(page.previousCursor()))
+                ? GroupPage.of(listed, query.after(page.previousCursor()))
                 : page;
     }
 
     /** Includes jobs that have no group because all their pushes were refused. */
     private static JobList jobs(List<Group> groups, Search search, PageData data) throws TooMuchToMatchException {
-        Set<String> names = new HashSet<>();
-        groups.forEach(group -> names.add(group.key().job()));
-        search.refusedPushes(data.refused()).forEach(push -> names.add(push.job()));
-        return JobList.of(data.groups(), data.failing(), names::contains, data.now());
+        Set<String> refused = new HashSet<>();
+        search.refusedPushes(data.refused()).forEach(push -> refused.add(push.job()));
+        List<GroupingKey> keys = groups.stream().map(Group::key).toList();
+        return JobList.of(data.groups(), data.failing(), job -> refused.contains(job) || hasJob(keys, job), data.now());
+    }
+
+    private static boolean hasJob(List<GroupingKey> sorted, String job) {
+        int found = Collections.binarySearch(sorted, GroupingKey.ofJob(job));
+        int first = found >= 0 ? found : -1 - found;
+        return first < sorted.size() && sorted.get(first).job().equals(job);
     }
 
     /** The request that deletes all groups found, without their expected number. */

@@ -1,12 +1,12 @@
 package dev.quorumgate.ui;
 
 import dev.quorumgate.api.Numbers;
+import dev.quorumgate.exposition.write.StoredDistribution;
 import dev.quorumgate.exposition.write.StoredMetric;
 import dev.quorumgate.model.Hash64;
 import dev.quorumgate.model.Label;
 import dev.quorumgate.model.MetricCursor;
 import dev.quorumgate.model.MetricType;
-import dev.quorumgate.proto.client.Metric;
 import java.util.List;
 import java.util.Optional;
 
@@ -22,13 +22,11 @@ import java.util.Optional;
 public record SeriesView(
         List<Label> labels, double number, String value, String exact, Optional<Distribution> distribution) {
     static SeriesView of(MetricType type, List<Label> labels, MetricCursor metric) {
-        Metric decoded = StoredMetric.decode(metric);
         return switch (type) {
-            case COUNTER -> plain(labels, decoded.getCounter().getValue());
-            case GAUGE -> plain(labels, decoded.getGauge().getValue());
-            case UNTYPED -> plain(labels, decoded.getUntyped().getValue());
-            case SUMMARY -> distributed(labels, Distribution.of(decoded.getSummary()));
-            case HISTOGRAM, GAUGE_HISTOGRAM -> distributed(labels, Distribution.of(decoded.getHistogram()));
+            case COUNTER, GAUGE, UNTYPED -> plain(labels, StoredMetric.number(type, StoredMetric.decode(metric)));
+            case SUMMARY -> distributed(labels, Distribution.ofSummary(new StoredDistribution(type, metric)));
+            case HISTOGRAM, GAUGE_HISTOGRAM ->
+                distributed(labels, Distribution.ofHistogram(new StoredDistribution(type, metric)));
         };
     }
 

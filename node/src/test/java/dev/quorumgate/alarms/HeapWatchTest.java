@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.cluster.Alarm;
 import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Goal: the alarm is raised when groups fill the heap, and not for garbage. Method: the test sets how much of the heap is in use. */
@@ -13,7 +15,25 @@ class HeapWatchTest {
     private long used;
     private long garbage;
     private int collections;
-    private final HeapWatch watch = new HeapWatch(() -> used + garbage, 100, this::collect, "n1", board);
+    private long series;
+    private long cached;
+    private long heldByReads;
+    private final List<Long> offered = new ArrayList<>();
+    private final HeapWatch.Reads reads = new HeapWatch.Reads() {
+        @Override
+        public void limitGrowth(long room) {
+            offered.add(room);
+        }
+
+        @Override
+        public long giveWay() {
+            garbage += cached;
+            cached = 0;
+            return heldByReads;
+        }
+    };
+    private final HeapWatch watch = new HeapWatch(
+            () -> used + garbage + cached + heldByReads, () -> series, 100, this::collect, reads, "n1", board);
 
     @Test
     void isRaisedWhenTwoCollectionsFreeNothing() {
@@ -54,8 +74,25 @@ class HeapWatchTest {
     }
 
     @Test
+    void doesNotWaitForTheNextCollectionWhileTheStoreGrows() {
+        used = 70;
+        series = 7000;
+        garbage = 12;
+        look(2);
+        used = 80;
+        series = 8000;
+
+        look(2);
+        assertThat(watch.periodMillis()).isEqualTo(50);
+        look(1);
+
+        assertThat(isRaised()).isTrue();
+        assertThat(watch.periodMillis()).isEqualTo(250);
+    }
+
+    @Test
     void checksLessOftenOnlyWhileMuchOfTheHeapIsFree() {
-        HeapWatch large = new HeapWatch(() -> used, 1000L << 20, this::collect, "n1", board);
+        HeapWatch large = new HeapWatch(() -> used, () -> series, 1000L << 20, this::collect, reads, "n1", board);
         used = 500L << 20;
         assertThat(large.periodMillis()).isEqualTo(1000);
 
@@ -65,7 +102,8 @@ class HeapWatchTest {
 
     @Test
     void waitsHalfAMinuteBetweenCollectionsAlsoWithFewerChecks() {
-        HeapWatch large = new HeapWatch(() -> used + garbage, 1000L << 20, this::collect, "n1", board);
+        HeapWatch large =
+                new HeapWatch(() -> used + garbage, () -> series, 1000L << 20, this::collect, reads, "n1", board);
         garbage = 850L << 20;
         large.look();
         for (int second = 0; second < 30; second++) {
@@ -85,6 +123,45 @@ class HeapWatchTest {
         used = 40;
         look(2);
 
+        assertThat(isRaised()).isFalse();
+    }
+
+    @Test
+    void theCacheGivesWayInsteadOfRaisingTheAlarm() {
+        used = 70;
+        cached = 12;
+
+        look(10);
+
+        assertThat(isRaised()).isFalse();
+        assertThat(cached).isZero();
+        assertThat(offered).containsExactly(0L, 5L);
+    }
+
+    @Test
+    void garbageDoesNotEmptyTheCache() {
+        used = 30;
+        cached = 12;
+        garbage = 45;
+
+        look(10);
+
+        assertThat(cached).isEqualTo(12);
+    }
+
+    @Test
+    void oldViewsNeitherRaiseTheAlarmNorProlongIt() {
+        used = 78;
+        heldByReads = 6;
+        look(240);
+        assertThat(isRaised()).isFalse();
+
+        used = 85;
+        look(10);
+        assertThat(isRaised()).isTrue();
+
+        used = 72;
+        look(20);
         assertThat(isRaised()).isFalse();
     }
 

@@ -283,8 +283,8 @@ class OpenApiTest extends SharedServer {
     }
 
     private static ApiV2Routes routes() {
-        LinearizableReads reads =
-                new LinearizableReads(server.log, new SendingSlots(1, SendingSlots.SLOW_AFTER, "answers"));
+        LinearizableReads reads = new LinearizableReads(
+                server.log, server.readMemory, new SendingSlots(1, SendingSlots.SLOW_AFTER, "answers"));
         NodeInfo info = new NodeInfo(new BuildInfo("test"), new TreeMap<>(), new TreeMap<>(), TestServer.STARTED_AT);
         CommandAppender log = new CommandAppender(server.log, PauseWatch.ofThisProcess(), CommandAppender.HELD);
         return new ApiV2Routes(

@@ -477,7 +477,7 @@ class ScrapesTest extends SharedServer {
 
     @Test
     void aClientThatDoesNotReadDelaysNobody() throws IOException {
-        pushMuch(server);
+        pushMuch(server, "x");
         try (RawConnection narrow = RawConnection.openNarrow(server.port());
                 RawConnection other = server.connect()) {
             scrapeWithTheAnswerOfTheLog(narrow);
@@ -490,7 +490,7 @@ class ScrapesTest extends SharedServer {
     @Test
     void answersOthersWhenScrapersDoNotRead() throws IOException {
         try (TestServer busy = TestServer.with().scrapes(1, Duration.ZERO).start()) {
-            pushMuch(busy);
+            pushMuch(busy, "x");
             for (int i = 0; i < 3; i++) {
                 try (RawConnection stuck = RawConnection.openNarrow(busy.port())) {
                     stuck.send(RawConnection.head("GET", PUSHED));
@@ -507,7 +507,7 @@ class ScrapesTest extends SharedServer {
     @Test
     void aSlowScrapeKeepsItsPlaceUntilItsTimeout() throws IOException {
         try (TestServer busy = TestServer.with().scrapes(1, Duration.ofDays(1)).start()) {
-            pushMuch(busy);
+            pushMuch(busy, "x");
             try (RawConnection stuck = RawConnection.openNarrow(busy.port())) {
                 stuck.send(RawConnection.head("GET", PUSHED));
                 stuck.awaitAnswer();
@@ -523,10 +523,30 @@ class ScrapesTest extends SharedServer {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {PUSHED, "/api/v1/metrics"})
+    void aFullHeapEndsOnlyTheSlowResponsesThatKeepManyReplacedGroups(String target) throws IOException {
+        try (TestServer full = TestServer.with().start();
+                RawConnection outdated = RawConnection.openNarrow(full.port());
+                RawConnection recent = RawConnection.openNarrow(full.port())) {
+            pushMuch(full, "x");
+            outdated.send(RawConnection.head("GET", target)).awaitAnswer();
+            pushMuch(full, "y");
+            recent.send(RawConnection.head("GET", target)).awaitAnswer();
+            full.delete("/metrics/job/a/i/9");
+
+            full.readMemory.giveWay(full.log.latest(), List.of());
+
+            assertThatThrownBy(outdated::receive).isInstanceOf(IOException.class);
+            assertThat(recent.receive().text().length()).isGreaterThan(16 * 900_000);
+            assertThat(full.readMemory.cache().bytes()).isZero();
+        }
+    }
+
     /** More in all than the buffers of a connection can hold. */
-    private static void pushMuch(TestServer server) throws IOException {
+    private static void pushMuch(TestServer server, String letter) throws IOException {
         for (int i = 0; i < 16; i++) {
-            server.put("/metrics/job/a/i/" + i, "m{v=\"" + "x".repeat(900_000) + "\"} 1\n");
+            server.put("/metrics/job/a/i/" + i, "m{v=\"" + letter.repeat(900_000) + "\"} 1\n");
         }
     }
 

@@ -15,6 +15,7 @@ import dev.quorumgate.http.auth.AuthHandler;
 import dev.quorumgate.http.push.CommandAppender;
 import dev.quorumgate.http.server.HttpServer;
 import dev.quorumgate.http.server.MemoryBudget;
+import dev.quorumgate.http.server.ReadMemory;
 import dev.quorumgate.http.server.RequestBodies;
 import dev.quorumgate.http.server.Router;
 import dev.quorumgate.http.server.SendingSlots;
@@ -84,6 +85,8 @@ final class TestServer implements AutoCloseable {
 
     final RequestBodies bodies;
 
+    final ReadMemory readMemory = new ReadMemory(64 << 20);
+
     private TestServer(Setup setup) throws IOException {
         readiness.ready();
         BuildInfo build = new BuildInfo("test");
@@ -108,6 +111,7 @@ final class TestServer implements AutoCloseable {
                 new NodeConfig.Push(setup.checked, setup.utf8Names, BODY_BYTES_MAX, Duration.ofSeconds(15)),
                 setup.limits,
                 new NodeConfig.Scrape(Duration.ofSeconds(5), setup.maxStaleness),
+                readMemory,
                 quits::incrementAndGet);
         memory = new MemoryBudget(setup.bodyMemory);
         bodies = new RequestBodies(

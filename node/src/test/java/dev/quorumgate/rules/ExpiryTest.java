@@ -95,11 +95,11 @@ class ExpiryTest {
         Optional<GroupFamily> pushTime = view.family(BACKUP, "push_time_seconds");
 
         run(Duration.ofHours(26));
-        assertThat(Schedules.overdue(view, wallClock)).isEmpty();
+        assertThat(Schedules.overdue(view, wallClock, 1)).isEmpty();
         run(Duration.ofHours(47));
         assertThat(view.family(BACKUP, "m")).isEmpty();
         assertThat(view.family(BACKUP, "push_time_seconds")).isEqualTo(pushTime);
-        assertThat(Schedules.overdue(view, wallClock)).containsEntry("backup", Duration.ofHours(46));
+        assertThat(Schedules.overdue(view, wallClock, 1)).containsEntry("backup", Duration.ofHours(46));
         run(Duration.ofDays(30));
         assertThat(view.byKey().size()).isZero();
         assertThat(view.history().isEmpty()).isTrue();

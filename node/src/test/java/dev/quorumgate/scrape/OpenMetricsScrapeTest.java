@@ -82,7 +82,8 @@ class OpenMetricsScrapeTest {
 
     @Test
     void endsAnEmptyScrape() throws IOException {
-        Scrape scrape = new Scrape(Groups.EMPTY, List.of(), ExpositionFormat.negotiate(TestGateway.OPENMETRICS));
+        Scrape scrape = new Scrape(
+                Groups.EMPTY, List.of(), ExpositionFormat.negotiate(TestGateway.OPENMETRICS), new ScrapeCache(0));
 
         assertThat(TestGateway.text(scrape)).isEqualTo("# EOF\n");
     }

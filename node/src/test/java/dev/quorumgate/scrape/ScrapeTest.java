@@ -48,6 +48,7 @@ class ScrapeTest {
     private static final ExpositionFormat PROTOBUF = ExpositionFormat.negotiate(
             "application/vnd.google.protobuf;proto=io.prometheus.client.MetricFamily;encoding=delimited");
 
+    private final ScrapeCache cache = new ScrapeCache(Long.MAX_VALUE);
     private Groups groups = Groups.EMPTY;
 
     @Test
@@ -172,7 +173,7 @@ class ScrapeTest {
                         MetricType.COUNTER,
                         metric(Metric.newBuilder()
                                 .setCounter(Counter.newBuilder().setValue(2)))));
-        Scrape scrape = new Scrape(groups, List.of(own("d", "1"), own("f", "1")), TEXT);
+        Scrape scrape = new Scrape(groups, List.of(own("d", "1"), own("f", "1")), TEXT, cache);
 
         String text = utf8(written(scrape, Compression.IDENTITY));
 
@@ -231,22 +232,23 @@ class ScrapeTest {
             List<MetricFamily> own = List.of(own("family15", "x"), own("zzz", "y"));
             Groups renderedAnew = Views.restored(groups);
 
-            byte[] plain = written(new Scrape(groups, own, TEXT), Compression.IDENTITY);
+            byte[] plain = written(new Scrape(groups, own, TEXT, cache), Compression.IDENTITY);
 
-            assertThat(gunzipped(written(new Scrape(groups, own, TEXT), Compression.GZIP)))
+            assertThat(gunzipped(written(new Scrape(groups, own, TEXT, cache), Compression.GZIP)))
                     .isEqualTo(plain);
-            assertThat(written(new Scrape(renderedAnew, own, TEXT), Compression.IDENTITY))
+            assertThat(written(new Scrape(renderedAnew, own, TEXT, new ScrapeCache(0)), Compression.IDENTITY))
                     .isEqualTo(plain);
             for (ExpositionFormat format : List.of(TEXT, OPENMETRICS, PROTOBUF)) {
-                assertThat(unzstd(written(new Scrape(groups, own, format), Compression.ZSTD)))
-                        .isEqualTo(written(new Scrape(groups, own, format), Compression.IDENTITY));
+                assertThat(unzstd(written(new Scrape(groups, own, format, cache), Compression.ZSTD)))
+                        .isEqualTo(written(new Scrape(groups, own, format, cache), Compression.IDENTITY));
             }
             // Gauges have the same lines in both.
-            assertThat(linesWithout("#", utf8(written(new Scrape(groups, own, OPENMETRICS), Compression.IDENTITY))))
+            assertThat(linesWithout(
+                            "#", utf8(written(new Scrape(groups, own, OPENMETRICS, cache), Compression.IDENTITY))))
                     .isEqualTo(linesWithout("#", utf8(plain)));
-            assertThat(gunzipped(written(new Scrape(groups, own, PROTOBUF), Compression.GZIP)))
-                    .isEqualTo(written(new Scrape(groups, own, PROTOBUF), Compression.IDENTITY));
-            assertThat(samplesIn(written(new Scrape(groups, own, PROTOBUF), Compression.IDENTITY)))
+            assertThat(gunzipped(written(new Scrape(groups, own, PROTOBUF, cache), Compression.GZIP)))
+                    .isEqualTo(written(new Scrape(groups, own, PROTOBUF, cache), Compression.IDENTITY));
+            assertThat(samplesIn(written(new Scrape(groups, own, PROTOBUF, cache), Compression.IDENTITY)))
                     .isEqualTo(linesWithout("#", utf8(plain)).size());
         }
     }
@@ -258,8 +260,8 @@ class ScrapeTest {
         for (int i = 0; i < count; i++) {
             push(TestPushes.key("job" + i), gauge("m", i * i));
 
-            assertThat(gunzipped(written(new Scrape(groups, List.of(), TEXT), Compression.GZIP)))
-                    .isEqualTo(written(new Scrape(groups, List.of(), TEXT), Compression.IDENTITY));
+            assertThat(gunzipped(written(new Scrape(groups, List.of(), TEXT, cache), Compression.GZIP)))
+                    .isEqualTo(written(new Scrape(groups, List.of(), TEXT, cache), Compression.IDENTITY));
         }
     }
 
@@ -271,10 +273,11 @@ class ScrapeTest {
         }
         ByteArrayOutputStream oneStream = new ByteArrayOutputStream();
         try (GZIPOutputStream out = new GZIPOutputStream(oneStream)) {
-            new Scrape(groups, List.of(), TEXT).write(Compression.IDENTITY, out);
+            new Scrape(groups, List.of(), TEXT, cache).write(Compression.IDENTITY, out);
         }
 
-        assertThat(written(new Scrape(groups, List.of(), TEXT), Compression.GZIP).length / (double) oneStream.size())
+        assertThat(written(new Scrape(groups, List.of(), TEXT, cache), Compression.GZIP).length
+                        / (double) oneStream.size())
                 .isLessThan(1.08);
     }
 
@@ -284,7 +287,7 @@ class ScrapeTest {
         push(TestPushes.key("b"), described("m", "help", 6));
 
         List<dev.quorumgate.proto.client.MetricFamily> families =
-                families(written(new Scrape(groups, List.of(own("m", "1")), PROTOBUF), Compression.IDENTITY));
+                families(written(new Scrape(groups, List.of(own("m", "1")), PROTOBUF, cache), Compression.IDENTITY));
 
         dev.quorumgate.proto.client.MetricFamily m = families.get(0);
         assertThat(m.getName()).isEqualTo("m");
@@ -310,7 +313,7 @@ class ScrapeTest {
     }
 
     private String text(List<MetricFamily> own) throws IOException {
-        return utf8(written(new Scrape(groups, own, TEXT), Compression.IDENTITY));
+        return utf8(written(new Scrape(groups, own, TEXT, cache), Compression.IDENTITY));
     }
 
     private static byte[] written(Scrape scrape, Compression compression) throws IOException {

@@ -24,6 +24,7 @@ final class TestGateway {
     static final String OPENMETRICS = "application/openmetrics-text;version=1.0.0";
     static final String TEXT = "text/plain;version=0.0.4";
 
+    private final ScrapeCache cache = new ScrapeCache(Long.MAX_VALUE);
     private Groups groups = Groups.EMPTY;
 
     /** PUT with UTF-8 names; fails the test unless it is accepted. */
@@ -54,7 +55,7 @@ final class TestGateway {
 
     /** An answer, the node's own families merged in. */
     Scrape answer(String accept, MetricFamily... own) {
-        return new Scrape(groups, List.of(own), ExpositionFormat.negotiate(accept));
+        return new Scrape(groups, List.of(own), ExpositionFormat.negotiate(accept), cache);
     }
 
     static String text(Scrape scrape) throws IOException {

@@ -1,5 +1,6 @@
 package dev.quorumgate.cli.verb;
 
+import com.google.protobuf.ByteString;
 import dev.quorumgate.cli.Endpoints;
 import dev.quorumgate.cli.ExitCode;
 import dev.quorumgate.cli.OnlineVerb;
@@ -8,8 +9,12 @@ import dev.quorumgate.cli.output.Format;
 import dev.quorumgate.cli.output.Report;
 import dev.quorumgate.proto.admin.GetGroupReply;
 import dev.quorumgate.proto.admin.GetGroupRequest;
+import dev.quorumgate.proto.admin.GroupPart;
 import dev.quorumgate.proto.admin.GroupSummary;
 import dev.quorumgate.text.ControlCharacters;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.util.Iterator;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -26,11 +31,9 @@ public final class GroupGetVerb extends OnlineVerb {
         if (group.labels().isEmpty()) {
             throw usage("which group? Use --job JOB, and -g NAME=VALUE for each further label");
         }
-        GetGroupReply reply = endpoints
-                .stub()
-                .getGroup(GetGroupRequest.newBuilder()
-                        .addAllLabels(group.labels())
-                        .build());
+        GetGroupReply reply = read(
+                endpoints,
+                GetGroupRequest.newBuilder().addAllLabels(group.labels()).build());
         if (format() == Format.TABLE) {
             out().print(ControlCharacters.escape(reply.getExposition()));
             out().flush();
@@ -48,5 +51,25 @@ public final class GroupGetVerb extends OnlineVerb {
                 .fact("bytes", Cell.bytes(summary.getBytes()))
                 .fact("exposition", Cell.of(reply.getExposition())));
         return ExitCode.DONE;
+    }
+
+    private static GetGroupReply read(Endpoints endpoints, GetGroupRequest request) {
+        try {
+            Iterator<GroupPart> parts = endpoints.stub().streamGroup(request);
+            GroupSummary summary = parts.next().getSummary();
+            ByteString text = ByteString.EMPTY;
+            while (parts.hasNext()) {
+                text = text.concat(parts.next().getExposition());
+            }
+            return GetGroupReply.newBuilder()
+                    .setSummary(summary)
+                    .setExpositionBytes(text)
+                    .build();
+        } catch (StatusRuntimeException e) {
+            if (e.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
+                throw e;
+            }
+            return endpoints.stub().getGroup(request); // a node of an earlier version
+        }
     }
 }

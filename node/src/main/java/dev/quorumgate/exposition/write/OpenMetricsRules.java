@@ -5,10 +5,8 @@ import dev.quorumgate.model.MetricCursor;
 import dev.quorumgate.model.MetricFamily;
 import dev.quorumgate.model.MetricType;
 import dev.quorumgate.proto.client.Bucket;
-import dev.quorumgate.proto.client.Histogram;
 import dev.quorumgate.proto.client.Quantile;
-import dev.quorumgate.proto.client.Summary;
-import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -25,17 +23,24 @@ public final class OpenMetricsRules {
 
     private OpenMetricsRules() {}
 
-    /** Whether OpenMetrics allows all values of a family. */
-    public static boolean allowValues(MetricFamily family) {
-        MetricType type = family.type();
-        if (type == MetricType.GAUGE
-                || type == MetricType.UNTYPED
-                || (type == MetricType.COUNTER
-                        && TextDialect.family(family.name(), type).equals(family.name()))) {
+    /** The families of an answer. */
+    public interface Types {
+        /** Returns the type of the family with this name; empty if there is none. */
+        Optional<MetricType> of(String name);
+    }
+
+    /** Whether OpenMetrics forbids any values in a family of this name and type. */
+    public static boolean restrictValues(String name, MetricType type) {
+        return !type.isPlain() || !TextDialect.family(name, type).equals(name);
+    }
+
+    /** Whether OpenMetrics allows all values of a family that is exposed with a type that fits its own. */
+    public static boolean allowValues(MetricFamily family, MetricType type) {
+        if (!restrictValues(family.name(), type)) {
             return true;
         }
         for (MetricCursor metric = family.cursor(); metric.nextMetric(); ) {
-            if (!allowValue(type, metric)) {
+            if (!allowValue(family.type(), metric)) {
                 return false;
             }
         }
@@ -52,58 +57,68 @@ public final class OpenMetricsRules {
      *
      * @param types of all names, this one among them
      */
-    public static boolean allowName(String name, Map<String, MetricType> types) {
-        MetricType type = types.getOrDefault(name, MetricType.UNTYPED);
+    public static boolean allowName(String name, MetricType type, Types types) {
         if (type.hasSumAndCount()) {
-            return !types.containsKey(name + CREATED);
+            return types.of(name + CREATED).isEmpty();
         }
         String family = TextDialect.family(name, type);
         return family.equals(name)
-                || (!types.containsKey(family) && !types.containsKey(family + CREATED) && !isClaimed(family, types));
+                || (types.of(family).isEmpty()
+                        && types.of(family + CREATED).isEmpty()
+                        && !isSumCountOrBucket(family, types)
+                        && !isCreated(family, types));
     }
 
-    /** Whether another family has this name for one of its samples. */
-    private static boolean isClaimed(String name, Map<String, MetricType> types) {
+    /** Whether a summary or histogram has this name for its sums, counts or buckets. */
+    public static boolean isSumCountOrBucket(String name, Types types) {
         int underscore = name.lastIndexOf('_');
         if (underscore <= 0) {
             return false;
         }
         String suffix = name.substring(underscore);
-        String before = name.substring(0, underscore);
-        MetricType owner = types.getOrDefault(before, MetricType.UNTYPED);
-        return (SUMS.contains(suffix) && owner.hasSumAndCount())
-                || (suffix.equals(BUCKET) && owner.hasBuckets())
-                || (suffix.equals(CREATED)
-                        && (owner.hasSumAndCount() || types.get(before + TOTAL) == MetricType.COUNTER));
+        return (SUMS.contains(suffix) || suffix.equals(BUCKET))
+                && types.of(name.substring(0, underscore))
+                        .filter(suffix.equals(BUCKET) ? MetricType::hasBuckets : MetricType::hasSumAndCount)
+                        .isPresent();
+    }
+
+    /** Whether another family has this name for its created timestamps. */
+    private static boolean isCreated(String name, Types types) {
+        if (!name.endsWith(CREATED) || name.equals(CREATED)) {
+            return false;
+        }
+        String owner = name.substring(0, name.length() - CREATED.length());
+        return types.of(owner).filter(MetricType::hasSumAndCount).isPresent()
+                || types.of(owner + TOTAL).equals(Optional.of(MetricType.COUNTER));
     }
 
     private static boolean allowValue(MetricType type, MetricCursor metric) {
         return switch (type) {
-            case COUNTER ->
+            case COUNTER, GAUGE, UNTYPED ->
                 StoredMetric.isPlain(type, metric)
                         ? StoredMetric.plain(metric) >= 0
                         : StoredMetric.number(type, StoredMetric.decode(metric)) >= 0;
-            case SUMMARY -> allowSummary(StoredMetric.decode(metric).getSummary());
-            default -> allowHistogram(StoredMetric.decode(metric).getHistogram());
+            case SUMMARY -> allowSummary(new StoredDistribution(type, metric));
+            default -> allowHistogram(new StoredDistribution(type, metric));
         };
     }
 
-    private static boolean allowSummary(Summary summary) {
-        for (Quantile quantile : summary.getQuantileList()) {
+    private static boolean allowSummary(StoredDistribution summary) {
+        for (Quantile quantile : summary.quantiles()) {
             double at = quantile.getQuantile();
             if (!(at >= 0 && at <= 1) || quantile.getValue() < 0) {
                 return false;
             }
         }
-        return summary.getSampleSum() >= 0;
+        return summary.numbers().getSampleSum() >= 0;
     }
 
     /** Buckets in the order of their bounds, whole counts that never fall and end in that of the histogram. */
-    private static boolean allowHistogram(Histogram histogram) {
-        double count = StoredMetric.count(histogram);
+    private static boolean allowHistogram(StoredDistribution histogram) {
+        double count = StoredMetric.count(histogram.numbers());
         double bound = Double.NEGATIVE_INFINITY;
         double before = 0;
-        for (Bucket bucket : histogram.getBucketList()) {
+        for (Bucket bucket : histogram.buckets()) {
             double cumulative = StoredMetric.count(bucket);
             if (!(bucket.getUpperBound() > bound) || !(cumulative >= before) || !Counts.isInteger(cumulative)) {
                 return false;
@@ -116,6 +131,6 @@ public final class OpenMetricsRules {
             before = cumulative;
         }
         boolean fits = bound == Double.POSITIVE_INFINITY ? before == count : before <= count;
-        return fits && Counts.isInteger(count) && histogram.getSampleSum() >= 0;
+        return fits && Counts.isInteger(count) && histogram.numbers().getSampleSum() >= 0;
     }
 }

@@ -1,8 +1,11 @@
 package dev.quorumgate.exposition.write;
 
+import com.google.protobuf.CodedOutputStream;
 import dev.quorumgate.exposition.ByteBuilder;
+import dev.quorumgate.model.MetricCursor;
+import dev.quorumgate.model.MetricFamily;
 import dev.quorumgate.model.MetricType;
-import java.nio.charset.StandardCharsets;
+import dev.quorumgate.model.Utf8Length;
 import java.util.Optional;
 
 /**
@@ -25,17 +28,45 @@ public final class ProtobufEncoder {
             Optional<String> unit,
             MetricType type,
             long metricBytes) {
-        ByteBuilder fields = new ByteBuilder(128);
-        appendString(fields, NAME, name);
-        help.ifPresent(text -> appendString(fields, HELP, text));
-        fields.append((byte) TYPE).append((byte) type.number());
-        unit.ifPresent(text -> appendString(fields, UNIT, text));
-        out.appendVarint(fields.length() + metricBytes);
-        out.append(fields.array(), 0, fields.length());
+        long fieldBytes = sizeOf(name)
+                + help.map(ProtobufEncoder::sizeOf).orElse(0L)
+                + 2
+                + unit.map(ProtobufEncoder::sizeOf).orElse(0L);
+        out.appendVarint(fieldBytes + metricBytes);
+        appendString(out, NAME, name);
+        help.ifPresent(text -> appendString(out, HELP, text));
+        out.append((byte) TYPE).append((byte) type.number());
+        unit.ifPresent(text -> appendString(out, UNIT, text));
+    }
+
+    /** Writes the metrics of {@link MetricFamily#as}, without a copy of the family. */
+    public static void appendMetrics(ByteBuilder out, MetricFamily family, MetricType type) {
+        if (family.type() == type) {
+            out.append(family.metrics());
+            return;
+        }
+        for (MetricCursor metric = family.cursor(); metric.nextMetric(); ) {
+            appendMetric(out, metric, family.type(), type);
+        }
+    }
+
+    /** Writes the current metric with a type that fits its stored one. */
+    static void appendMetric(ByteBuilder out, MetricCursor metric, MetricType stored, MetricType type) {
+        byte[] bytes = metric.bytes();
+        int value = metric.valueStart();
+        out.append(bytes, metric.metricStart(), value);
+        if (stored != type && bytes[value] == stored.valueTag()) {
+            out.append(type.valueTag());
+            value++;
+        }
+        out.append(bytes, value, metric.metricEnd());
+    }
+
+    private static long sizeOf(String text) {
+        return 1L + CodedOutputStream.computeStringSizeNoTag(text);
     }
 
     private static void appendString(ByteBuilder out, int tag, String text) {
-        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        out.append((byte) tag).appendVarint(bytes.length).append(bytes);
+        out.append((byte) tag).appendVarint(Utf8Length.of(text)).append(text);
     }
 }

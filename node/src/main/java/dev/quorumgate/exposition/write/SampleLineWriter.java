@@ -17,7 +17,6 @@ final class SampleLineWriter {
     private final ByteBuilder out;
     private final byte[] name;
     private final boolean nameQuoted;
-    private boolean labelsQuoted;
 
     SampleLineWriter(ByteBuilder out, String name) {
         this.out = out;
@@ -36,11 +35,6 @@ final class SampleLineWriter {
             appendEscaped(out, name);
             out.append('"');
         }
-    }
-
-    /** Whether a label name had to be quoted. */
-    boolean hasQuotedLabels() {
-        return labelsQuoted;
     }
 
     /** Writes name, labels and value; the line is left open. */
@@ -123,7 +117,7 @@ final class SampleLineWriter {
     }
 
     /** Writes the label that the cursor is at, and those behind it. */
-    private void appendLabels(ByteBuilder to, MetricCursor metric) {
+    private static void appendLabels(ByteBuilder to, MetricCursor metric) {
         do {
             appendLabelName(to, metric.bytes(), metric.labelNameStart(), metric.labelNameEnd());
             to.append('=').append('"');
@@ -133,11 +127,10 @@ final class SampleLineWriter {
         to.dropLast();
     }
 
-    private void appendLabelName(ByteBuilder to, byte[] bytes, int from, int end) {
+    private static void appendLabelName(ByteBuilder to, byte[] bytes, int from, int end) {
         if (isLegacyLabel(bytes, from, end)) {
             to.append(bytes, from, end);
         } else {
-            labelsQuoted = true;
             to.append('"');
             appendEscaped(to, bytes, from, end);
             to.append('"');

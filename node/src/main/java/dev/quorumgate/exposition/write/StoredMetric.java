@@ -40,7 +40,7 @@ public final class StoredMetric {
     }
 
     /** The number of a counter, gauge or untyped metric. */
-    static double number(MetricType type, Metric metric) {
+    public static double number(MetricType type, Metric metric) {
         return switch (type) {
             case COUNTER -> metric.getCounter().getValue();
             case GAUGE -> metric.getGauge().getValue();

@@ -1,12 +1,12 @@
 package dev.quorumgate.exposition.write;
 
 import dev.quorumgate.exposition.ByteBuilder;
+import dev.quorumgate.exposition.Decimals;
 import dev.quorumgate.exposition.NameRules;
 import dev.quorumgate.model.MetricType;
 import dev.quorumgate.proto.client.Exemplar;
 import dev.quorumgate.proto.client.LabelPair;
 import java.math.BigDecimal;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
@@ -73,6 +73,7 @@ public enum TextDialect {
 
         @Override
         void appendBound(ByteBuilder out, double bound) {
+            out.reserve(Decimals.LENGTH_MAX);
             int start = out.length();
             out.append(bound);
             for (int i = start; i < out.length(); i++) {
@@ -151,13 +152,17 @@ public enum TextDialect {
         out.append("# HELP ");
         SampleLineWriter.appendName(out, name);
         out.append(' ');
-        for (byte b : help.getBytes(StandardCharsets.UTF_8)) {
+        ByteBuilder.inUtf8(help, part -> appendEscaped(out, part, escapesQuotes));
+        out.append('\n');
+    }
+
+    private static void appendEscaped(ByteBuilder out, byte[] text, boolean escapesQuotes) {
+        for (byte b : text) {
             if (b == '\\' || b == '\n' || (b == '"' && escapesQuotes)) {
                 out.append('\\').append(b == '\n' ? (byte) 'n' : b);
             } else {
                 out.append(b);
             }
         }
-        out.append('\n');
     }
 }

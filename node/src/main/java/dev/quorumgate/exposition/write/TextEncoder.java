@@ -6,10 +6,8 @@ import dev.quorumgate.model.MetricFamily;
 import dev.quorumgate.model.MetricType;
 import dev.quorumgate.proto.client.Bucket;
 import dev.quorumgate.proto.client.Exemplar;
-import dev.quorumgate.proto.client.Histogram;
 import dev.quorumgate.proto.client.Metric;
 import dev.quorumgate.proto.client.Quantile;
-import dev.quorumgate.proto.client.Summary;
 
 /**
  * Writes the sample lines of one name in text. One thread.
@@ -27,7 +25,6 @@ public final class TextEncoder {
     private final SampleLineWriter lines;
     private final boolean counterExemplars;
     private final MetricCursor cursor = new MetricCursor();
-    private boolean dependsOnDialect;
 
     /** Lines of metrics of this name, to be appended to {@code out}. */
     public TextEncoder(ByteBuilder out, String name, TextDialect dialect) {
@@ -48,16 +45,6 @@ public final class TextEncoder {
         }
     }
 
-    /** Whether a label name among those written is no legacy name. */
-    public boolean hasQuotedLabels() {
-        return lines.hasQuotedLabels();
-    }
-
-    /** Whether the other dialect may write these samples differently. */
-    public boolean dependsOnDialect() {
-        return dependsOnDialect;
-    }
-
     private void appendPlain(MetricType type, MetricCursor metric) {
         if (StoredMetric.isPlain(type, metric)) {
             lines.append(metric, StoredMetric.plain(metric));
@@ -65,7 +52,6 @@ public final class TextEncoder {
             Metric decoded = StoredMetric.decode(metric);
             lines.append(metric, StoredMetric.number(type, decoded));
             if (type == MetricType.COUNTER && decoded.getCounter().hasExemplar()) {
-                dependsOnDialect = true;
                 appendExemplar(counterExemplars, decoded.getCounter().getExemplar());
             }
         }
@@ -73,24 +59,22 @@ public final class TextEncoder {
     }
 
     private void appendSummary(MetricCursor metric) {
-        dependsOnDialect = true;
-        Summary summary = StoredMetric.decode(metric).getSummary();
+        StoredDistribution summary = new StoredDistribution(MetricType.SUMMARY, metric);
         byte[] labels = lines.labels(metric);
-        for (Quantile quantile : summary.getQuantileList()) {
+        for (Quantile quantile : summary.quantiles()) {
             appendBounded(NO_SUFFIX, labels, "quantile", quantile.getQuantile(), quantile.getValue());
             out.append('\n');
         }
-        append(SUM, labels, summary.getSampleSum());
-        append(COUNT, labels, StoredMetric.unsigned(summary.getSampleCount()));
+        append(SUM, labels, summary.numbers().getSampleSum());
+        append(COUNT, labels, StoredMetric.unsigned(summary.numbers().getSampleCount()));
     }
 
     private void appendHistogram(MetricCursor metric) {
-        dependsOnDialect = true;
-        Histogram histogram = StoredMetric.decode(metric).getHistogram();
+        StoredDistribution histogram = new StoredDistribution(MetricType.HISTOGRAM, metric);
         byte[] labels = lines.labels(metric);
-        double count = StoredMetric.count(histogram);
+        double count = StoredMetric.count(histogram.numbers());
         boolean infinityShown = false;
-        for (Bucket bucket : histogram.getBucketList()) {
+        for (Bucket bucket : histogram.buckets()) {
             appendBounded(BUCKET, labels, "le", bucket.getUpperBound(), StoredMetric.count(bucket));
             if (bucket.hasExemplar()) {
                 appendExemplar(dialect == TextDialect.OPENMETRICS, bucket.getExemplar());
@@ -102,7 +86,7 @@ public final class TextEncoder {
             appendBounded(BUCKET, labels, "le", Double.POSITIVE_INFINITY, count);
             out.append('\n');
         }
-        append(SUM, labels, histogram.getSampleSum());
+        append(SUM, labels, histogram.numbers().getSampleSum());
         append(COUNT, labels, count);
     }
 

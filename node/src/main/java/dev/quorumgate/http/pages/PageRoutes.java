@@ -19,10 +19,10 @@ import dev.quorumgate.http.server.Route;
 import dev.quorumgate.http.server.Turns;
 import dev.quorumgate.model.GroupingKey;
 import dev.quorumgate.model.Label;
+import dev.quorumgate.scrape.GroupText;
 import dev.quorumgate.telemetry.NodeInfo;
 import dev.quorumgate.ui.ClusterPage;
 import dev.quorumgate.ui.Frame;
-import dev.quorumgate.ui.GroupView;
 import dev.quorumgate.ui.ManualPage;
 import dev.quorumgate.ui.Pages;
 import dev.quorumgate.ui.StatusPage;
@@ -126,7 +126,7 @@ public final class PageRoutes {
             }
             Answer.contentType(exchange, Answer.PLAIN_TEXT);
             exchange.setHeader("X-Content-Type-Options", "nosniff");
-            out.write(GroupView.text(group.get()));
+            GroupText.write(group.get(), out);
         });
     }
 

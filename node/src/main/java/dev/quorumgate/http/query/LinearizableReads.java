@@ -11,6 +11,7 @@ import dev.quorumgate.http.auth.AccessControl;
 import dev.quorumgate.http.server.Answer;
 import dev.quorumgate.http.server.Exchange;
 import dev.quorumgate.http.server.JsonAnswer;
+import dev.quorumgate.http.server.ReadMemory;
 import dev.quorumgate.http.server.RequestException;
 import dev.quorumgate.http.server.SendingSlots;
 import java.io.IOException;
@@ -21,9 +22,11 @@ import java.util.function.Function;
 /** Reads for the query API: each shows every write that was acknowledged before the request, or fails with 503. */
 public final class LinearizableReads {
     private final GroupsReader reader;
+    private final ReadMemory memory;
     private final SendingSlots slots;
 
-    public LinearizableReads(GroupsReader reader, SendingSlots slots) {
+    public LinearizableReads(GroupsReader reader, ReadMemory memory, SendingSlots slots) {
+        this.memory = memory;
         this.reader = reader;
         this.slots = slots;
     }
@@ -83,7 +86,7 @@ public final class LinearizableReads {
 
     private void withSlot(Exchange exchange, Groups groups, Use use) throws IOException {
         try (SendingSlots.Slot slot = slots.take(exchange)) {
-            use.of(groups, slot.out());
+            memory.hold(groups, slot::abort, () -> use.of(groups, slot.out()));
         }
     }
 

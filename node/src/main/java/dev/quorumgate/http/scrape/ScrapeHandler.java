@@ -11,6 +11,7 @@ import dev.quorumgate.http.auth.AccessControl;
 import dev.quorumgate.http.server.Answer;
 import dev.quorumgate.http.server.Exchange;
 import dev.quorumgate.http.server.Query;
+import dev.quorumgate.http.server.ReadMemory;
 import dev.quorumgate.http.server.RequestException;
 import dev.quorumgate.http.server.RequestPath;
 import dev.quorumgate.http.server.Route;
@@ -18,6 +19,7 @@ import dev.quorumgate.http.server.SendingSlots;
 import dev.quorumgate.model.MetricFamily;
 import dev.quorumgate.scrape.Compression;
 import dev.quorumgate.scrape.Scrape;
+import dev.quorumgate.scrape.ScrapeCache;
 import dev.quorumgate.telemetry.NodeMetrics;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.BufferedOutputStream;
@@ -54,6 +56,7 @@ public final class ScrapeHandler implements Route {
     private final String nodeName;
     private final Duration maxStaleness;
     private final SendingSlots slots;
+    private final ReadMemory memory;
     private final SendingSlots nodeSlots = new SendingSlots(NODE_SCRAPES_MAX, SendingSlots.SLOW_AFTER, "scrapes");
 
     /**
@@ -63,7 +66,13 @@ public final class ScrapeHandler implements Route {
      * @param slots for responses with pushed metrics
      */
     public ScrapeHandler(
-            GroupsReader reader, NodeMetrics metrics, String nodeName, Duration maxStaleness, SendingSlots slots) {
+            GroupsReader reader,
+            NodeMetrics metrics,
+            String nodeName,
+            Duration maxStaleness,
+            SendingSlots slots,
+            ReadMemory memory) {
+        this.memory = memory;
         this.slots = slots;
         this.reader = reader;
         this.metrics = metrics;
@@ -116,12 +125,15 @@ public final class ScrapeHandler implements Route {
         AccessControl.refuse(
                 sections.contains(PUSHED) ? client.denialForAny(Right.SCRAPE) : client.denialForAll(Right.SCRAPE));
         try (SendingSlots.Slot slot = (sections.contains(PUSHED) ? slots : nodeSlots).take(exchange)) {
-            send(
-                    exchange,
-                    client.mayAll(Right.SCRAPE) ? sections : Set.of(PUSHED),
-                    groups.permitted(client, Right.SCRAPE),
-                    stale,
-                    new BufferedOutputStream(slot.out(), BUFFER_BYTES));
+            memory.hold(
+                    groups,
+                    slot::abort,
+                    () -> send(
+                            exchange,
+                            client.mayAll(Right.SCRAPE) ? sections : Set.of(PUSHED),
+                            groups.permitted(client, Right.SCRAPE),
+                            stale,
+                            new BufferedOutputStream(slot.out(), BUFFER_BYTES)));
         }
     }
 
@@ -137,7 +149,9 @@ public final class ScrapeHandler implements Route {
         if (sections.contains(NODE) || stale) {
             own.add(metrics.staleMark(stale));
         }
-        Scrape scrape = new Scrape(sections.contains(PUSHED) ? groups : Groups.EMPTY, own, wanted);
+        Scrape scrape = sections.contains(PUSHED)
+                ? new Scrape(groups, own, wanted, memory.cache())
+                : new Scrape(Groups.EMPTY, own, wanted, new ScrapeCache(0));
         HttpServletResponse response = exchange.response();
         response.setStatus(200);
         response.setContentType(scrape.format().contentType());

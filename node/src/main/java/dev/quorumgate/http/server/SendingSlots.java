@@ -51,8 +51,7 @@ public final class SendingSlots {
                     .max(Comparator.comparing(Slot::behindNanos))
                     .orElseThrow(() -> new RequestException(
                             503, "this node sends " + atOnce + " other " + responses + "; try again soon"));
-            taken.remove(slowest);
-            slowest.exchange.abort(); // within the lock: once it is closed, its connection may serve another request
+            slowest.abort();
         }
         Slot slot = new Slot(exchange);
         taken.add(slot);
@@ -114,6 +113,15 @@ public final class SendingSlots {
         /** How far the client is behind a good connection. */
         private long behindNanos() {
             return behindNanos + NanoTime.since(sendingSince);
+        }
+
+        /** Aborts the response, unless it has ended. Any thread may call it. */
+        public void abort() {
+            synchronized (SendingSlots.this) { // once the slot is closed, its connection may serve another request
+                if (taken.remove(this)) {
+                    exchange.abort();
+                }
+            }
         }
 
         @Override

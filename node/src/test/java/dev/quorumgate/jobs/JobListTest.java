@@ -1,0 +1,29 @@
+package dev.quorumgate.jobs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.groups.Batch;
+import dev.quorumgate.groups.Command;
+import dev.quorumgate.groups.Groups;
+import dev.quorumgate.groups.TestPushes;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class JobListTest {
+    @Test
+    void findsAPageFarDownALongList() {
+        List<Command> pushes = IntStream.range(100_000, 121_000)
+                .mapToObj(i -> TestPushes.put(TestPushes.key("j" + i)))
+                .toList();
+        Groups view = Groups.EMPTY.apply(new Batch(1, 1, pushes)).next();
+
+        JobList jobs = JobList.of(view, new FailingGroups(view, List.of(), Instant.EPOCH), any -> true, Instant.EPOCH);
+
+        assertThat(jobs.size()).isEqualTo(21_000);
+        assertThat(jobs.page(9_999, 2)).extracting(Job::name).containsExactly("j109999", "j110000");
+        assertThat(jobs.page(20_998, 5)).extracting(Job::name).containsExactly("j120998", "j120999");
+        assertThat(jobs.page(21_000, 5)).isEmpty();
+    }
+}
