@@ -1,0 +1,108 @@
+package dev.quorumgate.clustertests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.ClusterNode;
+import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.Gateway;
+import dev.quorumgate.clustertests.harness.TestCluster;
+import dev.quorumgate.clustertests.harness.TestRun;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Goal: a node can serve whatever it has acknowledged, and reads cause no refusal of pushes. Method: a small heap is filled with random data up
+ * to the first 507. {@code -Dshapes.seed=11} runs one other seed.
+ */
+@ClusterTest
+@Tag("long")
+class FullHeapTest {
+    /** The collector is that of the launcher. This variable overrides the command line. */
+    private static final String SMALL_HEAP = "_JAVA_OPTIONS=-Xmx96m -XX:-UseSerialGC -XX:+UseG1GC";
+
+    static LongStream seeds() {
+        Long seed = Long.getLong("shapes.seed");
+        return seed == null ? LongStream.range(0, DataShapes.Shape.values().length) : LongStream.of(seed);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    @Timeout(value = 15, unit = TimeUnit.MINUTES)
+    void everyReadWorksAfterTheFirstRefusal(long seed, TestRun run) throws Exception {
+        TestCluster cluster = start(run);
+        ClusterNode node = cluster.node("n1");
+        DataShapes data = new DataShapes(seed);
+        Answer answer = data.pushNext(node.gateway());
+        while (answer.status() == 200) {
+            answer = data.pushNext(node.gateway());
+        }
+        run.note("seed " + seed + ": " + data.series() + " series, mainly " + data.main());
+        assertThat(answer.status()).as(answer.text()).isEqualTo(507);
+        EveryRead read = new EveryRead(node.gateway());
+
+        read.scrapes();
+        assertThat(read.scrapedSeries()).isEqualTo(data.series());
+        read.apiAndPages(data.jobOfLargestGroup());
+        node.kill(); // before the backup, so that the start replays a log
+        node.start();
+        TestCluster.awaitReady(node);
+        EveryRead.commands(
+                cluster.cli(), data.jobOfLargestGroup(), run.folder("backup").resolve("full.qgb"));
+        node.kill();
+        node.start();
+        TestCluster.awaitReady(node);
+
+        assertThat(read.scrapedSeries()).isEqualTo(data.series());
+    }
+
+    /** The old and the new values of the groups do not fit into the heap together. */
+    @Test
+    void scrapersThatStandStillCauseNoRefusal(TestRun run) throws Exception {
+        TestCluster cluster = start(run);
+        Gateway gateway = cluster.node("n1").gateway();
+        EveryRead read = new EveryRead(gateway);
+        pushAll(gateway, 0);
+        long before = EveryRead.checksum(read.open(EveryRead.PUSHED, EveryRead.TEXT, "identity"));
+
+        InputStream patient = read.open(EveryRead.PUSHED, EveryRead.TEXT, "identity");
+        InputStream outdated = read.open(EveryRead.PUSHED, EveryRead.TEXT, "identity");
+        assertThat(gateway.push("/job/big0", "m 1\n").status()).isEqualTo(200);
+        assertThat(EveryRead.checksum(patient)).isEqualTo(before);
+        cluster.cli().require("verify"); // holds a view as well
+        pushAll(gateway, 1);
+        pushAll(gateway, 2);
+
+        assertThatThrownBy(() -> EveryRead.checksum(outdated)).isInstanceOf(IOException.class);
+        assertThat(cluster.node("n1").log().says("NOMEMORY")).isFalse();
+    }
+
+    private static TestCluster start(TestRun run) throws Exception {
+        return run.cluster()
+                .nodes(1)
+                .flags(DataShapes.FLAG)
+                .prefixOf("n1", List.of("env", SMALL_HEAP))
+                .start();
+    }
+
+    private static void pushAll(Gateway gateway, int value) throws Exception {
+        String body = IntStream.range(0, 2000)
+                .mapToObj(i -> "requests_total{path=\"/p/" + i + "\",code=\"200\"} " + value + "\n")
+                .collect(Collectors.joining());
+        for (int group = 0; group < 160; group++) {
+            Answer answer = gateway.push("/job/big" + group, body);
+            assertThat(answer.status()).as(answer.text()).isEqualTo(200);
+        }
+    }
+}
