@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -158,15 +157,6 @@ public final class SharedFamily {
             withheld += isWithheld() || !exposes(each.type) ? each.byKey.size() : each.rivalled;
         }
         return withheld;
-    }
-
-    /** Returns the families of some groups, for readers. They are exposed or withheld as in the whole view. */
-    SharedFamily filter(Predicate<GroupingKey> isKept) {
-        List<Holders> kept = holders.stream()
-                .map(each -> new Holders(each.type, each.since, each.byKey.filter(isKept), each.rivalled))
-                .toList();
-        SharedFamily part = new SharedFamily(name, help, unit, kept, twins, earlierCollisions, recentMetadata);
-        return part.exposed().stream().allMatch(each -> each.byKey.isEmpty()) ? part.withEarlierCollisions(1) : part;
     }
 
     boolean isEmpty() {
