@@ -112,6 +112,19 @@ class DrainTest {
         TestCluster.awaitReady(restarted);
     }
 
+    /** Kubernetes runs this command for a node that has failed its liveness probe, too. */
+    @Tag("long")
+    @Test
+    void waitingForADayEndsSoonIfTheNodeIsFrozen(TestRun run) throws Exception {
+        TestCluster cluster = run.cluster().nodes(1).start();
+        cluster.node("n1").process().pause();
+
+        Cli.Result result = cluster.cli().run("drain", "n1", "--wait=86340s");
+
+        assertThat(result.exitCode()).isNotZero();
+        assertThat(result.err()).contains("no connection within");
+    }
+
     /** The command that Kubernetes runs before it stops a node, like an operator. */
     @Tag("long")
     @Test

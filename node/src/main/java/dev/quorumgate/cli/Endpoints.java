@@ -48,11 +48,17 @@ public final class Endpoints implements AutoCloseable {
     private List<String> addresses;
     private final Optional<MutualTls> tls;
     private final long deadlineNanos;
+    private final Duration attempt;
     private @Nullable ManagedChannel channel;
     private String answering = "";
 
-    /** @param tls empty for none */
-    Endpoints(List<String> addresses, Duration patience, Optional<MutualTls> tls) {
+    /**
+     * @param patience the time for the whole command
+     * @param attempt the time for one attempt to connect; a command that may wait for hours must not wait that long for a frozen node
+     * @param tls empty for none
+     */
+    Endpoints(List<String> addresses, Duration patience, Duration attempt, Optional<MutualTls> tls) {
+        this.attempt = attempt;
         this.tls = tls;
         this.addresses = addresses.stream()
                 .map(each -> each.replaceFirst("^https?://", "").replaceFirst("/$", ""))
@@ -136,7 +142,7 @@ public final class Endpoints implements AutoCloseable {
     private ManagedChannel connect() {
         long begun = System.nanoTime();
         // the same time is left for the answer of each
-        long end = begun + nanosLeft() / (addresses.size() + 1) * addresses.size();
+        long end = begun + Math.min(attempt.toNanos(), nanosLeft() / (addresses.size() + 1) * addresses.size());
         Map<String, ManagedChannel> candidates = new LinkedHashMap<>();
         for (String address : addresses) {
             candidates.put(address, RpcChannels.open(address, tls));

@@ -24,7 +24,8 @@ public abstract class OnlineVerb extends Verb {
             paramLabel = "TIME",
             defaultValue = "${env:QUORUMGATE_TIMEOUT:-5s}",
             converter = DurationConverter.class,
-            description = "Time limit of the command. Default: QUORUMGATE_TIMEOUT, or 5s.",
+            description =
+                    "Time limit of the command; if it waits for longer, of each attempt to connect. Default: QUORUMGATE_TIMEOUT, or 5s.",
             order = 91)
     private Duration timeout = Duration.ZERO;
 
@@ -57,7 +58,7 @@ public abstract class OnlineVerb extends Verb {
     protected final ExitCode run() throws Exception {
         long begun = System.nanoTime();
         Watchdog watchdog = Watchdog.after(patience(), err());
-        try (Endpoints connected = new Endpoints(endpoints, patience(), tls.tls())) {
+        try (Endpoints connected = new Endpoints(endpoints, patience(), timeout, tls.tls())) {
             ExitCode code = run(connected);
             if (isVerbose) {
                 say("answered by " + connected.answering() + " in " + (System.nanoTime() - begun) / 1_000_000 + " ms");

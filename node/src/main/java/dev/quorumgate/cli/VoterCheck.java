@@ -73,7 +73,7 @@ public final class VoterCheck {
 
     private Reply ask(Member voter, String clusterId, Optional<MutualTls> identity) {
         String address = voter.adminAddress();
-        try (Endpoints endpoint = new Endpoints(List.of(address), timeout, identity)) {
+        try (Endpoints endpoint = new Endpoints(List.of(address), timeout, timeout, identity)) {
             StatusReply status = endpoint.stub().status(StatusRequest.getDefaultInstance());
             if (!status.getClusterId().equals(clusterId)) {
                 return Reply.without(
