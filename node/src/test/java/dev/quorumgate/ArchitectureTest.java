@@ -8,9 +8,11 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyP
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import java.io.OutputStream;
@@ -327,6 +329,21 @@ class ArchitectureTest {
                 .callMethod(System.class, "nanoTime")
                 .because("apply() must give the same result on every replica, so it reads no clock, chance or file")
                 .check(CLASSES);
+    }
+
+    /** A wrapper that forgets to forward a method with an empty default compiles, and loses the call. */
+    @Test
+    void defaultMethodsOnlyCallOtherMethodsOfTheirInterface() {
+        List<String> standIns = CLASSES.stream()
+                .filter(type -> type.isInterface() && !type.getPackageName().contains(".proto"))
+                .flatMap(type -> type.getMethods().stream())
+                .filter(method -> method.reflect().isDefault())
+                .filter(method -> method.getMethodCallsFromSelf().stream()
+                        .noneMatch(call -> call.getTargetOwner().equals(method.getOwner())))
+                .map(JavaMethod::getFullName)
+                .toList();
+
+        assertThat(standIns).isEmpty();
     }
 
     @Test

@@ -11,8 +11,8 @@ public interface PeerNotifications {
     void compared(boolean isSame, long index);
 
     /** A member that knows no leader has asked this node. */
-    default void leaderless(NodeId id) {}
+    void leaderless(NodeId id);
 
     /** Receives that a member of another cluster asked for the member {@code peerId} at this node's address. */
-    default void askedByAnotherCluster(String clusterId, String peerId) {}
+    void askedByAnotherCluster(String clusterId, String peerId);
 }

@@ -103,18 +103,16 @@ final class Batcher implements CommandLog, AutoCloseable {
         CompletableFuture<ProposeResult> send(Proposal proposal, Duration timeout);
 
         /** Cancels an attempt whose clients have all disconnected, if that can still keep the batch out of the log. */
-        default void withdraw(CompletableFuture<ProposeResult> attempt) {}
+        void withdraw(CompletableFuture<ProposeResult> attempt);
 
         /** Ends an attempt whose timeout has passed, unless it ends by itself. */
-        default void endOverdue(CompletableFuture<ProposeResult> attempt) {}
+        void endOverdue(CompletableFuture<ProposeResult> attempt);
 
         /** Ends hopeless attempts. Called several times a second while there are commands. */
-        default void look() {}
+        void look();
 
         /** How long this node has known no leader; zero if it knows one. */
-        default Duration leaderless() {
-            return Duration.ZERO;
-        }
+        Duration leaderless();
     }
 
     private record Waiting(

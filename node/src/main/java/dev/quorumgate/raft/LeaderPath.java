@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Called by the thread of the {@link Batcher}.
  */
 @SuppressWarnings("CollectionUndefinedEquality") // compares futures by identity
-final class LeaderPath implements Batcher.Sender {
+final class LeaderPath {
     /** The pause between two batches through members that cannot reach the leader either, as in an election. */
     private static final Duration RELAY_PAUSE = Duration.ofMillis(250);
 
@@ -51,8 +51,7 @@ final class LeaderPath implements Batcher.Sender {
         this.proposer = proposer;
     }
 
-    @Override
-    public CompletableFuture<ProposeResult> send(Proposal proposal, Duration timeout) {
+    CompletableFuture<ProposeResult> send(Proposal proposal, Duration timeout) {
         Optional<Member> leader = division.leaderIfRunning();
         if (leader.isEmpty()) {
             return relay(proposal, timeout);
@@ -64,8 +63,7 @@ final class LeaderPath implements Batcher.Sender {
     }
 
     /** Calls to other nodes have a deadline. Attempts of this leader have none, because a timer for each batch would wake another thread. */
-    @Override
-    public void endOverdue(CompletableFuture<ProposeResult> attempt) {
+    void endOverdue(CompletableFuture<ProposeResult> attempt) {
         if (!underWay.containsKey(attempt)) {
             attempt.complete(new ProposeResult.Unknown("this node leads and could not reach a majority"));
         }
@@ -75,8 +73,7 @@ final class LeaderPath implements Batcher.Sender {
      * Cancels batches that were sent to a leader that this node does not hear from any more, because their response may never arrive. Also
      * cancels batches that were forwarded, once there is a leader again.
      */
-    @Override
-    public void look() {
+    void look() {
         if (underWay.isEmpty()) {
             return;
         }
@@ -89,8 +86,7 @@ final class LeaderPath implements Batcher.Sender {
     }
 
     /** Cancels only attempts to reach another node. This node may already have put a batch into its own log. */
-    @Override
-    public void withdraw(CompletableFuture<ProposeResult> attempt) {
+    void withdraw(CompletableFuture<ProposeResult> attempt) {
         if (underWay.containsKey(attempt)) {
             attempt.cancel(false);
         }

@@ -379,6 +379,13 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
         }
 
         @Override
+        public void endOverdue(CompletableFuture<ProposeResult> attempt) {
+            if (running.isDone()) {
+                running.join().leaderPath().endOverdue(attempt);
+            }
+        }
+
+        @Override
         public void look() {
             if (running.isDone()) {
                 running.join().leaderPath().look();

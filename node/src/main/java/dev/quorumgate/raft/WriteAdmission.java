@@ -8,25 +8,17 @@ public interface WriteAdmission {
     Optional<String> refusesPushesBecause();
 
     /** Whether this node knows what the other members can store, which a new leader must ask them. */
-    default boolean knowsEntryLimits() {
-        return true;
-    }
+    boolean knowsEntryLimits();
 
     /** The highest format of entries that all voters can read, as far as known. */
-    default int commonFormat() {
-        return Integer.MAX_VALUE;
-    }
+    int commonFormat();
 
     /** The room for deleted groups. */
-    default long trashBytesMax() {
-        return 0;
-    }
+    long trashBytesMax();
 
     /** Makes a new leader ask the others immediately. */
-    default void askOthers() {}
+    void askOthers();
 
     /** Why another member cannot store an entry of this size; empty if all can, as far as this node knows. */
-    default Optional<String> refusesEntryBecause(int bytes) {
-        return Optional.empty();
-    }
+    Optional<String> refusesEntryBecause(int bytes);
 }

@@ -89,6 +89,12 @@ class FirstStartTest {
 
                         @Override
                         public void compared(boolean holdsTheSame, long index) {}
+
+                        @Override
+                        public void leaderless(NodeId id) {}
+
+                        @Override
+                        public void askedByAnotherCluster(String clusterId, String peerId) {}
                     });
             server = RpcServer.start(
                     address,

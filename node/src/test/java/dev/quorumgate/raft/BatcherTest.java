@@ -27,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -74,7 +75,7 @@ class BatcherTest {
         AtomicReference<Moment> now = new AtomicReference<>(new Moment(0, 0));
         AtomicInteger sweeps = new AtomicInteger();
         batcher.close();
-        batcher = new Batcher(COMMAND_BYTES_MAX, Duration.ofSeconds(30), now::get, new Batcher.Sender() {
+        batcher = new Batcher(COMMAND_BYTES_MAX, Duration.ofSeconds(30), now::get, new OnlySending() {
             @Override
             public CompletableFuture<ProposeResult> send(Proposal proposal, Duration timeout) {
                 Sent attempt = new Sent(proposal, new CompletableFuture<>());
@@ -164,7 +165,8 @@ class BatcherTest {
         batcher = new Batcher(
                 COMMAND_BYTES_MAX,
                 Duration.ofMillis(100),
-                (proposal, timeout) -> CompletableFuture.completedFuture(new ProposeResult.NotAppended("no leader")));
+                sending((proposal, timeout) ->
+                        CompletableFuture.completedFuture(new ProposeResult.NotAppended("no leader"))));
 
         // A command that times out while it is being sent gets an unknown outcome.
         await().untilAsserted(() -> assertThatThrownBy(
@@ -178,7 +180,7 @@ class BatcherTest {
         AtomicReference<Moment> now = new AtomicReference<>(new Moment(0, 0));
         AtomicInteger tries = new AtomicInteger();
         batcher.close();
-        batcher = new Batcher(COMMAND_BYTES_MAX, Duration.ofSeconds(6), now::get, new Batcher.Sender() {
+        batcher = new Batcher(COMMAND_BYTES_MAX, Duration.ofSeconds(6), now::get, new OnlySending() {
             @Override
             public CompletableFuture<ProposeResult> send(Proposal proposal, Duration timeout) {
                 tries.incrementAndGet();
@@ -365,7 +367,7 @@ class BatcherTest {
     void dropsCommandsThatExpiredDuringAPause() throws Exception {
         batcher.close();
         AtomicReference<Moment> now = new AtomicReference<>(new Moment(0, 0));
-        batcher = new Batcher(COMMAND_BYTES_MAX, Duration.ofSeconds(30), now::get, this::send);
+        batcher = new Batcher(COMMAND_BYTES_MAX, Duration.ofSeconds(30), now::get, sending(this::send));
         CompletableFuture<Outcome> refused = batcher.append(delete("refused"));
         Sent first = next();
         CompletableFuture<Outcome> unknown = batcher.append(delete("unknown"));
@@ -397,13 +399,13 @@ class BatcherTest {
     void continuesAfterSendingThrows() {
         batcher.close();
         AtomicInteger tries = new AtomicInteger();
-        batcher = new Batcher(COMMAND_BYTES_MAX, Duration.ofSeconds(30), (proposal, timeout) -> {
+        batcher = new Batcher(COMMAND_BYTES_MAX, Duration.ofSeconds(30), sending((proposal, timeout) -> {
             if (tries.incrementAndGet() <= 3) {
                 throw new IllegalStateException("broken");
             }
             return CompletableFuture.completedFuture(
                     new ProposeResult.Applied(OutcomeCodec.encode(List.of(Outcome.ACCEPTED))));
-        });
+        }));
 
         assertThat(batcher.append(delete("a")).join()).isEqualTo(Outcome.ACCEPTED);
     }
@@ -411,7 +413,8 @@ class BatcherTest {
     @Test
     void refusesCommandsWhenTheQueueIsFull() {
         batcher.close();
-        batcher = new Batcher(1 << 20, Duration.ofSeconds(30), (proposal, timeout) -> new CompletableFuture<>());
+        batcher =
+                new Batcher(1 << 20, Duration.ofSeconds(30), sending((proposal, timeout) -> new CompletableFuture<>()));
         Command large = TestPushes.failure(TestPushes.key("a"), "x".repeat(1_000_000));
 
         CompletableFuture<Outcome> tooMany = Stream.generate(() -> batcher.append(large))
@@ -542,8 +545,34 @@ class BatcherTest {
         return next;
     }
 
+    /** A sender whose attempts end only when the test ends them. */
+    private abstract static class OnlySending implements Batcher.Sender {
+        @Override
+        public void withdraw(CompletableFuture<ProposeResult> attempt) {}
+
+        @Override
+        public void endOverdue(CompletableFuture<ProposeResult> attempt) {}
+
+        @Override
+        public void look() {}
+
+        @Override
+        public Duration leaderless() {
+            return Duration.ZERO;
+        }
+    }
+
+    private static Batcher.Sender sending(BiFunction<Proposal, Duration, CompletableFuture<ProposeResult>> send) {
+        return new OnlySending() {
+            @Override
+            public CompletableFuture<ProposeResult> send(Proposal proposal, Duration timeout) {
+                return send.apply(proposal, timeout);
+            }
+        };
+    }
+
     private Batcher batcher(Duration timeout) {
-        return new Batcher(COMMAND_BYTES_MAX, timeout, this::send);
+        return new Batcher(COMMAND_BYTES_MAX, timeout, sending(this::send));
     }
 
     private CompletableFuture<ProposeResult> send(Proposal proposal, Duration timeout) {

@@ -394,7 +394,12 @@ class RaftNodeTest {
                 new NoPeers(),
                 clock,
                 (fault, detail) -> faults.add(fault + " " + detail),
-                () -> noSpace,
+                new AnyWrite() {
+                    @Override
+                    public Optional<String> refusesPushesBecause() {
+                        return noSpace;
+                    }
+                },
                 () -> "starting");
         started.start(CLUSTER);
         return started;

@@ -407,7 +407,7 @@ class RatisMembershipTest {
                 },
                 Clock.systemUTC(),
                 (fault, detail) -> faultsOf(self.id()).add(fault + " " + detail),
-                Optional::empty,
+                new AnyWrite(),
                 () -> "starting");
         nodes.put(self.id().toString(), node);
         node.start(CLUSTER);

@@ -149,7 +149,7 @@ class SnapshotSeedTest {
                 new Neighbours(nodes),
                 Clock.systemUTC(),
                 (fault, detail) -> faults.add(fault + " " + detail),
-                Optional::empty,
+                new AnyWrite(),
                 () -> "starting");
         node.start(CLUSTER);
         nodes.put(self.name(), node);

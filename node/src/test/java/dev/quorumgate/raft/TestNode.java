@@ -5,9 +5,11 @@ import static org.awaitility.Awaitility.await;
 import dev.quorumgate.FreePorts;
 import dev.quorumgate.cluster.Member;
 import dev.quorumgate.cluster.Members;
+import dev.quorumgate.cluster.RaftStatus;
 import dev.quorumgate.groups.Batch;
 import dev.quorumgate.groups.Command;
 import dev.quorumgate.groups.Groups;
+import dev.quorumgate.groups.Outcome;
 import dev.quorumgate.groups.RandomLog;
 import dev.quorumgate.store.WorkingCopy;
 import java.io.Closeable;
@@ -21,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** A cluster of one in this process. */
@@ -39,6 +42,11 @@ public final class TestNode implements Closeable {
 
     /** Starts n1 with a data folder that may have one already. */
     public static TestNode start(Path storage, UUID clusterId, long snapshotEntries) throws IOException {
+        return start(storage, clusterId, snapshotEntries, new AnyWrite());
+    }
+
+    static TestNode start(Path storage, UUID clusterId, long snapshotEntries, WriteAdmission admission)
+            throws IOException {
         int port = FreePorts.take();
         Member self = new Member("n1", "127.0.0.1", port, 1);
         RaftSettings settings = new RaftSettings(
@@ -56,7 +64,7 @@ public final class TestNode implements Closeable {
                 snapshotEntries,
                 64 << 20);
         RaftNode node = new RaftNode(
-                settings, new NoPeers(), Clock.systemUTC(), (fault, detail) -> {}, Optional::empty, () -> "starting");
+                settings, new NoPeers(), Clock.systemUTC(), (fault, detail) -> {}, admission, () -> "starting");
         node.start(clusterId);
         return new TestNode(storage, node, snapshotEntries);
     }
@@ -86,8 +94,20 @@ public final class TestNode implements Closeable {
         return node.linearizable().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
+    CompletableFuture<Outcome> append(Command command) {
+        return node.commandLog().append(command);
+    }
+
+    long takeSnapshot() throws Exception {
+        return node.takeSnapshot(Duration.ofSeconds(TIMEOUT_SECONDS)).get();
+    }
+
+    RaftStatus status() {
+        return node.status().orElseThrow();
+    }
+
     public long snapshotIndex() {
-        return node.status().orElseThrow().snapshotIndex();
+        return status().snapshotIndex();
     }
 
     /**

@@ -1,0 +1,34 @@
+package dev.quorumgate.raft;
+
+import java.util.Optional;
+
+/** Admits all entries, unless a test overrides that. */
+public class AnyWrite implements WriteAdmission {
+    @Override
+    public Optional<String> refusesPushesBecause() {
+        return Optional.empty();
+    }
+
+    @Override
+    public boolean knowsEntryLimits() {
+        return true;
+    }
+
+    @Override
+    public int commonFormat() {
+        return Integer.MAX_VALUE;
+    }
+
+    @Override
+    public long trashBytesMax() {
+        return 0;
+    }
+
+    @Override
+    public void askOthers() {}
+
+    @Override
+    public Optional<String> refusesEntryBecause(int bytes) {
+        return Optional.empty();
+    }
+}
