@@ -1,10 +1,12 @@
 package dev.quorumgate.clustertests;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Folders;
+import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.SlowDisk;
 import dev.quorumgate.clustertests.harness.SlowLinks;
 import dev.quorumgate.clustertests.harness.TestCluster;
@@ -73,6 +75,36 @@ class SnapshotTest {
         late.log().awaitSaying(INSTALLED);
         scenario.endAndCheck();
         assertRestartsAsItIs(late, cluster);
+    }
+
+    /** A power failure must not find the old snapshots and the log deleted, and the new snapshot only in the page cache. */
+    @Tag("long")
+    @Test
+    void aReceivedSnapshotIsOnDiskBeforeItReplacesTheOthers(TestRun run) throws Exception {
+        assumeTrue(Shell.has("strace"), "skipped: the program 'strace' is missing");
+        Path trace = run.folder("trace").resolve("calls");
+        String tracer = "strace -D -f -y -qq --seccomp-bpf -e trace=fsync,/^rename -o " + trace;
+        TestCluster cluster = run.cluster()
+                .nodes(1)
+                .flags(SMALL_SNAPSHOTS)
+                .prefixOf("n2", List.of(tracer.split(" ")))
+                .start();
+        Scenario.begin(run, cluster).load(cluster.all(), BODY_BYTES).awaitMore(PUSHES_BEFORE);
+        awaitLogBegins(cluster.all(), 2);
+        ClusterNode late = cluster.join("n2");
+        late.start();
+
+        cluster.cli().require("member", "add", late.address().member("n2"), "--wait=30s", "--timeout=60s");
+
+        late.log().awaitSaying(INSTALLED);
+        List<String> calls = Files.readAllLines(trace);
+        List<String> before = calls.stream()
+                .takeWhile(call -> !call.matches(".*rename.*/sm\".*"))
+                .toList();
+        assertThat(before)
+                .hasSizeLessThan(calls.size())
+                .anyMatch(call -> call.matches(".*fsync.*/tmp/snapshot-.*\\.sst>.*"))
+                .anyMatch(call -> call.matches(".*fsync.*/tmp/snapshot-.*/CURRENT>.*"));
     }
 
     /** Many snapshots are taken while one is on its way; each would replace the one before but one. */

@@ -12,7 +12,6 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
@@ -278,24 +277,15 @@ public final class DataFolder implements Closeable {
         return values;
     }
 
-    private void writeLines(Path file, String comment, Map<String, String> values) throws IOException {
+    private static void writeLines(Path file, String comment, Map<String, String> values) throws IOException {
         StringBuilder text = new StringBuilder("# " + comment + "\n");
         values.forEach(
                 (name, value) -> text.append(name).append('=').append(value).append('\n'));
         replace(file, text.toString());
     }
 
-    /** Replaces a file atomically, so a crash leaves the old one or the new one. */
-    private void replace(Path file, String text) throws IOException {
-        Path next = file.resolveSibling(file.getFileName() + ".next");
-        Files.writeString(next, text);
-        try (FileChannel channel = FileChannel.open(next, StandardOpenOption.WRITE)) {
-            channel.force(true);
-        }
-        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
-        try (FileChannel folder = FileChannel.open(path)) {
-            folder.force(true);
-        }
+    private static void replace(Path file, String text) throws IOException {
+        DurableFile.replace(file, text.getBytes(StandardCharsets.UTF_8));
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.quorumgate.raft;
 
+import dev.quorumgate.cluster.DurableFile;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -63,7 +64,7 @@ final class AppliedMark implements AutoCloseable {
     void allowEmptyLog() throws IOException {
         Files.write(emptyLog, new byte[0], StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         Files.deleteIfExists(indexFile);
-        SnapshotSeed.sync(group);
+        DurableFile.sync(group);
     }
 
     /** Records that an entry was applied, so the log has it. It is harmless if a crash brings the old file back. */

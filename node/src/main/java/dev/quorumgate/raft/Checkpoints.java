@@ -1,6 +1,7 @@
 package dev.quorumgate.raft;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.quorumgate.cluster.DurableFile;
 import dev.quorumgate.cluster.LogPosition;
 import dev.quorumgate.groups.Groups;
 import dev.quorumgate.store.WorkingCopy;
@@ -13,12 +14,14 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.FileInfo;
@@ -50,6 +53,7 @@ final class Checkpoints implements StateMachineStorage {
 
     private @Nullable Path folder;
     private volatile @Nullable Path received;
+    private volatile Optional<ConfigurationCopy> members = Optional.empty();
 
     /** The size of the newest snapshot; empty while it is not loaded yet. */
     @GuardedBy("this")
@@ -81,6 +85,8 @@ final class Checkpoints implements StateMachineStorage {
     public void init(RaftStorage storage) throws IOException {
         folder = storage.getStorageDir().getStateMachineDir().toPath();
         received = storage.getStorageDir().getTmpDir().toPath();
+        members = Optional.of(
+                new ConfigurationCopy(storage.getStorageDir().getRoot().toPath()));
         WorkingCopy.delete(received); // none of its files was received completely
         Files.createDirectories(folder());
         WorkingCopy.delete(unfinished());
@@ -129,7 +135,7 @@ final class Checkpoints implements StateMachineStorage {
     }
 
     /** Deletes the files of interrupted transfers to this node. The newest transfer may still be running. */
-    void forgetBrokenTransfers() throws IOException {
+    synchronized void forgetBrokenTransfers() throws IOException {
         Path place = received;
         if (place == null || !Files.isDirectory(place)) {
             return;
@@ -171,13 +177,14 @@ final class Checkpoints implements StateMachineStorage {
      * nothing.
      */
     void add(TermIndex at, Size size, Writer writer) throws IOException {
+        saveMembers();
         Path unfinished = unfinished();
         WorkingCopy.delete(unfinished);
         writer.writeTo(unfinished);
         Path finished = folderOf(at);
         synchronized (this) {
             Files.move(unfinished, finished, StandardCopyOption.ATOMIC_MOVE);
-            SnapshotSeed.sync(folder());
+            DurableFile.sync(folder());
             long before = newestIndex();
             makeNewest(finished);
             previousIndex = before;
@@ -207,21 +214,30 @@ final class Checkpoints implements StateMachineStorage {
         return new Copied(newestFolder.get(), newestSize.get());
     }
 
-    /**
-     * Writes the newest snapshot through to the disk. Ratis does not do that for received snapshots, and truncates its log
-     * right afterwards.
-     */
-    void syncNewest() throws IOException {
-        Optional<Path> newestFolder = newestFolder();
-        if (newestFolder.isPresent()) {
-            try (Stream<Path> files = Files.list(newestFolder.get())) {
-                for (Path file : files.toList()) {
-                    SnapshotSeed.sync(file);
-                }
-            }
-            SnapshotSeed.sync(newestFolder.get());
-            SnapshotSeed.sync(folder());
+    /** Records the members, which are not part of a snapshot. */
+    void membersChanged(LogEntryProto configuration) {
+        members.ifPresent(copy -> copy.changed(configuration));
+    }
+
+    private void saveMembers() throws IOException {
+        Optional<ConfigurationCopy> copy = members;
+        if (copy.isPresent()) {
+            copy.get().save();
         }
+    }
+
+    /**
+     * Writes a received snapshot and its members through to the disk. Ratis 3.3.0 does not, and deletes the other snapshots and
+     * the whole log next.
+     */
+    synchronized void syncReceived() throws IOException {
+        saveMembers();
+        DurableFile.syncAll(Objects.requireNonNull(received));
+    }
+
+    /** Writes the renames through to the disk by which Ratis has replaced the folder of all snapshots. */
+    void syncReplacement() throws IOException {
+        DurableFile.sync(folder().resolve(".."));
     }
 
     @Override

@@ -1,24 +1,29 @@
 package dev.quorumgate.raft;
 
+import dev.quorumgate.concurrent.Futures;
 import dev.quorumgate.groups.Batch;
 import dev.quorumgate.groups.Groups;
 import dev.quorumgate.groups.Transition;
 import dev.quorumgate.store.WorkingCopy;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachineStorage;
@@ -56,6 +61,7 @@ final class GroupStateMachine extends BaseStateMachine {
     private volatile AppliedState state = AppliedState.EMPTY;
     private volatile Runnable afterEntry = () -> {};
     private volatile boolean closing;
+    private volatile Optional<VoteFile> vote = Optional.empty();
 
     /** The highest format of the entries that were applied. No voter has a version that cannot read it. */
     private final AtomicInteger appliedFormat = new AtomicInteger(CommandCodec.FIRST_PROMISED_FORMAT);
@@ -116,12 +122,19 @@ final class GroupStateMachine extends BaseStateMachine {
         return closing;
     }
 
+    /** Whether Ratis is blocked because its term cannot be written. */
+    boolean waitsForItsVote() {
+        return vote.filter(VoteFile::isWaiting).isPresent();
+    }
+
     @Override
     public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage storage) throws IOException {
         getLifeCycle()
                 .startAndTransition(
                         () -> {
                             super.initialize(server, groupId, storage);
+                            DivisionInfo info = server.getDivision(groupId).getInfo();
+                            vote = Optional.of(VoteFile.takeOver(storage, () -> !info.isAlive()));
                             checkpoints.init(storage);
                             pins.clear();
                             WorkingCopy.delete(DataFolders.formerPins(settings.storage()));
@@ -228,6 +241,15 @@ final class GroupStateMachine extends BaseStateMachine {
         return elections.get();
     }
 
+    @Override
+    public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto members) {
+        checkpoints.membersChanged(LogEntryProto.newBuilder()
+                .setTerm(term)
+                .setIndex(index)
+                .setConfigurationEntry(members)
+                .build());
+    }
+
     /** Configuration entries advance the index without a command of ours. */
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
@@ -264,6 +286,11 @@ final class GroupStateMachine extends BaseStateMachine {
     /** Called before a snapshot is installed. The apply thread may still be running, so the store stays open. */
     @Override
     public void pause() {
+        try {
+            checkpoints.syncReceived();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e); // nothing is replaced, and the leader sends the snapshot again
+        }
         getLifeCycle().transition(LifeCycle.State.PAUSING);
         getLifeCycle().transition(LifeCycle.State.PAUSED);
         snapshotWriter.awaitIdle(); // Ratis replaces the folder of all snapshots next
@@ -273,8 +300,8 @@ final class GroupStateMachine extends BaseStateMachine {
     @Override
     public void reinitialize() throws IOException {
         dropped.forget();
+        checkpoints.syncReplacement();
         checkpoints.reload();
-        checkpoints.syncNewest();
         load();
         if (getLifeCycleState() == LifeCycle.State.PAUSED) {
             getLifeCycle().transition(LifeCycle.State.STARTING);
@@ -304,8 +331,8 @@ final class GroupStateMachine extends BaseStateMachine {
         logger.error("the Raft log failed", cause);
         faults.report(
                 NodeFaults.Fault.LOG_FAILED,
-                "cannot write the Raft log in '" + DataFolders.raft(settings.storage()) + "': " + cause.getMessage()
-                        + "; check the disk, then start this node again");
+                "cannot write the Raft log in '" + DataFolders.raft(settings.storage()) + "': "
+                        + Futures.root(cause).getMessage() + "; check the disk, then start this node again");
     }
 
     @Override

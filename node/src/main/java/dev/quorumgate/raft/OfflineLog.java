@@ -7,6 +7,7 @@ import dev.quorumgate.groups.Batch;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -63,6 +64,19 @@ public final class OfflineLog {
         Run run = new Run(LogPosition.START, (segment, entry) -> {});
         run.readAll(segments);
         return run.end();
+    }
+
+    /** The last configuration with at most this index. */
+    Optional<LogEntryProto> lastConfiguration(long indexMax) throws IOException {
+        List<LogEntryProto> found = new ArrayList<>();
+        Run run = new Run(LogPosition.START, (segment, entry) -> {
+            LogEntryProto parsed = segment.parse(entry);
+            if (parsed.hasConfigurationEntry() && parsed.getIndex() <= indexMax) {
+                found.add(parsed);
+            }
+        });
+        run.readAll(segments);
+        return found.stream().reduce((earlier, later) -> later);
     }
 
     /** Whether no segment has any content. */

@@ -5,7 +5,6 @@ import dev.quorumgate.cluster.LogPosition;
 import dev.quorumgate.cluster.Member;
 import dev.quorumgate.cluster.NodeId;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +14,6 @@ import java.util.OptionalLong;
 import java.util.Properties;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftPeer;
-import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.util.ProtoUtils;
 
 /** Reads Ratis's files in the data folder of a stopped node, and never changes them. */
@@ -43,7 +41,7 @@ public final class OfflineRaft {
 
     /** The term of the node; empty if it is unknown. */
     public OptionalLong term() throws IOException {
-        Path file = current().resolve("raft-meta");
+        Path file = current().resolve(VoteFile.NAME);
         if (!Files.exists(file)) {
             return OptionalLong.empty();
         }
@@ -64,15 +62,24 @@ public final class OfflineRaft {
 
     /** The members at the last applied entry; the log may have newer ones. */
     public Optional<Configuration> appliedConfiguration() throws IOException {
-        Path file = current().resolve(SnapshotSeed.CONFIGURATION);
-        if (!Files.exists(file)) {
-            return Optional.empty();
-        }
-        try (InputStream in = Files.newInputStream(file)) {
-            return Optional.of(configuration(LogEntryProto.parseFrom(in)));
-        } catch (InvalidProtocolBufferException e) {
-            throw new IOException("file '" + file + "' is damaged: " + e.getMessage() + "; put an intact copy back", e);
-        }
+        return StoredConfiguration.read(group);
+    }
+
+    /** The last configuration in the log that was certainly applied; empty if a snapshot may have a newer one. */
+    Optional<LogEntryProto> lastAppliedConfigurationInLog() throws IOException {
+        long snapshot = newestSnapshot().index();
+        return log().check().last().index() < snapshot
+                ? Optional.empty()
+                : log().lastConfiguration(Math.max(snapshot, new AppliedMark(group).index()));
+    }
+
+    /** The term of the last entry in the log or in a snapshot. */
+    long lastTerm() throws IOException {
+        return Math.max(log().check().last().term(), newestSnapshot().term());
+    }
+
+    private LogPosition newestSnapshot() throws IOException {
+        return snapshots().stream().map(Snapshot::at).findFirst().orElse(LogPosition.START);
     }
 
     /**

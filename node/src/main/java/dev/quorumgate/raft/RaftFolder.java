@@ -54,7 +54,7 @@ public final class RaftFolder {
         if (!Files.isDirectory(group)) {
             return Optional.of(name + "', the folder of its cluster");
         }
-        if (content.term().isEmpty()) {
+        if (content.term().isEmpty() && !LostVote.isIn(group)) {
             return Optional.of(name + "/current/raft-meta' with the term and the vote");
         }
         if (content.hasLog()) {
@@ -86,7 +86,7 @@ public final class RaftFolder {
 
     /** Prepares the folder for the first start of this version. When it returns, the term and the vote are on disk. */
     public void prepare() throws IOException {
-        if (content.term().isEmpty()) {
+        if (content.term().isEmpty() && !(LostVote.isIn(group) && showsUse())) {
             SnapshotSeed.writeEmpty(storage, UUID.fromString(clusterId));
         } else if (!content.hasLog()) {
             applied.allowEmptyLog();

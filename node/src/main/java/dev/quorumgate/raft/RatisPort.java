@@ -2,6 +2,7 @@ package dev.quorumgate.raft;
 
 import dev.quorumgate.cluster.NodeId;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
@@ -21,9 +22,14 @@ final class RatisPort {
     private final NodeId self;
     private final Optional<RatisTls> tls;
     private final FollowerAnswers.Log log;
+    private final BooleanSupplier waitsForItsVote;
 
-    /** @param tls empty for none */
-    RatisPort(NodeId self, Optional<RatisTls> tls, FollowerAnswers.Log log) {
+    /**
+     * @param tls empty for none
+     * @param waitsForItsVote whether the server is blocked by its {@link VoteFile}
+     */
+    RatisPort(NodeId self, Optional<RatisTls> tls, FollowerAnswers.Log log, BooleanSupplier waitsForItsVote) {
+        this.waitsForItsVote = waitsForItsVote;
         this.self = self;
         this.tls = tls;
         this.log = log;
@@ -36,22 +42,29 @@ final class RatisPort {
             tls.ifPresent(each -> each.set(builder));
             return builder.intercept(new FollowerAnswers(log))
                     .intercept(new RecipientCheck(self))
-                    .intercept(new ReplicationOnly());
+                    .intercept(new Gate());
         });
         return parameters;
     }
 
-    private static final class ReplicationOnly implements ServerInterceptor {
+    private final class Gate implements ServerInterceptor {
         @Override
         public <Q, A> ServerCall.Listener<Q> interceptCall(
                 ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-            if (call.getMethodDescriptor().getFullMethodName().startsWith(REPLICATION)) {
-                return next.startCall(call, headers);
+            if (!call.getMethodDescriptor().getFullMethodName().startsWith(REPLICATION)) {
+                return refuse(
+                        call,
+                        Status.PERMISSION_DENIED.withDescription("this port serves replication between members only"));
             }
-            call.close(
-                    Status.PERMISSION_DENIED.withDescription("this port serves replication between members only"),
-                    new Metadata());
-            return new ServerCall.Listener<>() {};
+            // Each call would occupy another thread until the disk has space again.
+            return waitsForItsVote.getAsBoolean()
+                    ? refuse(call, Status.UNAVAILABLE.withDescription("member " + self + " cannot write its term"))
+                    : next.startCall(call, headers);
         }
+    }
+
+    private static <Q> ServerCall.Listener<Q> refuse(ServerCall<Q, ?> call, Status why) {
+        call.close(why, new Metadata());
+        return new ServerCall.Listener<>() {};
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorumgate.raft;
 
+import dev.quorumgate.cluster.Configuration;
 import dev.quorumgate.store.WorkingCopy;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -91,6 +92,8 @@ final class RatisStart {
             throws IOException {
         int largest = LogCheck.run(
                 settings.storage(), clusterId.toString(), settings.self().id());
+        StoredConfiguration.restore(settings.storage(), clusterId.toString(), settings.self());
+        LostVote.repair(settings, clusterId.toString());
         RatisStart start = new RatisStart(clusterId, settings, others, largest);
         if (start.mayVote()) {
             return start.once(RatisProperties.of(settings, start.entryBytesMax), clock, faults);
@@ -116,7 +119,8 @@ final class RatisStart {
     private Started once(RaftProperties properties, Clock clock, NodeFaults faults) throws IOException {
         GroupStateMachine stateMachine = new GroupStateMachine(clusterId, settings, clock, faults, others);
         OwnLog log = new OwnLog(groupId(), stateMachine);
-        RatisPort port = new RatisPort(settings.self().id(), settings.tls().map(RatisTls::new), log);
+        RatisPort port = new RatisPort(
+                settings.self().id(), settings.tls().map(RatisTls::new), log, stateMachine::waitsForItsVote);
         RaftServer server = RaftServer.newBuilder()
                 .setServerId(RatisPeers.ratis(settings.self().id()))
                 .setGroup(RaftGroup.valueOf(groupId(), initialPeers()))
@@ -141,13 +145,19 @@ final class RatisStart {
      * The members for Ratis until its log or its copy of the configuration has them. For a node that joins, that is only the node itself as a
      * listener, which neither votes nor asks for votes. Without any members, Ratis would leave the server in a state in which it can never become
      * a voter.
+     *
+     * <p>Ratis 3.3.0 also returns to these members after a snapshot, until the log reaches the configuration that came with it. So a founder gets
+     * the stored ones: it may have begun alone.
      */
-    private List<RaftPeer> initialPeers() {
-        return settings.founders()
-                .map(founders -> founders.all().stream()
-                        .map(founder -> RatisPeers.ratis(founder))
-                        .toList())
-                .orElseGet(() -> List.of(RatisPeers.listener(settings.self())));
+    private List<RaftPeer> initialPeers() throws IOException {
+        if (settings.founders().isEmpty()) {
+            return List.of(RatisPeers.listener(settings.self()));
+        }
+        Configuration members = StoredConfiguration.read(settings.storage(), clusterId.toString())
+                .orElse(new Configuration(-1, settings.founders().get().all(), List.of()));
+        return members.all().stream()
+                .map(member -> members.isVoter(member.id()) ? RatisPeers.ratis(member) : RatisPeers.listener(member))
+                .toList();
     }
 
     /** Whether this node has a vote from the start, as far as that is known before. */
@@ -200,10 +210,10 @@ final class RatisStart {
         Path group = DataFolders.raft(settings.storage()).resolve(clusterId.toString());
         new AppliedMark(group).allowEmptyLog();
         // This is deleted first: a configuration without a log and a snapshot would look like lost data.
-        Files.deleteIfExists(DataFolders.current(group).resolve(SnapshotSeed.CONFIGURATION));
+        StoredConfiguration.delete(group);
         WorkingCopy.delete(group.resolve("sm"));
         try (Stream<Path> files = Files.list(DataFolders.current(group))) {
-            for (Path file : files.filter(each -> !each.endsWith("raft-meta")).toList()) {
+            for (Path file : files.filter(each -> !each.endsWith(VoteFile.NAME)).toList()) {
                 WorkingCopy.delete(file);
             }
         }

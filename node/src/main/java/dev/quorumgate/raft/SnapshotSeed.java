@@ -1,21 +1,18 @@
 package dev.quorumgate.raft;
 
+import dev.quorumgate.cluster.DurableFile;
 import dev.quorumgate.cluster.Member;
 import dev.quorumgate.cluster.Members;
 import dev.quorumgate.store.WorkingCopy;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
-import org.apache.ratis.util.AtomicFileOutputStream;
 import org.apache.ratis.util.SizeInBytes;
 
 /**
@@ -30,7 +27,6 @@ public final class SnapshotSeed {
     /** The names of Ratis's files. */
     static final String SNAPSHOTS = "sm";
 
-    static final String CONFIGURATION = "raft-meta.conf";
     private static final String LOCK = "in_use.lock";
 
     private SnapshotSeed() {}
@@ -52,11 +48,11 @@ public final class SnapshotSeed {
         Files.createDirectories(group);
         format(group, term);
         new AppliedMark(group).allowEmptyLog();
-        writeConfiguration(DataFolders.current(group).resolve(CONFIGURATION), members, term, index);
+        writeConfiguration(DataFolders.current(group).resolve(StoredConfiguration.NAME), members, term, index);
         Path target = Checkpoints.folderOf(group.resolve(SNAPSHOTS), term, index);
         snapshot.writeTo(target);
-        syncAll(DataFolders.raft(storage));
-        sync(storage); // not everything in there: the root of a volume has files of others
+        DurableFile.syncAll(DataFolders.raft(storage));
+        DurableFile.sync(storage); // not everything in there: the root of a volume has files of others
     }
 
     /** Writes the term and the vote of a node that has not voted yet, durably. */
@@ -65,8 +61,8 @@ public final class SnapshotSeed {
         Files.createDirectories(group);
         format(group, 0);
         new AppliedMark(group).allowEmptyLog();
-        syncAll(DataFolders.raft(storage));
-        sync(storage);
+        DurableFile.syncAll(DataFolders.raft(storage));
+        DurableFile.sync(storage);
     }
 
     /** Deletes the complete or partial result of {@link #write}. */
@@ -96,25 +92,6 @@ public final class SnapshotSeed {
                 .setIndex(index)
                 .setConfigurationEntry(voters)
                 .build();
-        try (AtomicFileOutputStream out = new AtomicFileOutputStream(file.toFile())) {
-            entry.writeTo(out);
-        }
-    }
-
-    private static void syncAll(Path folder) throws IOException {
-        List<Path> all;
-        try (Stream<Path> found = Files.walk(folder)) {
-            all = found.toList();
-        }
-        for (Path each : all) {
-            sync(each);
-        }
-    }
-
-    /** Writes the content of a file, or the names in a folder, through to the disk. */
-    public static void sync(Path fileOrFolder) throws IOException {
-        try (FileChannel channel = FileChannel.open(fileOrFolder)) {
-            channel.force(true);
-        }
+        DurableFile.replace(file, entry.toByteArray());
     }
 }

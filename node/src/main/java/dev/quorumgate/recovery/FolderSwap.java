@@ -1,7 +1,7 @@
 package dev.quorumgate.recovery;
 
+import dev.quorumgate.cluster.DurableFile;
 import dev.quorumgate.cluster.FileFailure;
-import dev.quorumgate.raft.SnapshotSeed;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -98,7 +98,7 @@ final class FolderSwap {
 
     /** Syncs the exchange to disk. */
     void sync() throws IOException {
-        SnapshotSeed.sync(parent);
+        DurableFile.sync(parent);
     }
 
     private static Object deviceOf(Path path) throws IOException {

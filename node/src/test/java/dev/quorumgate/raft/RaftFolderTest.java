@@ -58,9 +58,9 @@ class RaftFolderTest {
     }
 
     @Test
-    void detectsAnEmptyVoteFile() throws IOException {
+    void detectsADamagedVoteFile() throws IOException {
         folder.prepare();
-        Files.write(group().resolve("current/raft-meta"), new byte[0]);
+        Files.writeString(group().resolve("current/raft-meta"), "term=");
 
         assertThat(folder.missing(true))
                 .contains("'raft/" + CLUSTER + "/current/raft-meta' with the term and the vote");
