@@ -172,7 +172,7 @@ data:
       acl may-come-twice path_reg ^/+metrics/
       http-request disable-l7-retry unless may-come-twice
       option httpchk
-      http-check send meth GET uri /-/healthy ver HTTP/1.1 hdr Host quorumgate
+      http-check send meth GET uri /-/healthy?scope=process ver HTTP/1.1 hdr Host quorumgate
       server n1 "${QUORUMGATE_1}" check
     .if strneq("${QUORUMGATE_2}","")
       server n2 "${QUORUMGATE_2}" check
@@ -304,7 +304,7 @@ spec:
         app.kubernetes.io/name: quorumgate-balancer
       annotations:
         # HAProxy reads this file only when it starts.
-        checksum/config: acd3eaba0ab94a0044745469a98d5c5e2417d149c1e5d0c97f3ae1f101bf60a0
+        checksum/config: cc40cfd804d3b7cf472828c2e944ead66a34a2832c8b62da88ccfaba2a37f3f5
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
@@ -346,6 +346,7 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
+            terminationGracePeriodSeconds: 10
           lifecycle:
             preStop:
               # Wait until no service sends connections to this pod any more.
@@ -442,16 +443,19 @@ spec:
               memory: 1Gi
           # Replaying a long log takes time.
           startupProbe:
-            httpGet: {path: /-/healthy, port: http}
+            httpGet: {path: "/-/healthy?scope=process", port: http}
             periodSeconds: 2
             failureThreshold: 150
-          # Whether the process works. It is also healthy without a majority, or Kubernetes would restart the remaining nodes.
+            terminationGracePeriodSeconds: 30
+          # Whether the process works. Having no leader does not count, or Kubernetes would restart the remaining nodes.
+          # A failed probe runs the preStop hook, too. With the grace period of the pod, a hung node might be left for a day.
           livenessProbe:
             failureThreshold: 6
             httpGet:
-              path: /-/healthy
+              path: /-/healthy?scope=process
               port: http
             periodSeconds: 10
+            terminationGracePeriodSeconds: 30
             timeoutSeconds: 5
           # Whether a majority has just confirmed that this node is current. An update continues only then.
           readinessProbe:

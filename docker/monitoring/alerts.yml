@@ -13,6 +13,14 @@ groups:
           summary: Quorumgate has no leader.
           description: Pushes and scrapes are answered with 503. Batch jobs that do not retry lose their metrics.
           runbook_url: docker/runbooks/QuorumgateNoLeader.md
+      - alert: QuorumgateTwoLeaders
+        # By the alarm, not by the number of leaders, because the nodes are not scraped at the same moment.
+        expr: max by (job, member) (quorumgate_alarm{kind="two_leaders"}) == 1
+        labels: {severity: critical}
+        annotations:
+          summary: Member {{ $labels.member }} of Quorumgate leads next to another leader.
+          description: Both leaders may acknowledge pushes, and scrapes return only the data of one of them.
+          runbook_url: docker/runbooks/QuorumgateTwoLeaders.md
       - alert: QuorumgateMemberDown
         expr: max by (job, member) (quorumgate_raft_follower_silence_seconds) > 30
         for: 1m

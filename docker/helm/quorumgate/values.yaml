@@ -134,10 +134,12 @@ containerSecurityContext:
 liveness:
   enabled: true
   probe:
-    httpGet: {path: /-/healthy, port: http}
+    httpGet: {path: "/-/healthy?scope=process", port: http}
     periodSeconds: 10
     timeoutSeconds: 5
     failureThreshold: 6
+    # How long a node that has failed the probe may take to stop.
+    terminationGracePeriodSeconds: 30
 readiness:
   enabled: true
   probe:

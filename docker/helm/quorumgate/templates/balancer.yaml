@@ -108,6 +108,7 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
+            terminationGracePeriodSeconds: 10
           lifecycle:
             preStop:
               # Wait until no service sends connections to this pod any more.

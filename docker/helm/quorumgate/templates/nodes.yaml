@@ -157,12 +157,14 @@ spec:
           {{- if .Values.liveness.enabled }}
           # Replaying a long log takes time.
           startupProbe:
-            httpGet: {path: /-/healthy, port: http}
+            httpGet: {path: "/-/healthy?scope=process", port: http}
             periodSeconds: 2
             failureThreshold: 150
-          # Whether the process works. It is also healthy without a majority, or Kubernetes would restart the remaining nodes.
+            terminationGracePeriodSeconds: 30
+          # Whether the process works. Having no leader does not count, or Kubernetes would restart the remaining nodes.
+          # A failed probe runs the preStop hook, too. With the grace period of the pod, a hung node might be left for a day.
           livenessProbe:
-            {{- toYaml .Values.liveness.probe | nindent 12 }}
+            {{- toYaml (merge (deepCopy .Values.liveness.probe) (dict "terminationGracePeriodSeconds" 30)) | nindent 12 }}
           {{- end }}
           {{- if .Values.readiness.enabled }}
           # Whether a majority has just confirmed that this node is current. An update continues only then.

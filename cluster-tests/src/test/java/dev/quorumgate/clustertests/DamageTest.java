@@ -72,7 +72,10 @@ class DamageTest {
         Folders.delete(node.storage());
 
         assertThat(node.process().awaitExit()).isEqualTo(LOG_FAILED);
-        assertThat(node.log().lines()).anyMatch(line -> line.contains("was deleted while this node was running"));
+        assertThat(node.log().lines())
+                .last()
+                .asString()
+                .contains("stopped: ", "was deleted while this node was running");
     }
 
     /** Ratis takes such an entry for one that was not written to its end, and deletes it with all that follow. */
@@ -178,8 +181,7 @@ class DamageTest {
         }
         cluster.startAll();
         cluster.awaitAllReady();
-        // Not the leader: a new one begins a term, and on a full disk Ratis may leave the file that holds it empty.
-        ClusterNode victim = cluster.followers().get(0);
+        ClusterNode victim = cluster.leader();
         Scenario scenario = Scenario.begin(run, cluster);
         PushLoad load = scenario.load(cluster.except(victim), BODY_BYTES);
         load.awaitMore(PUSHES);
@@ -188,7 +190,10 @@ class DamageTest {
         disk.fill();
 
         assertThat(victim.process().awaitExit()).isIn(CANNOT_APPLY, LOG_FAILED, NO_SPACE);
-        assertThat(victim.log().linesOfThisLife()).anyMatch(line -> line.contains("this node stops: "));
+        assertThat(victim.log().linesOfThisLife())
+                .last()
+                .asString()
+                .containsPattern("stopped: .*(No space left|are free)");
         load.awaitMore(PUSHES);
         disk.free();
         victim.start();

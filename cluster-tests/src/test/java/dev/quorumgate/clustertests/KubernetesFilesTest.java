@@ -84,7 +84,7 @@ class KubernetesFilesTest {
 
     static Stream<List<String>> charts() throws IOException {
         List<List<String>> charts = new ArrayList<>(List.of(
-                List.of("--set=replicaCount=1"),
+                List.of("--set=replicaCount=1,liveness.probe.terminationGracePeriodSeconds=null"),
                 List.of("--set=replicaCount=5,founded=true"),
                 List.of("--set=balancer.kind=Deployment,ingress.enabled=true,serviceAccount.create=true")));
         try (Stream<Path> examples = Files.list(CHART.resolve("examples"))) {
@@ -137,6 +137,7 @@ class KubernetesFilesTest {
 
     private static void requireSound(Manifest manifest, Path folder) throws Exception {
         manifest.validate();
+        requireThatProbesRestartOnlyBrokenProcessesAndSoon(manifest);
         requireThatSelectorsFindPods(manifest);
         requireThatNodesFindEachOther(manifest);
         requireThatTheBalancerFindsNodes(manifest);
@@ -148,6 +149,24 @@ class KubernetesFilesTest {
                             selects(at(monitor, "spec", "selector", "matchLabels"), at(service, "metadata", "labels")))
                     .hasSize(1);
         }
+    }
+
+    /** Without a grace period of its own, a failed probe gives the preStop hook that of the pod. */
+    private static void requireThatProbesRestartOnlyBrokenProcessesAndSoon(Manifest manifest) {
+        List<JsonObject> probes = manifest.of("StatefulSet", "Deployment", "DaemonSet").stream()
+                .map(Manifest::container)
+                .flatMap(container -> Stream.of("startupProbe", "livenessProbe")
+                        .filter(container::has)
+                        .map(container::getAsJsonObject))
+                .toList();
+
+        assertThat(probes).isNotEmpty().allSatisfy(probe -> {
+            assertThat(probe.keySet()).contains("terminationGracePeriodSeconds");
+            assertThat(probe.get("terminationGracePeriodSeconds").getAsInt()).isBetween(1, 60);
+            if (probe.has("httpGet")) {
+                assertThat(at(probe, "httpGet").get("path").getAsString()).endsWith("/-/healthy?scope=process");
+            }
+        });
     }
 
     private static void requireThatSelectorsFindPods(Manifest manifest) {

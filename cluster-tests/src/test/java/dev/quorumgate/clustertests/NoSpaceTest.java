@@ -158,12 +158,9 @@ class NoSpaceTest {
 
         assertThat(full.process().awaitExit()).isEqualTo(NO_SPACE);
         assertThat(full.log().linesOfThisLife())
-                .anyMatch(line -> line.contains("this node stops: ")
-                        && line.contains("are free on the disk of '" + full.storage())
-                        && line.contains("then start this node again"))
                 .last()
                 .asString()
-                .contains("msg=stopped");
+                .contains("stopped: ", "are free on the disk of '" + full.storage(), "then start this node again");
         load.awaitMore(PUSHES);
         disk(disks, full).fillBut(AT_THE_FLOOR); // what the node took itself is free now
         full.start();

@@ -3,6 +3,7 @@ package dev.quorumgate.admin;
 import dev.quorumgate.cluster.ClusterAdmin;
 import dev.quorumgate.cluster.ClusterView;
 import dev.quorumgate.cluster.Member;
+import dev.quorumgate.cluster.RaftStatus;
 import dev.quorumgate.concurrent.Futures;
 import dev.quorumgate.proto.admin.HealthReply;
 import dev.quorumgate.proto.admin.ListAlarmsReply;
@@ -32,7 +33,7 @@ final class StatusCalls {
                 .setAnsweredBy(admin.self().name())
                 .setLeader(leader.map(Member::name).orElse(""))
                 .setTerm(view.term())
-                .setQuorum(Quorums.message(view.safety()));
+                .setQuorum(Quorums.message(view.safetyInService()));
         view.pushesRefusedBecause(leader.isPresent()).ifPresent(reply::setPushesRefusedBecause);
         return reply.addAllMembers(view.rows(admin.report())).build();
     }
@@ -74,6 +75,12 @@ final class StatusCalls {
                                 : String.valueOf(Futures.cause(failure).getMessage()));
             } else if (report.appliedIndex() < index) {
                 row.setProblem("has applied " + report.appliedIndex() + " of " + index);
+            } else if (report.role() == RaftStatus.Role.LEADER
+                    && !report.configuration().has(admin.self().id())
+                    && admin.configuration().has(admin.self().id())) {
+                // Its index is one of another log. The alarm TWO_LEADERS follows only after some seconds.
+                row.setReached(false)
+                        .setProblem("leads a cluster without " + admin.self().name());
             } else {
                 String alarms = report.alarms().stream()
                         .map(alarm -> alarm.kind() + ": " + alarm.detail())

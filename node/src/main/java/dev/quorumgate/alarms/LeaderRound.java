@@ -34,6 +34,7 @@ public final class LeaderRound implements Closeable {
     private final NodeId self;
     private final ClusterPeers peers;
     private final DiskWatch disk;
+    private final LeaderWatch leaders;
     private final AlarmBoard board;
     private final PushAdmission admission;
     private final ClockWatch clocks;
@@ -53,12 +54,14 @@ public final class LeaderRound implements Closeable {
             ClusterPeers peers,
             Leaderless leaderless,
             DiskWatch disk,
+            LeaderWatch leaders,
             AlarmBoard board,
             PushAdmission admission,
             Clock clock) {
         this.self = self;
         this.peers = peers;
         this.disk = disk;
+        this.leaders = leaders;
         this.board = board;
         this.admission = admission;
         this.clocks = new ClockWatch(self.name(), board);
@@ -85,6 +88,7 @@ public final class LeaderRound implements Closeable {
             known.clear();
         }
         clocks.keepOnly(answering().map(Known::report).map(LeaderRound::name).collect(Collectors.toSet()));
+        leaders.look(peers.leader().map(Member::id), peers.voters());
         decide();
         if (leads) {
             askAll();
@@ -93,13 +97,17 @@ public final class LeaderRound implements Closeable {
         askOtherMembers();
     }
 
-    /** Asks members only so that they receive a request. Followers ask the leader, and without a leader every node asks all others. So each member is asked as long as another one is running. */
+    /** Asks members so that they receive a request, and to see which of them run. Followers ask the leader, and without a leader every node asks all others. So each member is asked as long as another one is running. */
     private void askOtherMembers() {
         Optional<Member> leader = peers.leader();
         List<Member> alreadyAsked = leads ? peers.voters() : List.of();
         for (Member member : leads || leader.isEmpty() ? peers.members() : List.of(leader.get())) {
             if (!alreadyAsked.contains(member) && !member.id().equals(self)) {
-                Futures.whenDone(peers.ask(member, false, 0, PATIENCE), (report, failure) -> {});
+                Futures.whenDone(peers.ask(member, false, 0, PATIENCE), (report, failure) -> {
+                    if (report != null) {
+                        leaders.answered(member.id(), report.role());
+                    }
+                });
             }
         }
     }
@@ -156,6 +164,7 @@ public final class LeaderRound implements Closeable {
         if (!leads) {
             return;
         }
+        leaders.answered(member.id(), report.role());
         known.put(member.id(), new Known(report, System.nanoTime()));
         clocks.compare(member.name(), sent, report.clock(), way);
         boolean refusedBefore = admission.refusesPushesBecause().isPresent();

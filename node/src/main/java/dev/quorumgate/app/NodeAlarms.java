@@ -5,6 +5,7 @@ import dev.quorumgate.alarms.Claim;
 import dev.quorumgate.alarms.DiskWatch;
 import dev.quorumgate.alarms.HeapWatch;
 import dev.quorumgate.alarms.LeaderRound;
+import dev.quorumgate.alarms.LeaderWatch;
 import dev.quorumgate.alarms.Leaderless;
 import dev.quorumgate.alarms.PushAdmission;
 import dev.quorumgate.alarms.SyncWatch;
@@ -52,6 +53,7 @@ final class NodeAlarms implements PeerNotifications, Closeable {
     private volatile Optional<DiskWatch> disk = Optional.empty();
     private volatile Optional<HeapWatch> heap = Optional.empty();
     private volatile Optional<SyncWatch> syncs = Optional.empty();
+    private volatile Optional<LeaderWatch> leaders = Optional.empty();
     private volatile Supplier<Optional<String>> fileProblem = Optional::empty;
     private volatile String self = "";
     private volatile Optional<LeaderRound> round = Optional.empty();
@@ -131,6 +133,9 @@ final class NodeAlarms implements PeerNotifications, Closeable {
         disk = Optional.of(watch);
         heap = Optional.of(watches.opened("heap watch", HeapWatch.start(self.name(), board)));
         syncs = Optional.of(watches.opened("sync watch", SyncWatch.start(node::figures, self.name(), board)));
+        LeaderWatch leaderWatch = new LeaderWatch(self, board, config.raft().electionTimeout(), System::nanoTime);
+        leaders = Optional.of(leaderWatch);
+        readiness.askAboutHealth(leaderWatch::unhealthyBecause);
         round = Optional.of(watches.opened(
                 "leader's round",
                 new LeaderRound(
@@ -138,6 +143,7 @@ final class NodeAlarms implements PeerNotifications, Closeable {
                                 new RaftClusterPeers(node, peers, readiness),
                                 leaderless,
                                 watch,
+                                leaderWatch,
                                 board,
                                 admission,
                                 clock)
@@ -177,6 +183,7 @@ final class NodeAlarms implements PeerNotifications, Closeable {
     @Override
     public void pushesRefused(boolean refused, long term) {
         admission.receive(refused, term);
+        leaders.ifPresent(LeaderWatch::heardAnotherLeader);
     }
 
     @Override
@@ -229,6 +236,7 @@ final class NodeAlarms implements PeerNotifications, Closeable {
             case SLOW_DISK -> syncs.map(SyncWatch::isFine).orElse(false);
             case NOMEMORY -> heap.map(HeapWatch::hasRoom).orElse(false);
             case BAD_CONFIG -> fileProblem.get().isEmpty();
+            case NO_LEADER, TWO_LEADERS -> false; // the next round decides
         };
         if (isGone && !dryRun) {
             board.clear(alarm.kind(), alarm.member());
@@ -268,8 +276,7 @@ final class NodeAlarms implements PeerNotifications, Closeable {
 
             @Override
             public void stop(String reason) {
-                logger.error("this node stops: {}", reason);
-                termination.ask(ExitCode.NO_SPACE);
+                termination.askForLackOfSpace(reason);
             }
 
             @Override

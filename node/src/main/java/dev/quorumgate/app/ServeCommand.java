@@ -63,9 +63,11 @@ final class ServeCommand {
         try {
             node.start();
         } catch (RemovedException e) {
+            Logging.end();
             complain(e);
             Runtime.getRuntime().halt(ExitCode.REMOVED.number());
         } catch (IOException e) {
+            Logging.end();
             complain(e);
             Runtime.getRuntime().halt(ExitCode.CANNOT_START.number());
         } catch (InterruptedException e) {
@@ -73,6 +75,7 @@ final class ServeCommand {
         } catch (RuntimeException | Error e) {
             // threads of already started parts would keep the process alive
             logger.error("the start failed unexpectedly", e);
+            Logging.end();
             System.err.println("quorumgate serve: the start failed: " + e + "; the log has the details");
             Runtime.getRuntime().halt(ExitCode.CANNOT_START.number());
         }

@@ -1,5 +1,6 @@
 package dev.quorumgate.app;
 
+import dev.quorumgate.logging.Logging;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -9,7 +10,9 @@ import org.slf4j.LoggerFactory;
 final class ShutdownHook {
     private static final Logger logger = LoggerFactory.getLogger(ShutdownHook.class);
 
-    private final AtomicReference<@Nullable ExitCode> asked = new AtomicReference<>();
+    private final AtomicReference<@Nullable Request> asked = new AtomicReference<>();
+
+    private record Request(ExitCode code, String reason) {}
 
     /** Stops {@code node} before the process ends, for whatever reason. */
     void stops(NodeAssembly node) {
@@ -18,31 +21,36 @@ final class ShutdownHook {
 
     /** Starts to stop the process and returns at once. Further calls do nothing. */
     void ask() {
-        ask(ExitCode.STOPPED);
+        ask(new Request(ExitCode.STOPPED, ""));
     }
 
-    /** Like {@link #ask()}, with another exit code; the caller has logged the reason. */
-    void ask(ExitCode code) {
-        if (asked.compareAndSet(null, code)) {
-            Thread exit = new Thread(() -> System.exit(code.number()), "quit");
+    /** Like {@link #ask()}, for a disk that is nearly full. */
+    void askForLackOfSpace(String reason) {
+        logger.error("this node stops: {}", reason);
+        ask(new Request(ExitCode.NO_SPACE, reason));
+    }
+
+    private void ask(Request request) {
+        if (asked.compareAndSet(null, request)) {
+            Thread exit = new Thread(() -> System.exit(request.code.number()), "quit");
             exit.setDaemon(true);
             exit.start();
         }
     }
 
     private void stop(NodeAssembly node) {
-        ExitCode code = asked.get();
-        if (code == null) {
+        Request request = asked.get();
+        if (request == null) {
             logger.info("received SIGINT/SIGTERM; exiting gracefully...");
-        } else if (code == ExitCode.STOPPED) {
-            logger.warn("received termination request via web service, exiting gracefully...");
-        }
-        if (code == ExitCode.NO_SPACE) {
-            node.closeAtOnce();
-        } else {
             node.close();
+        } else if (request.code == ExitCode.STOPPED) {
+            logger.warn("received termination request via web service, exiting gracefully...");
+            node.close();
+        } else {
+            node.closeAtOnce();
+            Logging.endWith(logger, "stopped: " + request.reason);
         }
         // Exits with 0 after a signal, as the Pushgateway does. The JVM would use a code for the signal.
-        Runtime.getRuntime().halt((code == null ? ExitCode.STOPPED : code).number());
+        Runtime.getRuntime().halt((request == null ? ExitCode.STOPPED : request.code).number());
     }
 }

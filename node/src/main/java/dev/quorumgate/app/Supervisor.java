@@ -1,7 +1,9 @@
 package dev.quorumgate.app;
 
+import dev.quorumgate.logging.Logging;
 import dev.quorumgate.raft.NodeFaults;
 import dev.quorumgate.telemetry.Readiness;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -20,10 +22,12 @@ final class Supervisor implements NodeFaults {
     private static final long CLOSING_MILLIS = 3000;
 
     private final Readiness readiness = new Readiness();
-    private final AtomicReference<@Nullable Fault> worst = new AtomicReference<>();
+    private final AtomicReference<@Nullable Reason> worst = new AtomicReference<>();
 
     /** Called before the process ends, whatever has failed; empty while there is nothing to do. */
     private volatile Runnable lastAct = () -> {};
+
+    private record Reason(Fault fault, String detail) {}
 
     Readiness readiness() {
         return readiness;
@@ -37,9 +41,11 @@ final class Supervisor implements NodeFaults {
     @Override
     public void report(Fault fault, String detail) {
         readiness.unhealthy(detail);
-        boolean isFirst = worst.compareAndSet(null, fault);
+        Reason reason = new Reason(fault, detail);
+        boolean isFirst = worst.compareAndSet(null, reason);
         // all other faults are more specific than the end of Raft
-        worst.updateAndGet(known -> known == Fault.RAFT_STOPPED ? fault : known);
+        worst.updateAndGet(
+                known -> known == null || (known.fault == Fault.RAFT_STOPPED && fault != known.fault) ? reason : known);
         if (isFirst || fault != Fault.RAFT_STOPPED) {
             logger.error("this node stops: {}", detail);
         }
@@ -62,9 +68,9 @@ final class Supervisor implements NodeFaults {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        Reason reason = Objects.requireNonNull(worst.get());
+        Logging.endWith(logger, "stopped: " + reason.detail);
         // not exit, because the hooks would try to stop the broken parts cleanly
-        Fault fault = worst.get();
-        Runtime.getRuntime()
-                .halt(ExitCode.of(fault == null ? Fault.RAFT_STOPPED : fault).number());
+        Runtime.getRuntime().halt(ExitCode.of(reason.fault).number());
     }
 }

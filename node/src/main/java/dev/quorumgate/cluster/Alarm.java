@@ -29,7 +29,11 @@ public record Alarm(Kind kind, String member, Instant since, String detail) {
         /** Its heap is nearly full. */
         NOMEMORY,
         /** Its certificates or its web configuration were changed so that the node could not start again. */
-        BAD_CONFIG
+        BAD_CONFIG,
+        /** It has known no leader for much longer than an election takes. */
+        NO_LEADER,
+        /** It leads, and so does another member. */
+        TWO_LEADERS
     }
 
     /** Empty for a kind that this version does not know. */

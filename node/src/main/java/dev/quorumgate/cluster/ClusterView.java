@@ -140,6 +140,24 @@ public record ClusterView(Configuration configuration, Map<NodeId, NodeReport> r
         return QuorumSafety.of(configuration.voters(), this::isSound);
     }
 
+    /** Like {@link #safety}, but voters that have had no leader or a second one for long do not count either. */
+    public QuorumSafety safetyInService() {
+        return QuorumSafety.of(
+                configuration.voters(),
+                id -> isSound(id)
+                        && of(id).filter(report ->
+                                        report.has(Alarm.Kind.NO_LEADER) || report.has(Alarm.Kind.TWO_LEADERS))
+                                .isEmpty());
+    }
+
+    /** Whether several members report that they lead. */
+    public boolean hasSeveralLeaders() {
+        return reports.values().stream()
+                        .filter(report -> report.role() == RaftStatus.Role.LEADER)
+                        .count()
+                > 1;
+    }
+
     /** The highest that any member knows. */
     public long commitIndex() {
         return reports.values().stream()

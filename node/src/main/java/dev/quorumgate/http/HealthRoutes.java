@@ -39,9 +39,13 @@ final class HealthRoutes {
         this.confirmsLeadership = confirmsLeadership;
     }
 
-    /** Responds with 200 while this process works, with or without a quorum. */
+    /**
+     * Responds with 200 while this node works, also if too few other members run. With {@code ?scope=process}, which is for
+     * liveness probes, only the process counts: a restart frees no disk and elects no leader.
+     */
     CompletableFuture<Void> healthy(Exchange exchange, RequestPath path) throws IOException {
-        answer(exchange, readiness.unhealthyBecause());
+        boolean isOnlyTheProcess = "scope=process".equals(exchange.query());
+        answer(exchange, isOnlyTheProcess ? readiness.brokenBecause() : readiness.unhealthyBecause());
         return Route.DONE;
     }
 

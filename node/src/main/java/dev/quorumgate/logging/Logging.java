@@ -3,9 +3,11 @@ package dev.quorumgate.logging;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
 import dev.quorumgate.config.NodeConfig;
 import java.util.List;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
@@ -27,7 +29,33 @@ public final class Logging {
     /** Logs each request at INFO. */
     private static final String ACCESS = "dev.quorumgate.http.server.AccessLog";
 
+    private static final String CONSOLE = "console";
+
     private Logging() {}
+
+    /** Ends the log, so that other threads cannot write after the last words of a process. */
+    public static void end() {
+        console().ifPresent(ConsoleAppender::stop);
+    }
+
+    /** Ends the log with an error. Operators and service managers show the last line as the reason for a stop. */
+    public static void endWith(Logger caller, String error) {
+        end();
+        console().ifPresent(console -> {
+            LoggingEvent event = new LoggingEvent(
+                    Logging.class.getName(), (ch.qos.logback.classic.Logger) caller, Level.ERROR, error, null, null);
+            System.err.writeBytes(console.getEncoder().encode(event));
+            System.err.flush();
+        });
+    }
+
+    private static Optional<ConsoleAppender<ILoggingEvent>> console() {
+        LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
+        return context.getLogger(Logger.ROOT_LOGGER_NAME).getAppender(CONSOLE)
+                        instanceof ConsoleAppender<ILoggingEvent> console
+                ? Optional.of(console)
+                : Optional.empty();
+    }
 
     /**
      * Turns logging off for commands that work on files. They report errors themselves, and messages of libraries would not help.
@@ -49,6 +77,7 @@ public final class Logging {
         encoder.start();
         ConsoleAppender<ILoggingEvent> appender = new ConsoleAppender<>();
         appender.setContext(context);
+        appender.setName(CONSOLE);
         appender.setTarget("System.err");
         appender.setEncoder(encoder);
         appender.start();

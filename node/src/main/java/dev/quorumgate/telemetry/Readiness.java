@@ -15,8 +15,9 @@ public final class Readiness {
     private volatile Optional<String> unreadyBecause = Optional.of("this node is starting");
     private final AtomicBoolean isDrained = new AtomicBoolean();
     private volatile Optional<String> stoppingBecause = Optional.empty();
-    private volatile Optional<String> unhealthyBecause = Optional.empty();
+    private volatile Optional<String> brokenBecause = Optional.empty();
     private volatile Supplier<Optional<String>> objection = Optional::empty;
+    private volatile Supplier<Optional<String>> clusterProblem = Optional::empty;
 
     public void ready() {
         unreadyBecause = Optional.empty();
@@ -48,12 +49,17 @@ public final class Readiness {
 
     /** Sets the node to unhealthy for good, because the process is about to end. */
     public void unhealthy(String reason) {
-        unhealthyBecause = Optional.of(reason);
+        brokenBecause = Optional.of(reason);
+    }
+
+    /** Adds a reason to be unhealthy that is read each time, and that a restart may not remove. */
+    public void askAboutHealth(Supplier<Optional<String>> reason) {
+        clusterProblem = reason;
     }
 
     /** Returns why the node is not ready; empty if it is ready. */
     public Optional<String> unreadyBecause() {
-        return unhealthyBecause
+        return brokenBecause
                 .or(() -> stoppingBecause)
                 .or(objection)
                 .or(() -> isDrained.get() ? Optional.of(DRAINED) : unreadyBecause);
@@ -64,6 +70,11 @@ public final class Readiness {
      * kill the remaining nodes.
      */
     public Optional<String> unhealthyBecause() {
-        return unhealthyBecause;
+        return brokenBecause.or(clusterProblem);
+    }
+
+    /** Returns why this process has to end; empty if it works, whatever the state of the cluster. */
+    public Optional<String> brokenBecause() {
+        return brokenBecause;
     }
 }

@@ -28,6 +28,9 @@ public record Health(String mood, String sentence, boolean hasLeader, List<NodeL
         QuorumSafety safety = view.safety();
         String up = safety.sound() + " of " + Format.count(safety.voters(), "member") + " up"
                 + (view.silent().isEmpty() ? "" : ", " + String.join(" and ", view.silentNames()) + " unreachable");
+        if (view.hasSeveralLeaders()) {
+            return new Health("error", "More than one leader: " + up + ".", true, nodes);
+        }
         if (!isCurrent) {
             // A read is also late if this node is merely slow.
             return view.leader().isPresent() && safety.tolerance() >= 0

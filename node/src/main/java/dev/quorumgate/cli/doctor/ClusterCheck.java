@@ -9,6 +9,7 @@ import dev.quorumgate.proto.admin.StatusReply;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -39,6 +40,18 @@ public final class ClusterCheck {
         check.versions();
     }
 
+    /** Names the leaders if there are several. */
+    public static Optional<String> severalLeaders(StatusReply status) {
+        List<String> leaders = status.getMembersList().stream()
+                .map(StatusReply.Row::getReport)
+                .filter(report -> report.getRole() == Role.LEADER)
+                .map(report -> report.getMember().getName())
+                .toList();
+        return leaders.size() > 1
+                ? Optional.of(String.join(" and ", leaders) + " lead at the same time")
+                : Optional.empty();
+    }
+
     private void quorum() {
         QuorumSafety quorum = status.getQuorum();
         int before = findings.size();
@@ -49,6 +62,13 @@ public final class ClusterCheck {
                     "no majority confirms a leader",
                     "start the silent members; if a majority is lost for good: recover plan");
         }
+        severalLeaders(status)
+                .ifPresent(
+                        problem -> findings.error(
+                                QUORUM,
+                                "cluster",
+                                problem,
+                                "if that lasts, stop the one that has lost the list of members, and replace it: member replace"));
         if (quorum.getVoters() > 1 && quorum.getTolerance() < 1) {
             findings.error(
                     QUORUM,

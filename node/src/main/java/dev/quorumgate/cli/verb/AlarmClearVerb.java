@@ -24,7 +24,8 @@ import picocli.CommandLine.Parameters;
             "Exit code 6: the cause of an alarm still exists."
         })
 public final class AlarmClearVerb extends OnlineVerb {
-    private static final String KINDS = "NOSPACE, NOMEMORY, CORRUPT, DIVERGED, CLOCK_SKEW, SLOW_DISK or BAD_CONFIG";
+    private static final String KINDS =
+            "NOSPACE, NOMEMORY, CORRUPT, DIVERGED, CLOCK_SKEW, SLOW_DISK, BAD_CONFIG, NO_LEADER or TWO_LEADERS";
 
     @Parameters(
             index = "0",

@@ -3,6 +3,7 @@ package dev.quorumgate.cli.verb;
 import dev.quorumgate.cli.Endpoints;
 import dev.quorumgate.cli.ExitCode;
 import dev.quorumgate.cli.OnlineVerb;
+import dev.quorumgate.cli.doctor.ClusterCheck;
 import dev.quorumgate.cli.output.Cell;
 import dev.quorumgate.cli.output.Mood;
 import dev.quorumgate.cli.output.Report;
@@ -69,6 +70,7 @@ public final class StatusVerb extends OnlineVerb {
                 reply.getPushesRefusedBecause(),
                 reply.getQuorum().getVoters() == 0 ? "this node is not in a cluster yet" : "",
                 reply.getQuorum().getTolerance() < 0 ? "no majority" : "",
+                ClusterCheck.severalLeaders(reply).orElse(""),
                 reply.getMembersList().stream()
                         .filter(row -> row.getReport().getRole() == Role.SILENT)
                         .map(row -> row.getReport().getMember().getName() + " is silent")

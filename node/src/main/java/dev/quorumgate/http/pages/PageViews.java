@@ -140,7 +140,7 @@ public final class PageViews {
     Frame frame(
             Exchange exchange, Frame.Tab tab, Seen seen, NodeReport own, List<Alarm> alarms, Optional<String> refusal) {
         List<Notice> notices = new ArrayList<>();
-        readiness.unhealthyBecause().ifPresent(reason -> notices.add(Notice.error("This node is broken.", reason)));
+        readiness.brokenBecause().ifPresent(reason -> notices.add(Notice.error("This node is broken.", reason)));
         notices.addAll(standing(seen));
         if (seen.isCurrent()) {
             refusal.or(() -> cluster.pushesRefused().getAsBoolean()
