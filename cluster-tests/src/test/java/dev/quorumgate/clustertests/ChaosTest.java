@@ -66,17 +66,22 @@ class ChaosTest {
 
         while (Instant.now().isBefore(end)) {
             Faults.Kind kind = KINDS.get(random.nextInt(KINDS.size()));
-            List<ClusterNode> candidates = kind.mayHitTheLeader() ? cluster.all() : cluster.followers();
-            ClusterNode victim = candidates.get(random.nextInt(candidates.size()));
+            ClusterNode victim = cluster.all().get(random.nextInt(cluster.all().size()));
             int pushesMeanwhile = random.nextInt(PUSHES_MEANWHILE_MAX);
             run.note(Instant.now() + " " + kind + " " + victim);
-            safe.sendTo(kind.leavesAMajority() ? cluster.all() : cluster.except(victim));
-            faults.begin(kind, victim);
-            safe.awaitMore(pushesMeanwhile);
+            if (kind.stopsAllPushes()) {
+                safe.pause();
+                faults.begin(kind, victim);
+            } else {
+                safe.sendTo(kind.leavesAMajority() ? cluster.all() : cluster.except(victim));
+                faults.begin(kind, victim);
+                safe.awaitMore(pushesMeanwhile);
+            }
             faults.end();
             cluster.awaitAllReady();
             counts.merge(kind, 1, Integer::sum);
         }
+        safe.resumeTo(cluster.all());
         reckless.awaitMore(1);
 
         run.note("faults: " + counts);

@@ -10,6 +10,7 @@ import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.SmallDisk;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.Waiting;
 import dev.quorumgate.clustertests.history.ScrapeWatch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,7 +25,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Causes faults on one node of a cluster and ends them, one at a time. */
+/** Causes faults in a cluster and ends them, one at a time. */
 final class Faults {
     private static final int ACCEPTED = 202;
     private static final int CANNOT_START = 1;
@@ -48,11 +49,12 @@ final class Faults {
         LARGE_PUSHES,
         DAMAGED_LOG,
         FULL_DISK,
+        FULL_DISKS_IN_AN_ELECTION,
         LOST_DISK;
 
-        /** On a disk that is full all of a sudden, Ratis may lose the file with the term when another leader is elected. */
-        boolean mayHitTheLeader() {
-            return this != FULL_DISK;
+        /** Whether no node can take pushes. */
+        boolean stopsAllPushes() {
+            return this == FULL_DISKS_IN_AN_ELECTION;
         }
 
         /** Whether the node can still take pushes. */
@@ -123,6 +125,7 @@ final class Faults {
             case LARGE_PUSHES -> pushMuchTo(victim);
             case DAMAGED_LOG -> damageLog(victim);
             case FULL_DISK -> fillDisk(victim);
+            case FULL_DISKS_IN_AN_ELECTION -> electOnFullDisks();
             case LOST_DISK -> loseDisk(victim);
         };
     }
@@ -179,14 +182,65 @@ final class Faults {
         };
     }
 
+    /** The node stops, unless an election makes it wait for the disk first. */
     private Step fillDisk(ClusterNode victim) throws Exception {
         SmallDisk disk = Objects.requireNonNull(disks.get(victim.name()));
+        long waitsBefore = waitsForDisk(List.of(victim));
         disk.fill();
-        assertThat(victim.process().awaitExit()).isIn((Object[]) WITHOUT_SPACE);
+        Waiting.until(
+                victim + " stops or waits", () -> !victim.isRunning() || waitsForDisk(List.of(victim)) > waitsBefore);
         return () -> {
             disk.free();
-            victim.start();
+            restartUntilReady(List.of(victim));
         };
+    }
+
+    /** Another program keeps all disks full, and the leader is frozen until another node cannot write its term. */
+    private Step electOnFullDisks() throws Exception {
+        ClusterNode leader = cluster.leader();
+        List<ClusterNode> others = cluster.except(leader);
+        long waitsBefore = waitsForDisk(others);
+        leader.process().pause(); // first, because it might stop for lack of space
+        for (SmallDisk disk : disks.values()) {
+            disk.keepFull();
+        }
+        Waiting.until(
+                "an election meets a full disk",
+                () -> waitsForDisk(others) > waitsBefore
+                        || others.stream().anyMatch(node -> !node.isRunning())
+                        || others.get(0).gateway().isLeader()
+                        || others.get(1).gateway().isLeader());
+        leader.process().resume();
+        return () -> {
+            for (SmallDisk disk : disks.values()) {
+                disk.free();
+            }
+            restartUntilReady(cluster.all());
+            cluster.cli().require("health", "--wait=30s"); // pushes are refused until the alarms are cleared
+        };
+    }
+
+    /** How often these nodes have waited to write a term. */
+    private static long waitsForDisk(List<ClusterNode> nodes) {
+        return nodes.stream()
+                .flatMap(node -> node.log().lines().stream())
+                .filter(line -> line.contains("cannot write term"))
+                .count();
+    }
+
+    /** Starts the nodes that a full disk has stopped, as a service manager does. */
+    private static void restartUntilReady(List<ClusterNode> nodes) {
+        Waiting.until(nodes + " are ready", () -> {
+            boolean areReady = true;
+            for (ClusterNode node : nodes) {
+                if (!node.isRunning()) {
+                    assertThat(node.process().awaitExit()).isIn((Object[]) WITHOUT_SPACE);
+                    node.start();
+                }
+                areReady &= node.gateway().isReady();
+            }
+            return areReady;
+        });
     }
 
     /** One client after the other sends large bodies, as fast as they are taken. */

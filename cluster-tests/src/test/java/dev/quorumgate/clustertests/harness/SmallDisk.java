@@ -6,14 +6,20 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 
 /** A small file system in memory, for nodes whose disk gets full. */
 public final class SmallDisk {
     private static final String FILLER = "filler";
     private static final byte[] BLOCK = new byte[64 << 10];
+    private static final long RETRY_NANOS = 1_000_000;
 
     private final Path folder;
+    private volatile boolean isKeptFull;
+    private CompletableFuture<Void> writer = CompletableFuture.completedFuture(null);
 
     private SmallDisk(Path folder) {
         this.folder = folder;
@@ -38,11 +44,51 @@ public final class SmallDisk {
                 mounted.succeeded(),
                 "skipped: no file system can be mounted here, that needs root: "
                         + mounted.output().strip());
+        SmallDisk disk = new SmallDisk(place);
         run.atEnd(() -> {
+            disk.stopWriting();
             node.process().end();
             Shell.require(List.of("umount", folder));
         });
-        return new SmallDisk(place);
+        return disk;
+    }
+
+    /** Puts a single one under the data folders of several nodes, as on one machine. */
+    public static SmallDisk sharedBy(TestRun run, List<ClusterNode> nodes, int megabytes)
+            throws IOException, InterruptedException {
+        SmallDisk disk = at(run, nodes.get(0), run.folder("disk"), megabytes);
+        for (ClusterNode node : nodes) {
+            String part =
+                    Files.createDirectory(disk.folder.resolve(node.name())).toString();
+            Shell.require(List.of("mount", "--bind", part, node.storage().toString()));
+            run.atEnd(() -> {
+                node.process().end();
+                Shell.require(List.of("umount", node.storage().toString()));
+            });
+        }
+        return disk;
+    }
+
+    /** Fills the disk, and takes all space that becomes free until {@link #free}, like a program that keeps writing. */
+    public void keepFull() throws IOException {
+        fill();
+        isKeptFull = true;
+        writer = CompletableFuture.runAsync(
+                () -> {
+                    while (isKeptFull) {
+                        try {
+                            Files.write(folder.resolve(FILLER), BLOCK, StandardOpenOption.APPEND);
+                        } catch (IOException full) {
+                            LockSupport.parkNanos(RETRY_NANOS);
+                        }
+                    }
+                },
+                task -> new Thread(task, "filler").start());
+    }
+
+    private void stopWriting() {
+        isKeptFull = false;
+        writer.join();
     }
 
     /** Takes all the room that is left. */
@@ -65,6 +111,7 @@ public final class SmallDisk {
 
     /** Frees the space again. */
     public void free() throws IOException {
+        stopWriting();
         Files.delete(folder.resolve(FILLER));
     }
 
