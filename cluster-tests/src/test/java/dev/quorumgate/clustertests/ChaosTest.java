@@ -72,16 +72,17 @@ class ChaosTest {
             if (kind.stopsAllPushes()) {
                 safe.pause();
                 faults.begin(kind, victim);
+                faults.end();
+                safe.resumeTo(cluster.all());
             } else {
                 safe.sendTo(kind.leavesAMajority() ? cluster.all() : cluster.except(victim));
                 faults.begin(kind, victim);
                 safe.awaitMore(pushesMeanwhile);
+                faults.end();
             }
-            faults.end();
             cluster.awaitAllReady();
             counts.merge(kind, 1, Integer::sum);
         }
-        safe.resumeTo(cluster.all());
         reckless.awaitMore(1);
 
         run.note("faults: " + counts);
