@@ -210,6 +210,35 @@ class UpgradeTest {
         scenario.endAndCheck();
     }
 
+    /** Such a member takes pushes, so the voters must not begin a format at which it would stop. */
+    @Tag("long")
+    @Test
+    void aNonVoterOfTheOldVersionKeepsWorking(TestRun run) throws Exception {
+        Program older = OlderBuild.orThisOne(run, FIRST_WITH_RULES);
+        assumeFalse(older == Program.QUORUMGATE, "there is no older version");
+        TestCluster cluster = run.cluster().nodes(1).program(older).start();
+        ClusterNode voter = cluster.leader();
+        ClusterNode nonVoter = cluster.join("n2");
+        nonVoter.start();
+        cluster.cli().require("member", "add", nonVoter.address().member("n2"), "--wait=30s");
+        TestCluster.awaitReady(nonVoter);
+        assertThat(voter.process().stop()).isZero();
+
+        List<String> flags = List.of(
+                "--cluster.node-id=n1",
+                "--cluster.initial-members=" + voter.address().member("n1"),
+                "--web.listen-address=" + voter.address().http(),
+                "--storage.path=" + voter.storage());
+        run.node("n1-upgraded", flags).start();
+        Waiting.until("the voter is ready", voter.gateway()::isReady);
+
+        for (int i = 0; i < PUSHES_EACH_PHASE; i++) {
+            assertThat(nonVoter.gateway().push("/job/j", "m " + i + "\n").status())
+                    .isEqualTo(200);
+            assertThat(nonVoter.gateway().scrapePushed().text()).contains("job=\"j\"} " + i + "\n");
+        }
+    }
+
     /** A member of a cluster of three, at the addresses of the recorded one. */
     private record Member(NodeProcess process, Gateway gateway) {
         static Member of(TestRun run, int number, Path storage) {

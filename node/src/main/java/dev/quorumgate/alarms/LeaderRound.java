@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -43,6 +44,10 @@ public final class LeaderRound implements Closeable {
     private final DrainedLeaderTransfer transfer;
 
     private final Map<NodeId, Known> known = new HashMap<>();
+
+    /** The highest log format that each member without a vote reads. One that does not answer holds no format back. */
+    private final Map<NodeId, Integer> formatsOfNonVoters = new HashMap<>();
+
     private boolean leads;
     private long leadsSinceNanos;
 
@@ -86,6 +91,7 @@ public final class LeaderRound implements Closeable {
             leadsSinceNanos = System.nanoTime();
             transfer.begin();
             known.clear();
+            formatsOfNonVoters.clear();
         }
         clocks.keepOnly(answering().map(Known::report).map(LeaderRound::name).collect(Collectors.toSet()));
         leaders.look(peers.leader().map(Member::id), peers.voters());
@@ -107,6 +113,8 @@ public final class LeaderRound implements Closeable {
                     if (report != null) {
                         leaders.answered(member.id(), report.role());
                     }
+                    int format = report == null ? Integer.MAX_VALUE : report.logFormatMax();
+                    thread.run(() -> formatsOfNonVoters.put(member.id(), format));
                 });
             }
         }
@@ -197,12 +205,19 @@ public final class LeaderRound implements Closeable {
         admission.limitEntries(new PushAdmission.EntryLimit(
                 smallest.map(NodeReport::entryBytesMax).orElse(Integer.MAX_VALUE),
                 smallest.map(LeaderRound::name).orElse(self.name()),
-                isComplete
-                        ? answers.stream()
-                                .mapToInt(NodeReport::logFormatMax)
-                                .min()
-                                .orElse(Integer.MAX_VALUE)
-                        : 0));
+                isComplete ? commonFormat(answers) : 0));
+    }
+
+    /** A member without a vote takes pushes too, and would stop at an entry that it cannot read. */
+    private int commonFormat(List<NodeReport> ofVoters) {
+        List<Member> voters = peers.voters();
+        return IntStream.concat(
+                        ofVoters.stream().mapToInt(NodeReport::logFormatMax),
+                        peers.members().stream()
+                                .filter(member -> !voters.contains(member))
+                                .mapToInt(member -> formatsOfNonVoters.getOrDefault(member.id(), 0)))
+                .min()
+                .orElse(Integer.MAX_VALUE);
     }
 
     private List<DiskSpacePolicy.Voter> voters() {
