@@ -38,7 +38,7 @@ final class DataShapes {
         HUGE_GROUPS,
         /** Each group has a job of its own, and a single series. */
         MANY_JOBS,
-        /** One group gets ever more families, whose names no other group has. */
+        /** A few groups get very many families, whose names no other group has. */
         MANY_NAMES,
         MIXED_LABEL_SETS,
         /** Names that are escaped for some scrapers, and become equal then. */
@@ -95,7 +95,8 @@ final class DataShapes {
                                 + lines(
                                         size,
                                         i -> "requests_total{path=\"/p/" + id + "/" + i + "\",code=\"200\"} " + i));
-            case MANY_NAMES -> pushText(gateway, "names", 1000, lines(1000, i -> "name_" + id + "_" + i + " " + i));
+            case MANY_NAMES ->
+                pushText(gateway, "names" + id / 45, 1000, lines(1000, i -> "name_" + id + "_" + i + " " + i));
             case DOTTED_NAMES ->
                 pushText(
                         gateway,
@@ -147,6 +148,11 @@ final class DataShapes {
 
     private Answer pushNative(Gateway gateway, String job, int count, int buckets)
             throws IOException, InterruptedException {
+        return counted(pushNativeHistograms(gateway, "/job/" + job, count, buckets), job, count);
+    }
+
+    static Answer pushNativeHistograms(Gateway gateway, String group, int count, int buckets)
+            throws IOException, InterruptedException {
         Histogram.Builder histogram = Histogram.newBuilder()
                 .setSchema(8)
                 .setSampleCount(buckets)
@@ -162,7 +168,7 @@ final class DataShapes {
         }
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         family.build().writeDelimitedTo(body);
-        return counted(gateway.push("/job/" + job, PROTOBUF, body.toByteArray()), job, count);
+        return gateway.push(group, PROTOBUF, body.toByteArray());
     }
 
     private Answer counted(Answer answer, String job, long count) {

@@ -9,6 +9,7 @@ import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.Waiting;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -65,6 +66,48 @@ class FullHeapTest {
         TestCluster.awaitReady(node);
 
         assertThat(read.scrapedSeries()).isEqualTo(data.series());
+        assertCommandsWork(cluster, data.jobOfLargestGroup());
+    }
+
+    /** {@code RandomShapesTest} in the module {@code node} counts the work of their entries. */
+    private static void assertCommandsWork(TestCluster cluster, String job) throws Exception {
+        Gateway gateway = cluster.node("n1").gateway();
+        cluster.cli()
+                .applyRules(IntStream.range(0, 100)
+                        .mapToObj(i -> "- {match: '{job=~\".*" + i + "\"}', max_series: 100000000}\n")
+                        .collect(Collectors.joining("", "rules:\n", "")));
+        cluster.cli().require("group", "delete", "--yes", "--match={job=~\"" + job + "|small1.*|job-1.*\"}");
+        assertThat(gateway.send("PUT", "/api/v1/admin/wipe", "").status()).isEqualTo(202);
+
+        assertThat(new EveryRead(gateway).scrapedSeries()).isZero();
+        Waiting.until(
+                "pushes are accepted again",
+                () -> gateway.push("/job/again", "m 1\n").status() == 200);
+        assertThat(cluster.node("n1").isRunning()).isTrue();
+    }
+
+    /** The old and the new view do not fit into the heap together. */
+    @Test
+    void aFollowerWithAFullHeapInstallsASnapshot(TestRun run) throws Exception {
+        TestCluster.Builder plan = run.cluster().flags(TestCluster.NO_ELECTION);
+        List.of("n1", "n2", "n3").forEach(name -> plan.prefixOf(name, List.of("env", SMALL_HEAP)));
+        TestCluster cluster = plan.start();
+        Gateway leader = cluster.leader().gateway();
+        ClusterNode away = cluster.followers().get(0);
+        pushAll(leader, 0);
+        assertThat(away.process().stop()).isZero();
+
+        for (int value = 1; value <= 2; value++) {
+            pushAll(leader, value);
+            for (ClusterNode node : cluster.running()) {
+                cluster.cli().require("snapshot", "create", node.name());
+            }
+        }
+        away.start();
+        TestCluster.awaitReady(away);
+
+        away.log().awaitSaying("installed a snapshot");
+        assertThat(new EveryRead(away.gateway()).scrapedSeries()).isEqualTo(new EveryRead(leader).scrapedSeries());
     }
 
     /** The old and the new values of the groups do not fit into the heap together. */
@@ -91,7 +134,7 @@ class FullHeapTest {
     private static TestCluster start(TestRun run) throws Exception {
         return run.cluster()
                 .nodes(1)
-                .flags(DataShapes.FLAG)
+                .flags(DataShapes.FLAG, "--web.enable-admin-api")
                 .prefixOf("n1", List.of("env", SMALL_HEAP))
                 .start();
     }

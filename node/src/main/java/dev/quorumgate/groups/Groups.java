@@ -218,6 +218,17 @@ public final class Groups {
                 OptionalLong.of(Long.MAX_VALUE)));
     }
 
+    /** Returns the view for the time in which a node loads another one. It is empty and before the first log entry, but keeps the access rules. */
+    public Groups unloaded() {
+        return new Groups(
+                EMPTY.position, 0, EMPTY.byKey, EMPTY.byName, EMPTY.labelNameSets, EMPTY.history, rules, EMPTY.backlog);
+    }
+
+    /** Returns whether this view has the result of a log entry. */
+    public boolean isLoaded() {
+        return position.appliedIndex >= 0;
+    }
+
     /** Returns the same groups at a later index, for log entries that only concern Raft. */
     public Groups at(long appliedIndex) {
         return new Groups(

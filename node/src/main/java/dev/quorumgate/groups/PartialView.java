@@ -21,6 +21,14 @@ final class PartialView {
             }
         }
         History history = view.history().with(view.history().trash().filter(isKept));
-        return new Groups(view.position(), series, groups, view.byName(), view.labelNameSets(), history, view.rules(), view.backlog());
+        return new Groups(
+                view.position(),
+                series,
+                groups,
+                view.byName(),
+                view.labelNameSets(),
+                history,
+                view.rules(),
+                view.backlog());
     }
 }

@@ -313,6 +313,9 @@ final class GroupStateMachine extends BaseStateMachine {
         dropped.forget();
         checkpoints.syncReplacement();
         checkpoints.reload();
+        // The heap may not hold the old view together with the new one.
+        state = new AppliedState(view().unloaded(), state.term(), 0);
+        marked.forget();
         load();
         if (getLifeCycleState() == LifeCycle.State.PAUSED) {
             getLifeCycle().transition(LifeCycle.State.STARTING);

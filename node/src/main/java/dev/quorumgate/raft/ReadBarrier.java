@@ -81,9 +81,13 @@ final class ReadBarrier implements GroupsReader, AutoCloseable {
         // No later than a search ends, so that a client with the same timeout gets the reason.
         Duration left = timeout.minus(LeaderSearch.silenceCheck(timeout)).minusNanos(System.nanoTime() - begun);
         Futures.whenDone(reached(index, left), (isReached, failure) -> {
-            if (Boolean.TRUE.equals(isReached)) {
+            Groups current = view.get();
+            if (current.position().appliedIndex() >= index) {
                 confirmedRead.accumulateAndGet(begun, (a, b) -> a == null || b - a > 0 ? b : a);
-                result.complete(view.get());
+                result.complete(current);
+            } else if (Boolean.TRUE.equals(isReached)) {
+                result.completeExceptionally(
+                        new ReadUnavailableException("this node is loading a snapshot from the leader"));
             } else {
                 result.completeExceptionally(new ReadUnavailableException("waited " + timeout.toSeconds()
                         + " s for log index " + index + ", this node has applied " + applied.get()

@@ -110,9 +110,12 @@ public final class ScrapeHandler implements Route {
             metrics.observeScrapeWait((System.nanoTime() - begun) / NANOS_PER_SECOND);
             metrics.countScrape(NodeMetrics.ScrapeResult.CURRENT);
             write(exchange, sections, groups, false);
-        } else if (mayServeStale()) {
+            return;
+        }
+        Groups latest = reader.latest();
+        if (latest.isLoaded() && mayServeStale()) {
             metrics.countScrape(NodeMetrics.ScrapeResult.STALE);
-            write(exchange, sections, reader.latest(), true);
+            write(exchange, sections, latest, true);
         } else {
             metrics.countScrape(NodeMetrics.ScrapeResult.REFUSED);
             Answer.error(exchange, 503, reason(failure));
