@@ -24,7 +24,7 @@ final class LeaderTasks {
         Actor leader = new Actor("(leader)", node.id().name());
         Function<Command, CompletableFuture<Outcome>> appendStep =
                 step -> log.append(step).whenComplete((outcome, failure) -> {
-                    if (outcome != null && outcome.soFar() instanceof Outcome.Accepted accepted) {
+                    if (outcome != null && Outcome.Unfinished.effectOf(outcome) instanceof Outcome.Accepted accepted) {
                         metrics.countExpired(accepted.deletedGroups());
                     }
                 });

@@ -79,7 +79,7 @@ public final class AuditLog {
                 .map(action -> outcome.whenCompleteAsync(
                         (known, failure) -> {
                             if (failure == null) {
-                                completed(actor, action, command, known.soFar());
+                                completed(actor, action, command, Outcome.Unfinished.effectOf(known));
                             } else if (Futures.cause(failure) instanceof OutcomeUnknownException) {
                                 write(actor, action, UNKNOWN, 0);
                             }

@@ -7,11 +7,6 @@ public sealed interface Outcome {
     /** The command was accepted, without details. */
     Outcome ACCEPTED = new Accepted(0, Optional.empty());
 
-    /** Returns the effect of the command so far. Only an {@link Unfinished} one has another outcome for that. */
-    default Outcome soFar() {
-        return this;
-    }
-
     /**
      * The command was accepted.
      *
@@ -97,6 +92,11 @@ public sealed interface Outcome {
      * @param soFar the outcome for these keys
      */
     record Unfinished(long id, int keysDone, Outcome soFar) implements Outcome {
+        /** Returns the effect of a command so far, whether it is finished or not. */
+        public static Outcome effectOf(Outcome outcome) {
+            return outcome instanceof Unfinished unfinished ? unfinished.soFar : outcome;
+        }
+
         static Outcome inBacklog(long id) {
             return new Unfinished(id, 0, ACCEPTED);
         }
