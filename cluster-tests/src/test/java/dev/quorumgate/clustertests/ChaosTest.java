@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Timeout;
 class ChaosTest {
     private static final String MINUTES = "3";
     private static final int PUSHES_MEANWHILE_MAX = 600;
-    private static final int DISK_MEGABYTES = 192;
+    private static final int DISK_MEGABYTES = 512;
     private static final List<Faults.Kind> KINDS = List.copyOf(EnumSet.allOf(Faults.Kind.class));
 
     @Tag("long")

@@ -139,7 +139,7 @@ final class EveryRead {
         }
     }
 
-    private static List<Long> atOnce(List<Callable<Long>> reads) throws Exception {
+    static List<Long> atOnce(List<Callable<Long>> reads) throws Exception {
         ExecutorService clients = Executors.newFixedThreadPool(CLIENTS);
         try {
             List<Long> results = new ArrayList<>();

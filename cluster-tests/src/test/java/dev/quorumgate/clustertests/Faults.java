@@ -50,16 +50,20 @@ final class Faults {
         DAMAGED_LOG,
         FULL_DISK,
         FULL_DISKS_IN_AN_ELECTION,
-        LOST_DISK;
+        LOST_DISK,
+        FULL_HEAPS,
+        LARGE_DELETION,
+        LARGE_EXPIRY;
 
         /** Whether no node can take pushes. */
         boolean stopsAllPushes() {
-            return this == FULL_DISKS_IN_AN_ELECTION;
+            return this == FULL_DISKS_IN_AN_ELECTION || this == FULL_HEAPS;
         }
 
         /** Whether the node can still take pushes. */
         boolean leavesAMajority() {
-            return EnumSet.of(CUT_LINK, SLOW_MACHINE, SLOW_LINK, LARGE_PUSHES).contains(this);
+            return EnumSet.of(CUT_LINK, SLOW_MACHINE, SLOW_LINK, LARGE_PUSHES, LARGE_EXPIRY)
+                    .contains(this);
         }
     }
 
@@ -72,7 +76,8 @@ final class Faults {
     private int traces;
     private Step end = () -> {};
 
-    private interface Step {
+    /** Ends a fault. */
+    interface Step {
         void take() throws Exception;
     }
 
@@ -127,6 +132,9 @@ final class Faults {
             case FULL_DISK -> fillDisk(victim);
             case FULL_DISKS_IN_AN_ELECTION -> electOnFullDisks();
             case LOST_DISK -> loseDisk(victim);
+            case FULL_HEAPS -> DataFaults.fillHeaps(cluster, victim);
+            case LARGE_DELETION -> DataFaults.killDuringADeletion(cluster, victim);
+            case LARGE_EXPIRY -> DataFaults.expireManyGroups(cluster, victim);
         };
     }
 

@@ -35,7 +35,16 @@ final class ManyGroups {
     }
 
     static CompletableFuture<Answer> delete(Gateway gateway, String job) {
-        return gateway.sendAsync("DELETE", "/api/v2/groups?match=job%3D%22" + job + "%22");
+        return gateway.sendAsync("DELETE", selecting(job));
+    }
+
+    static boolean exist(Gateway gateway, String job) throws IOException, InterruptedException {
+        Answer answer = gateway.get(selecting(job) + "&limit=1");
+        return answer.status() != 200 || answer.text().contains("\"job\":\"" + job + "\"");
+    }
+
+    private static String selecting(String job) {
+        return "/api/v2/groups?match=job%3D%22" + job + "%22";
     }
 
     private static String instance(int number) {
