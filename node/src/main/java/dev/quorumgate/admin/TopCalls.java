@@ -3,6 +3,8 @@ package dev.quorumgate.admin;
 import dev.quorumgate.api.GroupSize;
 import dev.quorumgate.cluster.ClusterAdmin;
 import dev.quorumgate.groups.Group;
+import dev.quorumgate.groups.Groups;
+import dev.quorumgate.groups.ReadUnavailableException;
 import dev.quorumgate.proto.admin.TopReply;
 import dev.quorumgate.proto.admin.TopRequest;
 import dev.quorumgate.tree.FirstFew;
@@ -25,7 +27,11 @@ final class TopCalls {
 
     private record Sized(Group group, GroupSize size) {}
 
-    TopReply top(TopRequest request, CallDeadline deadline) {
+    TopReply top(TopRequest request, CallDeadline deadline) throws ReadUnavailableException {
+        Groups view = groups.reader().latest();
+        if (!view.isLoaded()) {
+            throw new ReadUnavailableException("this node has not loaded its groups yet");
+        }
         int limit = request.getLimit() == 0 ? LIMIT : Math.min(request.getLimit(), LIMIT_MAX);
         FirstFew<Sized> largestGroups = new FirstFew<>(
                 Comparator.comparingLong((Sized each) -> -each.size.series()).thenComparing(each -> each.group.key()),
@@ -34,7 +40,7 @@ final class TopCalls {
                 Comparator.comparingLong((TopReply.Job job) -> -job.getSeries()).thenComparing(TopReply.Job::getJob),
                 limit);
         TopReply.Job.Builder job = TopReply.Job.newBuilder();
-        groups.reader().latest().byKey().forEachEntry((key, group) -> {
+        view.byKey().forEachEntry((key, group) -> {
             // Keys are sorted by job first.
             if (job.getGroups() > 0 && !job.getJob().equals(key.job())) {
                 largestJobs.offer(job.build());

@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -45,7 +46,7 @@ public final class LeaderRound implements Closeable {
 
     private final Map<NodeId, Known> known = new HashMap<>();
 
-    /** The highest log format that each member without a vote reads. One that does not answer holds no format back. */
+    /** The highest log format that each member without a vote reads. One that has never answered this leader holds no format back. */
     private final Map<NodeId, Integer> formatsOfNonVoters = new HashMap<>();
 
     private boolean leads;
@@ -113,8 +114,11 @@ public final class LeaderRound implements Closeable {
                     if (report != null) {
                         leaders.answered(member.id(), report.role());
                     }
-                    int format = report == null ? Integer.MAX_VALUE : report.logFormatMax();
-                    thread.run(() -> formatsOfNonVoters.put(member.id(), format));
+                    thread.run(() -> formatsOfNonVoters.compute(
+                            member.id(),
+                            (id, before) -> report != null
+                                    ? report.logFormatMax()
+                                    : Objects.requireNonNullElse(before, Integer.MAX_VALUE)));
                 });
             }
         }

@@ -11,10 +11,14 @@ public final class ReplacedBytes {
 
     private ReplacedBytes() {}
 
-    /** Returns the size of the groups and families that were replaced or deleted. The time depends on their number. */
+    /** Returns the size of the groups and families that were replaced or deleted, and that the trash does not keep anyway. The time depends on their number. */
     public static long between(Groups old, Groups newer) {
         ReplacedBytes replaced = new ReplacedBytes();
-        newer.byKey().visitDifferences(old.byKey(), (key, before, after) -> replaced.add(before, after));
+        newer.byKey().visitDifferences(old.byKey(), (key, before, after) -> {
+            DeletedGroup deleted =
+                    after == null ? newer.history().trash().byKey().get(key) : null;
+            replaced.add(before, deleted == null ? after : deleted.group());
+        });
         return replaced.sum;
     }
 

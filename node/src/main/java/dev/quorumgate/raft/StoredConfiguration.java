@@ -55,8 +55,10 @@ public final class StoredConfiguration {
         OfflineRaft raft = OfflineRaft.in(storage, clusterId);
         Optional<LogEntryProto> own = entryIn(file);
         Optional<LogEntryProto> copy = entryIn(copyFile);
-        // Earlier versions kept no copy.
-        Optional<LogEntryProto> newest = newest(own, copy.isPresent() ? copy : raft.lastAppliedConfigurationInLog());
+        Optional<LogEntryProto> newest = newest(own, copy);
+        if (own.isEmpty() || copy.isEmpty()) { // earlier versions keep no copy, and do not update one
+            newest = newest(newest, raft.lastAppliedConfigurationInLog());
+        }
         if (newest.isEmpty()) {
             if (!raft.snapshots().isEmpty()) {
                 throw lost(storage, file, self);

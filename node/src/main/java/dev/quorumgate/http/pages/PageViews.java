@@ -122,7 +122,14 @@ public final class PageViews {
     }
 
     private Read stale(Doubt doubt) {
-        return new Read(reader.latest(), Optional.of(doubt));
+        Groups view = reader.latest();
+        return new Read(
+                view,
+                Optional.of(
+                        view.isLoaded()
+                                ? doubt
+                                : new Doubt(
+                                        doubt.title(), "This node has not loaded its groups yet. " + doubt.reason())));
     }
 
     /** The frame of a page. */

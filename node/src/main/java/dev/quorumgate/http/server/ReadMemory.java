@@ -4,10 +4,13 @@ import dev.quorumgate.groups.Groups;
 import dev.quorumgate.groups.ReplacedBytes;
 import dev.quorumgate.scrape.ScrapeCache;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,9 +31,14 @@ public final class ReadMemory {
     /** The estimated size of the buffers of a response. */
     private static final int RESPONSE_BYTES = 160 << 10;
 
+    /** How long to wait for the aborted responses to end. */
+    private static final Duration ABORT_TIMEOUT = Duration.ofMillis(200);
+
     private final ScrapeCache cache;
     private final long oldViewBytesMax;
-    private final Set<HeldView> responses = ConcurrentHashMap.newKeySet();
+
+    /** The unfinished responses, each with a signal for its end. */
+    private final Map<HeldView, CountDownLatch> responses = new ConcurrentHashMap<>();
 
     /** Sends a response. */
     public interface Sending {
@@ -56,11 +64,13 @@ public final class ReadMemory {
     /** Sends a response from a view. {@code abort} makes the sending fail. */
     public void hold(Groups view, Runnable abort, Sending sending) throws IOException {
         HeldView response = new HeldView(view, abort);
-        responses.add(response);
+        CountDownLatch ended = new CountDownLatch(1);
+        responses.put(response, ended);
         try {
             sending.run();
         } finally {
             responses.remove(response);
+            ended.countDown();
         }
     }
 
@@ -68,26 +78,42 @@ public final class ReadMemory {
      * Empties the cache, and releases the oldest views until the others keep little.
      *
      * @param others the views that are held apart from responses
-     * @return the estimated memory of all readers, including those that are about to end
+     * @return the estimated memory of the readers that remain. A released one counts only if it has not ended in time
      */
     public long giveWay(Groups latest, List<HeldView> others) {
         cache.giveWay();
-        List<HeldView> newestFirst = Stream.concat(responses.stream(), others.stream())
+        List<HeldView> newestFirst = Stream.concat(responses.keySet().stream(), others.stream())
                 .sorted(Comparator.comparingLong(each -> -each.view.position().appliedIndex()))
                 .toList();
-        long kept = 0;
+        long deadline = System.nanoTime() + ABORT_TIMEOUT.toNanos();
+        long replaced = 0;
+        long remaining = 0;
         Groups newer = latest;
         for (HeldView held : newestFirst) {
-            kept += ReplacedBytes.between(held.view, newer);
+            replaced += ReplacedBytes.between(held.view, newer);
             newer = held.view;
-            if (kept > oldViewBytesMax) {
-                logger.atWarn()
-                        .addKeyValue("index", held.view.position().appliedIndex())
-                        .log(
-                                "ended a slow read, because the memory is nearly full and many of its groups have been replaced");
-                held.release.run();
+            if (replaced <= oldViewBytesMax || !release(held, deadline)) {
+                remaining = replaced;
             }
         }
-        return kept + (long) RESPONSE_BYTES * newestFirst.size();
+        return remaining + (long) RESPONSE_BYTES * responses.size();
+    }
+
+    /** Returns whether the view is no longer in use by the deadline. */
+    private boolean release(HeldView held, long deadlineNanos) {
+        CountDownLatch ended = responses.get(held);
+        held.release.run();
+        if (ended == null) {
+            return true;
+        }
+        logger.atWarn()
+                .addKeyValue("index", held.view.position().appliedIndex())
+                .log("ended a slow read, because the memory is nearly full and many of its groups have been replaced");
+        try {
+            return ended.await(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
     }
 }

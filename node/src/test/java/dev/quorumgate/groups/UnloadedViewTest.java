@@ -1,0 +1,25 @@
+package dev.quorumgate.groups;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class UnloadedViewTest {
+    @Test
+    void aNodeThatLoadsASnapshotKeepsItsAccessRulesAndNoGroups() {
+        Groups view = Groups.EMPTY
+                .tried(TestRules.set("access: [{user: ann, may: [admin]}]"))
+                .next()
+                .tried(TestRules.put(TestPushes.key("a"), "m 1\n"))
+                .next();
+
+        Groups unloaded = view.unloaded();
+
+        assertThat(view.isLoaded()).isTrue();
+        assertThat(unloaded.isLoaded()).isFalse();
+        assertThat(unloaded.byKey().size()).isZero();
+        assertThat(Permissions.of(unloaded.rules().document(), List.of("eve")).mayAll(Right.ADMIN))
+                .isFalse();
+    }
+}
