@@ -18,10 +18,10 @@ interface FamilyWriter {
     Consumer<MetricFamily> begin(ExposedFamily family, LongSupplier protobufLength);
 
     /** Writes what follows the metrics of a family. */
-    default void endFamily() {}
+    void endFamily();
 
     /** Ends the answer. */
-    default void end() {}
+    void end();
 
     static FamilyWriter of(ExpositionFormat.Encoding encoding, ByteBuilder out) {
         return switch (encoding) {

@@ -26,4 +26,9 @@ final class ProtobufTextWriter implements FamilyWriter {
     public void endFamily() {
         encoder.appendEnd();
     }
+
+    @Override
+    public void end() {
+        // this format has nothing there
+    }
 }

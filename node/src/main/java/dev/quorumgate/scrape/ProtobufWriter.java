@@ -16,4 +16,14 @@ record ProtobufWriter(ByteBuilder out) implements FamilyWriter {
                 out, family.name(), family.help(), family.unit(), type, protobufLength.getAsLong());
         return metrics -> ProtobufEncoder.appendMetrics(out, metrics, type);
     }
+
+    @Override
+    public void endFamily() {
+        // this format has nothing there
+    }
+
+    @Override
+    public void end() {
+        // this format has nothing there
+    }
 }

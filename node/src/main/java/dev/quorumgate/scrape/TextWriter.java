@@ -19,4 +19,9 @@ record TextWriter(ByteBuilder out, TextDialect dialect) implements FamilyWriter 
     public void end() {
         dialect.appendEnd(out);
     }
+
+    @Override
+    public void endFamily() {
+        // this format has nothing there
+    }
 }

@@ -31,6 +31,14 @@ public final class TestReplica {
     private long steps;
     private Consumer<Command> beforeLaterStep = step -> {};
 
+    /** Returns the view with these pushes, which may be more than one entry admits. */
+    public static Groups viewWith(List<? extends Command> pushes) {
+        TestReplica replica = new TestReplica();
+        replica.timeNanos = 1;
+        replica.store(pushes);
+        return replica.view;
+    }
+
     public Groups view() {
         return view;
     }

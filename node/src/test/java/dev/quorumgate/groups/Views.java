@@ -45,7 +45,8 @@ public final class Views {
             if (!named.isWithheld()) {
                 for (SharedFamily.Holders holders : named.exposed()) {
                     holders.byKey().forEachEntry((key, rivals) -> {
-                        if (rivals == 0) {
+                        if (rivals == 0
+                                && (!groups.isPartial() || groups.byKey().get(key) != null)) {
                             addSeries(series, groups.family(key, name).orElseThrow(), named.type());
                         }
                     });

@@ -2,10 +2,10 @@ package dev.quorumgate.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.groups.Batch;
 import dev.quorumgate.groups.Command;
 import dev.quorumgate.groups.Groups;
 import dev.quorumgate.groups.TestPushes;
+import dev.quorumgate.groups.TestReplica;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -17,7 +17,7 @@ class JobListTest {
         List<Command> pushes = IntStream.range(100_000, 121_000)
                 .mapToObj(i -> TestPushes.put(TestPushes.key("j" + i)))
                 .toList();
-        Groups view = Groups.EMPTY.apply(new Batch(1, 1, pushes)).next();
+        Groups view = TestReplica.viewWith(pushes);
 
         JobList jobs = JobList.of(view, new FailingGroups(view, List.of(), Instant.EPOCH), any -> true, Instant.EPOCH);
 

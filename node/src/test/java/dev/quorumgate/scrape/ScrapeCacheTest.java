@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.luben.zstd.ZstdInputStream;
 import dev.quorumgate.exposition.write.ExpositionFormat;
-import dev.quorumgate.groups.Batch;
 import dev.quorumgate.groups.Command;
 import dev.quorumgate.groups.Groups;
 import dev.quorumgate.groups.SharedFamily;
 import dev.quorumgate.groups.TestPushes;
+import dev.quorumgate.groups.TestReplica;
 import dev.quorumgate.model.PushedFamily;
 import dev.quorumgate.model.PushedMetric;
 import java.io.ByteArrayInputStream;
@@ -212,7 +212,7 @@ class ScrapeCacheTest {
     private static Groups groups(int count, int series) {
         List<Command> pushes =
                 IntStream.range(0, count).mapToObj(i -> push(i, series, i)).toList();
-        return Groups.EMPTY.apply(new Batch(1, 1, pushes)).next();
+        return TestReplica.viewWith(pushes);
     }
 
     private static Groups with(Groups view, Command command) {

@@ -129,7 +129,7 @@ public final class PageViews {
                         view.isLoaded()
                                 ? doubt
                                 : new Doubt(
-                                        doubt.title(), "This node has not loaded its groups yet. " + doubt.reason())));
+                                        doubt.title(), doubt.reason() + " This node has not loaded its groups yet.")));
     }
 
     /** The frame of a page. */
