@@ -12,6 +12,8 @@ import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.Waiting;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -32,6 +34,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class FullHeapTest {
     /** The collector is that of the launcher. This variable overrides the command line. */
     private static final String SMALL_HEAP = "_JAVA_OPTIONS=-Xmx96m -XX:-UseSerialGC -XX:+UseG1GC";
+
+    private static final int HALF_A_HEAP_GROUPS = 360;
 
     static LongStream seeds() {
         Long seed = Long.getLong("shapes.seed");
@@ -90,19 +94,23 @@ class FullHeapTest {
     @Test
     void aFollowerWithAFullHeapInstallsASnapshot(TestRun run) throws Exception {
         TestCluster.Builder plan = run.cluster().flags(TestCluster.NO_ELECTION);
-        List.of("n1", "n2", "n3").forEach(name -> plan.prefixOf(name, List.of("env", SMALL_HEAP)));
+        // Only the returning node gets the small heap, because a full one would make the cluster refuse the pushes.
+        Path options = Files.writeString(run.folder("jvm").resolve("options"), "");
+        List.of("n1", "n2", "n3")
+                .forEach(name -> plan.prefixOf(name, List.of("env", "_JAVA_OPTIONS=-XX:VMOptionsFile=" + options)));
         TestCluster cluster = plan.start();
         Gateway leader = cluster.leader().gateway();
         ClusterNode away = cluster.followers().get(0);
-        pushAll(leader, 0);
+        pushAll(leader, HALF_A_HEAP_GROUPS, 0);
         assertThat(away.process().stop()).isZero();
 
         for (int value = 1; value <= 2; value++) {
-            pushAll(leader, value);
+            pushAll(leader, HALF_A_HEAP_GROUPS, value);
             for (ClusterNode node : cluster.running()) {
                 cluster.cli().require("snapshot", "create", node.name());
             }
         }
+        Files.writeString(options, SMALL_HEAP.split("=", 2)[1]);
         away.start();
         TestCluster.awaitReady(away);
 
@@ -140,10 +148,14 @@ class FullHeapTest {
     }
 
     private static void pushAll(Gateway gateway, int value) throws Exception {
+        pushAll(gateway, 160, value);
+    }
+
+    private static void pushAll(Gateway gateway, int groups, int value) throws Exception {
         String body = IntStream.range(0, 2000)
                 .mapToObj(i -> "requests_total{path=\"/p/" + i + "\",code=\"200\"} " + value + "\n")
                 .collect(Collectors.joining());
-        for (int group = 0; group < 160; group++) {
+        for (int group = 0; group < groups; group++) {
             Answer answer = gateway.push("/job/big" + group, body);
             assertThat(answer.status()).as(answer.text()).isEqualTo(200);
         }
