@@ -32,6 +32,11 @@ final class HistoryDelta {
 
     private History history;
 
+    /** The deletion that {@link #bytesOfLaterDeletions} was counted for. */
+    private long currentDeletion = -1;
+
+    private long bytesOfLaterDeletions;
+
     HistoryDelta(Groups before, GroupsDelta groups, Batch batch, long timeNanos) {
         this.before = before;
         this.history = before.history();
@@ -87,13 +92,22 @@ final class HistoryDelta {
         removeFromTrash(group.key());
         spendOn(group);
         DeletedGroup deleted = new DeletedGroup(group, deletion, timeNanos);
-        boolean fits = deleted.bytes() <= trashBytesMax - history.trash().bytesOf(deletion);
+        boolean fits = deleted.bytes() <= roomFor(deletion);
         if (fits) {
             history = history.with(history.trash().with(deleted));
         } else {
             removed(group.key());
         }
         return fits;
+    }
+
+    /** A deletion in steps can be overtaken by later ones, which do not make room for it. */
+    private long roomFor(long deletion) {
+        if (work.isBounded() && deletion != currentDeletion) {
+            currentDeletion = deletion;
+            bytesOfLaterDeletions = history.trash().bytesAfter(deletion);
+        }
+        return trashBytesMax - bytesOfLaterDeletions - history.trash().bytesOf(deletion);
     }
 
     /** Drops the oldest groups until the trash has the size of this entry. */

@@ -53,6 +53,16 @@ public final class Trash {
         return Objects.requireNonNullElse(bytesByDeletion.get(deletion), 0L);
     }
 
+    /** Returns the estimated size of the groups of all deletions that began after this one. */
+    long bytesAfter(long deletion) {
+        long[] sum = {0};
+        bytesByDeletion.visitFrom(deletion + 1, (later, size) -> {
+            sum[0] += size;
+            return true;
+        });
+        return sum[0];
+    }
+
     long hash() {
         return hash;
     }

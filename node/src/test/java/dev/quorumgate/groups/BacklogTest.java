@@ -78,6 +78,22 @@ class BacklogTest {
     }
 
     @Test
+    void aLargeDeletionCountsTheGroupsThatALaterOneLeavesNoRoomFor() {
+        List<GroupingKey> others =
+                IntStream.range(0, 300).mapToObj(i -> key("other" + i)).toList();
+        replica.store(groups(others.size(), others::get, names("n", 12)));
+        replica.limitTrash(9 << 20);
+        Outcome.Unfinished begun = (Outcome.Unfinished)
+                replica.entry(List.of(deletion("matchers"))).get(0);
+        others.forEach(key -> replica.run(new Command.Delete(key)));
+
+        Outcome outcome = replica.run(new Command.Resume(begun.id()));
+
+        int restorable = replica.view().history().trash().byKey().size() - others.size();
+        assertThat(Hint.NotRestorable.in(outcome)).isPositive().isEqualTo(GROUPS - restorable);
+    }
+
+    @Test
     void aDeletionOfAThousandGroupsTakesEffectAtOnce() {
         GroupSelector some = Selectors.of(List.of(Selectors.matcher("run", LabelMatcher.Operator.MATCHES, "r10.*")));
 
