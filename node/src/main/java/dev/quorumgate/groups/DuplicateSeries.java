@@ -73,7 +73,8 @@ final class DuplicateSeries extends DuplicateSearch {
             this.key = key;
             this.held = held;
             this.isLimited = isLimited;
-            this.headStart = HEAD_START_PER_BYTE * held.metrics().length;
+            // A removal has no limit to be excused from, and its group may be far larger than one push.
+            this.headStart = isLimited ? HEAD_START_PER_BYTE * held.metrics().length : 0;
             this.isOnlyScanned = (long) holders.size() * held.metricCount() <= ONLY_SCANNED_MAX;
             this.lookUp = new CandidateLookUp(groups, holders, key, held);
         }

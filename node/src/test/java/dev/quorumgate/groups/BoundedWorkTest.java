@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorumgate.model.GroupingKey;
+import dev.quorumgate.model.MetricType;
 import dev.quorumgate.model.PushedFamily;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,6 +64,22 @@ class BoundedWorkTest {
 
         assertThat(replica.takeSteps()).isLessThan(1000 * 1000);
         assertThat(duplicate.toString()).contains("group {job=\"a\"} holds this series");
+    }
+
+    @Test
+    void removingALargeGroupWithDuplicateSeriesDoesNotLookUpEachSeries() {
+        PushedFamily[] duplicates = new PushedFamily[10];
+        for (int i = 0; i < duplicates.length; i++) {
+            replica.run(TestPushes.post(key("a"), gauge("f" + i, 20_000, "instance")));
+            duplicates[i] = TestPushes.family("f" + i, MetricType.GAUGE, TestPushes.metric(1));
+        }
+        replica.run(TestPushes.putUnchecked(key("a", "instance", "s7"), duplicates));
+        assertThat(replica.view().byName().get("f0").hasDuplicateSeries()).isTrue();
+        replica.takeSteps();
+
+        replica.run(new Command.Delete(key("a")));
+
+        assertThat(replica.takeSteps()).as("steps for 200,000 series").isLessThan(20_000);
     }
 
     @Test
