@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Gateway;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Goal: a node can serve whatever it has acknowledged, and reads cause no refusal of pushes. Method: a small heap is filled with random data up
@@ -90,11 +92,15 @@ class FullHeapTest {
         assertThat(cluster.node("n1").isRunning()).isTrue();
     }
 
-    /** The old and the new view do not fit into the heap together. */
-    @Test
-    void aFollowerWithAFullHeapInstallsASnapshot(TestRun run) throws Exception {
+    /**
+     * The old and the new view do not fit into the smaller heap together, and a scraper holds the old one. The larger heap shows that the node
+     * ends that scrape before it is short of memory, because a snapshot can fill the heap faster than the node notices.
+     */
+    @ParameterizedTest(name = "{0} MiB")
+    @ValueSource(ints = {96, 384})
+    void aFollowerWithAFullHeapInstallsASnapshot(int heapMebibytes, TestRun run) throws Exception {
         TestCluster.Builder plan = run.cluster().flags(TestCluster.NO_ELECTION);
-        // Only the returning node gets the small heap, because a full one would make the cluster refuse the pushes.
+        // Only one follower gets the small heap, and later: a full one would make the cluster refuse the pushes.
         Path options = Files.writeString(run.folder("jvm").resolve("options"), "");
         List.of("n1", "n2", "n3")
                 .forEach(name -> plan.prefixOf(name, List.of("env", "_JAVA_OPTIONS=-XX:VMOptionsFile=" + options)));
@@ -103,19 +109,26 @@ class FullHeapTest {
         ClusterNode away = cluster.followers().get(0);
         pushAll(leader, HALF_A_HEAP_GROUPS, 0);
         assertThat(away.process().stop()).isZero();
+        List<ClusterNode> others = cluster.running();
+        Files.writeString(options, "-Xmx" + heapMebibytes + "m -XX:-UseSerialGC -XX:+UseG1GC");
+        away.start();
+        TestCluster.awaitReady(away);
+        EveryRead read = new EveryRead(away.gateway());
+        InputStream stalled = read.open(EveryRead.PUSHED, EveryRead.TEXT, "identity");
+        away.process().pause();
 
         for (int value = 1; value <= 2; value++) {
             pushAll(leader, HALF_A_HEAP_GROUPS, value);
-            for (ClusterNode node : cluster.running()) {
-                cluster.cli().require("snapshot", "create", node.name());
+            for (ClusterNode node : others) {
+                Cli.of(run, List.of(node.address().admin())).require("snapshot", "create", node.name());
             }
         }
-        Files.writeString(options, SMALL_HEAP.split("=", 2)[1]);
-        away.start();
+        away.process().resume();
         TestCluster.awaitReady(away);
 
         away.log().awaitSaying("installed a snapshot");
-        assertThat(new EveryRead(away.gateway()).scrapedSeries()).isEqualTo(new EveryRead(leader).scrapedSeries());
+        assertThat(read.scrapedSeries()).isEqualTo(new EveryRead(leader).scrapedSeries());
+        assertThatThrownBy(() -> EveryRead.checksum(stalled)).isInstanceOf(IOException.class);
     }
 
     /** The old and the new values of the groups do not fit into the heap together. */

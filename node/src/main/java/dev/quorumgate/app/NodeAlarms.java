@@ -154,8 +154,10 @@ final class NodeAlarms implements PeerNotifications, Closeable {
                 DiskWatch.start(
                         self.name(), config.storage(), config.storageReserveBytes(), board, ownerOf(node, faults)));
         disk = Optional.of(watch);
+        HeapWatch.Reads reads = reads(node);
+        node.afterUnloading(reads::giveWay);
         heap = Optional.of(watches.opened(
-                "heap watch", HeapWatch.start(() -> node.latest().seriesCount(), reads(node), self.name(), board)));
+                "heap watch", HeapWatch.start(() -> node.latest().seriesCount(), reads, self.name(), board)));
         syncs = Optional.of(watches.opened("sync watch", SyncWatch.start(node::figures, self.name(), board)));
         LeaderWatch leaderWatch = new LeaderWatch(self, board, config.raft().electionTimeout(), System::nanoTime);
         leaders = Optional.of(leaderWatch);

@@ -61,6 +61,7 @@ final class GroupStateMachine extends BaseStateMachine {
 
     private volatile AppliedState state = AppliedState.EMPTY;
     private volatile Runnable afterEntry = () -> {};
+    private volatile Runnable afterUnloading = () -> {};
     private volatile boolean closing;
     private volatile Optional<VoteFile> vote = Optional.empty();
 
@@ -112,6 +113,11 @@ final class GroupStateMachine extends BaseStateMachine {
     /** Sets an action for the apply thread after each of our entries. It must be quick. */
     void afterEachEntry(Runnable action) {
         afterEntry = action;
+    }
+
+    /** Sets an action that frees what others hold of the old view, before a snapshot from the leader is loaded. */
+    void afterUnloading(Runnable action) {
+        afterUnloading = action;
     }
 
     /** From now on, {@link #close} is expected. */
@@ -316,6 +322,7 @@ final class GroupStateMachine extends BaseStateMachine {
         // The heap may not hold the old view together with the new one.
         state = new AppliedState(view().unloaded(), state.term(), 0);
         marked.forget();
+        afterUnloading.run();
         load();
         if (getLifeCycleState() == LifeCycle.State.PAUSED) {
             getLifeCycle().transition(LifeCycle.State.STARTING);

@@ -11,6 +11,7 @@ import dev.quorumgate.cluster.NotLeaderException;
 import dev.quorumgate.cluster.RaftStatus;
 import dev.quorumgate.cluster.ReplicationFigures;
 import dev.quorumgate.cluster.WaitingNode;
+import dev.quorumgate.concurrent.Futures;
 import dev.quorumgate.groups.CommandLog;
 import dev.quorumgate.groups.Groups;
 import dev.quorumgate.groups.GroupsReader;
@@ -225,6 +226,12 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
     /** The view at the last mark; empty if there was none recently. */
     public Optional<Groups> marked() {
         return running.isDone() ? running.join().stateMachine().marked().get() : Optional.empty();
+    }
+
+    /** Sets an action that frees what readers hold of the old view, before a snapshot from the leader is loaded. */
+    public void afterUnloading(Runnable action) {
+        Futures.whenDone(
+                running, (raft, failure) -> running.join().stateMachine().afterUnloading(action));
     }
 
     /** Drops the view at the last mark, to free its memory. */
