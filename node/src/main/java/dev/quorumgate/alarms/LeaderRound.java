@@ -14,12 +14,12 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs once a second. If this node leads, it asks the other voters for their reports, decides whether pushes can be stored, tells the voters
@@ -114,14 +114,19 @@ public final class LeaderRound implements Closeable {
                     if (report != null) {
                         leaders.answered(member.id(), report.role());
                     }
-                    thread.run(() -> formatsOfNonVoters.compute(
-                            member.id(),
-                            (id, before) -> report != null
-                                    ? report.logFormatMax()
-                                    : Objects.requireNonNullElse(before, Integer.MAX_VALUE)));
+                    thread.run(() -> takeFormat(member, report));
                 });
             }
         }
+    }
+
+    private void takeFormat(Member member, @Nullable NodeReport report) {
+        if (report == null) {
+            formatsOfNonVoters.putIfAbsent(member.id(), Integer.MAX_VALUE);
+        } else {
+            formatsOfNonVoters.put(member.id(), report.logFormatMax());
+        }
+        limitEntries();
     }
 
     /** Runs a round now instead of within a second. */
@@ -192,9 +197,10 @@ public final class LeaderRound implements Closeable {
         limitEntries();
     }
 
-    /** Limits the size and the format of log entries to what all voters support. This waits until all voters that are not silent have answered. Versions that do not report their limits all have the same ones. */
+    /** Limits the size and the format of log entries to what all members support. This waits until all members that are not silent have answered. Versions that do not report their limits all have the same ones. */
     private void limitEntries() {
         if (!leads
+                || !nonVoters().allMatch(member -> formatsOfNonVoters.containsKey(member.id()))
                 || voters().stream()
                         .anyMatch(voter -> !voter.silent() && voter.disk().isEmpty())) {
             admission.forgetEntryLimits();
@@ -214,14 +220,17 @@ public final class LeaderRound implements Closeable {
 
     /** A member without a vote takes pushes too, and would stop at an entry that it cannot read. */
     private int commonFormat(List<NodeReport> ofVoters) {
-        List<Member> voters = peers.voters();
         return IntStream.concat(
                         ofVoters.stream().mapToInt(NodeReport::logFormatMax),
-                        peers.members().stream()
-                                .filter(member -> !voters.contains(member))
-                                .mapToInt(member -> formatsOfNonVoters.getOrDefault(member.id(), 0)))
+                        nonVoters().mapToInt(member -> formatsOfNonVoters.getOrDefault(member.id(), 0)))
                 .min()
                 .orElse(Integer.MAX_VALUE);
+    }
+
+    private Stream<Member> nonVoters() {
+        List<Member> voters = peers.voters();
+        return peers.members().stream()
+                .filter(member -> !voters.contains(member) && !member.id().equals(self));
     }
 
     private List<DiskSpacePolicy.Voter> voters() {
