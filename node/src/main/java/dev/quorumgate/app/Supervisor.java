@@ -69,8 +69,12 @@ final class Supervisor implements NodeFaults {
             Thread.currentThread().interrupt();
         }
         Reason reason = Objects.requireNonNull(worst.get());
-        Logging.endWith(logger, "stopped: " + reason.detail);
-        // not exit, because the hooks would try to stop the broken parts cleanly
-        Runtime.getRuntime().halt(ExitCode.of(reason.fault).number());
+        try {
+            Logging.endWith(logger, "stopped: " + reason.detail);
+        } finally {
+            // The process must end even if the heap has no room for the last line. Unlike exit, halt runs no hooks,
+            // which would try to stop the broken parts cleanly.
+            Runtime.getRuntime().halt(ExitCode.of(reason.fault).number());
+        }
     }
 }
