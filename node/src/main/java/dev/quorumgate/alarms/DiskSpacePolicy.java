@@ -39,7 +39,7 @@ final class DiskSpacePolicy {
         if (!outOfMemory.isEmpty()) {
             return Optional.of(
                     "the memory of " + String.join(", ", outOfMemory)
-                            + " is nearly full; delete groups, or give all members more (java -Xmx). Scrapes and deletions go on");
+                            + " is nearly full; delete groups, or give all members more (-Xmx in QUORUMGATE_JAVA_OPTS). Scrapes and deletions go on");
         }
         int majority = QuorumSafety.majorityOf(voters.size());
         long withRoom =

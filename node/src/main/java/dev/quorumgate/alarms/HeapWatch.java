@@ -159,6 +159,10 @@ public final class HeapWatch implements Closeable {
             pause = Math.min(2 * pause, PAUSE_MAX);
             heldByReads = reads.giveWay();
             collectAll();
+            long left = usedBytes.getAsLong() - heldByReads;
+            if (left >= ROOMY * maxBytes) {
+                raise(left); // with the new figure, which shows an operator how much more to delete
+            }
         }
     }
 
@@ -173,7 +177,8 @@ public final class HeapWatch implements Closeable {
                 Alarm.Kind.NOMEMORY,
                 self,
                 ByteCount.text(used) + " of " + ByteCount.text(maxBytes)
-                        + " of its heap are in use; delete groups, or give all members more memory (java -Xmx)."
-                        + " Pushes are refused meanwhile");
+                        + " of its heap are in use, and pushes are refused until that is below "
+                        + ByteCount.text((long) (ROOMY * maxBytes))
+                        + "; delete groups, or give all members more memory (-Xmx in QUORUMGATE_JAVA_OPTS)");
     }
 }

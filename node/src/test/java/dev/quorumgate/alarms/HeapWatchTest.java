@@ -50,6 +50,22 @@ class HeapWatchTest {
     }
 
     @Test
+    void theAlarmShowsHowMuchIsLeftToDelete() {
+        used = 85;
+        look(12);
+        used = 78;
+
+        look(240);
+
+        assertThat(board.all())
+                .singleElement()
+                .extracting(Alarm::detail)
+                .asString()
+                .contains("78 ", "until that is below 75 ");
+        assertThat(alarms).isOne();
+    }
+
+    @Test
     void garbageRaisesNoAlarmAndIsCollectedRarely() {
         used = 30;
         for (int i = 0; i < 240; i++) {

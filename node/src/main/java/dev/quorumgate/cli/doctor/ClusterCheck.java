@@ -116,7 +116,10 @@ public final class ClusterCheck {
             }
             for (Alarm alarm : report.getAlarmsList()) {
                 findings.error(
-                        "alarms", alarm.getMember(), alarm.getKind() + ": " + alarm.getDetail(), "then: alarm clear");
+                        "alarms",
+                        alarm.getMember(),
+                        alarm.getKind() + ": " + alarm.getDetail(),
+                        "remove the cause; 'alarm clear' then checks at once");
             }
         }
     }

@@ -32,7 +32,10 @@ public final class EndpointCheck {
                 open.add(endpoint);
             } else {
                 findings.error(
-                        "endpoints", endpoint, problem.get(), "--endpoints names the admin ports of nodes: HOST:9192");
+                        "endpoints",
+                        endpoint,
+                        problem.get(),
+                        "start that node, or correct --endpoints, which names admin ports: HOST:9192");
             }
         });
         return open;

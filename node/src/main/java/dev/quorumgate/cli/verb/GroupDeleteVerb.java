@@ -19,7 +19,8 @@ import picocli.CommandLine.Option;
         description = {
             "Delete the matching groups. If more than one group matches, --yes or --expect is needed. "
                     + "Otherwise the groups are listed, and"
-                    + " the exit code is 6. 'group restore' undoes a deletion."
+                    + " the exit code is 6. 'group restore' undoes a deletion, unless that was made while"
+                    + " pushes were refused for lack of disk space or memory."
         })
 public final class GroupDeleteVerb extends OnlineVerb {
     @Option(

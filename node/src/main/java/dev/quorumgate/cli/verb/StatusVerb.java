@@ -69,7 +69,11 @@ public final class StatusVerb extends OnlineVerb {
                 "; ",
                 reply.getPushesRefusedBecause(),
                 reply.getQuorum().getVoters() == 0 ? "this node is not in a cluster yet" : "",
-                reply.getQuorum().getTolerance() < 0 ? "no majority" : "",
+                // Voters with full disks do not count as healthy, but operators must not take them for lost.
+                reply.getQuorum().getTolerance() < 0
+                                && reply.getPushesRefusedBecause().isEmpty()
+                        ? "no majority"
+                        : "",
                 ClusterCheck.severalLeaders(reply).orElse(""),
                 reply.getMembersList().stream()
                         .filter(row -> row.getReport().getRole() == Role.SILENT)

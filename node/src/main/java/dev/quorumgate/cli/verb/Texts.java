@@ -73,6 +73,7 @@ final class Texts {
         return groups == 0
                 ? Optional.empty()
                 : Optional.of(
-                        groups + " of the deleted groups cannot be restored, because the trash has no room for them");
+                        groups
+                                + " of the deleted groups cannot be restored, because the trash has no room for them. It has none while pushes are refused for lack of disk space or memory");
     }
 }

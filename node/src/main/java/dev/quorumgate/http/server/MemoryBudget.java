@@ -60,7 +60,7 @@ public final class MemoryBudget {
                 throw new RequestException(
                         413,
                         "the request may need " + wanted + " bytes of memory, and this node has " + ALONE_FACTOR * limit
-                                + " for one; push less at a time, or give the node more memory (java -Xmx)");
+                                + " for one; push less at a time, or give the node more memory (-Xmx in QUORUMGATE_JAVA_OPTS)");
             }
             synchronized (MemoryBudget.this) { // no other request may take what this one gives back for a moment
                 close();
