@@ -74,7 +74,7 @@ class BoundedWorkTest {
             duplicates[i] = TestPushes.family("f" + i, MetricType.GAUGE, TestPushes.metric(1));
         }
         replica.run(TestPushes.putUnchecked(key("a", "instance", "s7"), duplicates));
-        assertThat(replica.view().byName().get("f0").hasDuplicateSeries()).isTrue();
+        assertThat(replica.view().byName().get("f0")).matches(SharedFamily::hasDuplicateSeries);
         replica.takeSteps();
 
         replica.run(new Command.Delete(key("a")));
