@@ -236,7 +236,7 @@
               <sourceDirectory>${project.basedir}/src/main/jte</sourceDirectory>
               <targetDirectory>${project.build.directory}/generated-sources/jte</targetDirectory>
               <contentType>Html</contentType>
-              <packageName>dev.quorumgate.ui.templates</packageName>
+              <packageName>dev.quorumgate.http.pages.templates</packageName>
               <trimControlStructures>true</trimControlStructures>
             </configuration>
           </execution>
@@ -259,7 +259,7 @@
                   <fileset dir="${project.basedir}/src/main/jte"/>
                   <globmapper
                     from="*.jte"
-                    to="${project.build.directory}/generated-sources/jte/dev/quorumgate/ui/templates/Jte*Generated.java"/>
+                    to="${project.build.directory}/generated-sources/jte/dev/quorumgate/http/pages/templates/Jte*Generated.java"/>
                 </touch>
               </target>
             </configuration>

@@ -1,6 +1,6 @@
-@import dev.quorumgate.ui.ClusterPage
-@import dev.quorumgate.ui.Format
-@import dev.quorumgate.ui.Frame
+@import dev.quorumgate.http.pages.view.ClusterPage
+@import dev.quorumgate.http.pages.view.Format
+@import dev.quorumgate.http.pages.view.Frame
 @param Frame frame
 @param ClusterPage page
 @template.layout(frame = frame, title = "Cluster", content = @`

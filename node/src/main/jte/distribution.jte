@@ -1,5 +1,5 @@
-@import dev.quorumgate.ui.Distribution
-@import dev.quorumgate.ui.Format
+@import dev.quorumgate.http.pages.view.Distribution
+@import dev.quorumgate.http.pages.view.Format
 @param Distribution shown
 <p class="moments"><span class="muted">${shown.kind()}</span> count <b class="mono">${shown.count()}</b> sum <b class="mono">${shown.sum()}</b>@if(!shown.mean().isEmpty()) mean <b class="mono">${shown.mean()}</b>@endif</p>
 @if(shown.chart().isPresent())

@@ -1,7 +1,7 @@
-@import dev.quorumgate.ui.FamilyView
-@import dev.quorumgate.ui.Format
-@import dev.quorumgate.ui.Frame
-@import dev.quorumgate.ui.GroupRow
+@import dev.quorumgate.http.pages.view.FamilyView
+@import dev.quorumgate.http.pages.view.Format
+@import dev.quorumgate.http.pages.view.Frame
+@import dev.quorumgate.http.pages.view.GroupRow
 @param Frame frame
 @param GroupRow group
 @param FamilyView family

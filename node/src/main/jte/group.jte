@@ -1,6 +1,6 @@
-@import dev.quorumgate.ui.Format
-@import dev.quorumgate.ui.Frame
-@import dev.quorumgate.ui.GroupView
+@import dev.quorumgate.http.pages.view.Format
+@import dev.quorumgate.http.pages.view.Frame
+@import dev.quorumgate.http.pages.view.GroupView
 @param Frame frame
 @param GroupView group
 @template.layout(frame = frame, title = group.row().title(), content = @`

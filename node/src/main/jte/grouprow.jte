@@ -1,7 +1,7 @@
-@import dev.quorumgate.ui.Format
-@import dev.quorumgate.ui.Frame
-@import dev.quorumgate.ui.GroupRow
-@import dev.quorumgate.ui.GroupsPage
+@import dev.quorumgate.http.pages.view.Format
+@import dev.quorumgate.http.pages.view.Frame
+@import dev.quorumgate.http.pages.view.GroupRow
+@import dev.quorumgate.http.pages.view.GroupsPage
 @param Frame frame
 @param GroupRow row
 @param String search

@@ -1,8 +1,8 @@
-@import dev.quorumgate.ui.Format
-@import dev.quorumgate.ui.Frame
-@import dev.quorumgate.ui.GroupsPage
-@import dev.quorumgate.ui.Links
-@import dev.quorumgate.ui.GroupFilter
+@import dev.quorumgate.http.pages.view.Format
+@import dev.quorumgate.http.pages.view.Frame
+@import dev.quorumgate.http.pages.view.GroupsPage
+@import dev.quorumgate.http.pages.view.Links
+@import dev.quorumgate.http.pages.view.GroupFilter
 @import java.util.Optional
 @param Frame frame
 @param GroupsPage page

@@ -1,4 +1,4 @@
-@import dev.quorumgate.ui.Frame
+@import dev.quorumgate.http.pages.view.Frame
 @param Frame frame
 @param String search
 @param String mistake

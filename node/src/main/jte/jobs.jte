@@ -1,6 +1,6 @@
-@import dev.quorumgate.ui.Format
-@import dev.quorumgate.ui.Frame
-@import dev.quorumgate.ui.JobsPage
+@import dev.quorumgate.http.pages.view.Format
+@import dev.quorumgate.http.pages.view.Frame
+@import dev.quorumgate.http.pages.view.JobsPage
 @param Frame frame
 @param JobsPage page
 @param String telemetryPath

@@ -1,7 +1,7 @@
-@import dev.quorumgate.ui.Format
-@import dev.quorumgate.ui.Frame
-@import dev.quorumgate.ui.JobRow
-@import dev.quorumgate.ui.Links
+@import dev.quorumgate.http.pages.view.Format
+@import dev.quorumgate.http.pages.view.Frame
+@import dev.quorumgate.http.pages.view.JobRow
+@import dev.quorumgate.http.pages.view.Links
 @import java.util.List
 @param Frame frame
 @param List<JobRow> rows

@@ -1,6 +1,6 @@
-@import dev.quorumgate.ui.Format
-@import dev.quorumgate.ui.Links
-@import dev.quorumgate.model.Label
+@import dev.quorumgate.http.pages.view.Format
+@import dev.quorumgate.http.pages.view.Links
+@import dev.quorumgate.metrics.model.Label
 @import java.util.List
 @param List<Label> labels
 @param int most

@@ -1,4 +1,4 @@
-@import dev.quorumgate.ui.Frame
+@import dev.quorumgate.http.pages.view.Frame
 @import gg.jte.Content
 @param Frame frame
 @param String title

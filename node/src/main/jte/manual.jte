@@ -1,5 +1,5 @@
-@import dev.quorumgate.ui.Frame
-@import dev.quorumgate.ui.ManualPage
+@import dev.quorumgate.http.pages.view.Frame
+@import dev.quorumgate.http.pages.view.ManualPage
 @param Frame frame
 @param ManualPage page
 <%-- The text is a part of the program, and nothing in it comes from users. --%>

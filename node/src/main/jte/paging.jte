@@ -1,5 +1,5 @@
-@import dev.quorumgate.ui.Format
-@import dev.quorumgate.ui.Paging
+@import dev.quorumgate.http.pages.view.Format
+@import dev.quorumgate.http.pages.view.Paging
 @param Paging paging
 @param String address
 @if(paging.offset() > 0 || paging.end() < paging.total())

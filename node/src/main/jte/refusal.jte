@@ -1,6 +1,6 @@
-@import dev.quorumgate.ui.Format
-@import dev.quorumgate.ui.Frame
-@import dev.quorumgate.ui.GroupRow
+@import dev.quorumgate.http.pages.view.Format
+@import dev.quorumgate.http.pages.view.Frame
+@import dev.quorumgate.http.pages.view.GroupRow
 @param Frame frame
 @param GroupRow.Failure failure
 <p class="failure"><strong>Push refused</strong> @template.time(frame = frame, time = failure.time())@if(!failure.source().isEmpty()) from <span class="mono">${failure.source()}</span>@endif</p>

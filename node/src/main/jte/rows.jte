@@ -1,4 +1,4 @@
-@import dev.quorumgate.ui.Distribution
+@import dev.quorumgate.http.pages.view.Distribution
 @param Distribution shown
 <table class="parts"><thead class="unseen"><tr><th scope="col">${shown.isSummary() ? "Quantile" : "Bucket"}</th><th scope="col">Bar</th><th scope="col">${shown.isSummary() ? "Value" : "Count"}</th></tr></thead><tbody>
 @for(var row : shown.rows())

@@ -1,4 +1,4 @@
-@import dev.quorumgate.ui.Frame
+@import dev.quorumgate.http.pages.view.Frame
 @import java.util.Map
 @param Frame frame
 @param String search

@@ -1,6 +1,6 @@
-@import dev.quorumgate.ui.Format
-@import dev.quorumgate.ui.Frame
-@import dev.quorumgate.ui.StatusPage
+@import dev.quorumgate.http.pages.view.Format
+@import dev.quorumgate.http.pages.view.Frame
+@import dev.quorumgate.http.pages.view.StatusPage
 @param Frame frame
 @param StatusPage page
 @template.layout(frame = frame, title = "Status", content = @`

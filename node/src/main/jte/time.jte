@@ -1,5 +1,5 @@
-@import dev.quorumgate.ui.Format
-@import dev.quorumgate.ui.Frame
+@import dev.quorumgate.http.pages.view.Format
+@import dev.quorumgate.http.pages.view.Frame
 @import java.time.Instant
 @param Frame frame
 @param Instant time

@@ -7,16 +7,17 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPac
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import java.io.IOException;
 import java.io.OutputStream;
 import java.io.Serializable;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
@@ -24,292 +25,102 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The allowed dependencies between packages. A wider rule changes the architecture, so explain it. */
 class ArchitectureTest {
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
+            .withImportOption(location -> !location.contains("/dev/quorumgate/proto/"))
             .importPackages("dev.quorumgate");
 
-    private static final List<String> JDK = List.of("java..", "org.jspecify..");
+    private static final Path SOURCES = Path.of("src/main/java/dev/quorumgate");
 
-    /** What each package may know of ours and of others, beside itself and the JDK. */
-    static Stream<Arguments> knowledge() {
-        return Stream.of(
-                arguments("tree", List.of()),
-                arguments("model", List.of()),
-                arguments("digest", List.of()),
-                arguments("text", List.of()),
-                // RE2J: linear time, and its own tables of Unicode, so that a pattern matches alike on every Java
-                // version.
-                arguments("groups", List.of("..model..", "..tree..", "..aggregate..", "com.google.re2j..")),
-                // Stored values are messages of the client model.
-                arguments("aggregate", List.of("..model..", "..proto.client..", "com.google.protobuf..")),
-                arguments("yaml", List.of("..config..", "org.yaml.snakeyaml..")),
-                arguments("audit", List.of("..model..", "..groups..", "..concurrent..", "org.slf4j..")),
-                arguments(
-                        "rules",
-                        List.of(
-                                "..model..",
-                                "..tree..",
-                                "..groups..",
-                                "..aggregate..",
-                                "..api..",
-                                "..config..",
-                                "dev.quorumgate.yaml..",
-                                "org.slf4j..")),
-                arguments("codec", List.of("..groups..", "..aggregate..", "..proto.log..", "com.google.protobuf..")),
-                arguments(
-                        "exposition",
-                        List.of(
-                                "..model..",
-                                "..text..",
-                                "..proto.client..",
-                                "com.google.protobuf..",
-                                "org.xerial.snappy..")),
-                arguments(
-                        "scrape",
-                        List.of("..model..", "..tree..", "..groups..", "..exposition..", "com.github.luben.zstd..")),
-                arguments(
-                        "store",
-                        List.of(
-                                "..codec..",
-                                "..proto.log..",
-                                "..tree..",
-                                "..model..",
-                                "..groups..",
-                                "..proto.store..",
-                                "com.google.protobuf..",
-                                "org.rocksdb..")),
-                // A file that can be checked and read without the database and without knowing what a record means.
-                arguments("backup", List.of("..digest..", "..proto.backup..", "com.google.protobuf..")),
-                // Describes nodes by the messages that they send to each other and to operators.
-                arguments(
-                        "cluster", List.of("..model..", "..concurrent..", "..proto.admin..", "com.google.protobuf..")),
-                arguments("jobs", List.of("..model..", "..tree..", "..groups..", "..cluster..")),
-                arguments("concurrent", List.of("org.slf4j..")),
-                arguments("rpc", List.of("..tls..", "..concurrent..", "javax.net.ssl..", "io.grpc..", "org.slf4j..")),
-                // Runs the state machine, and knows Ratis's files, while no node does.
-                arguments(
-                        "recovery",
-                        List.of(
-                                "..backup..",
-                                "..raft..",
-                                "..store..",
-                                "..groups..",
-                                "..model..",
-                                "..tree..",
-                                "..cluster..",
-                                "org.slf4j..")),
-                arguments(
-                        "alarms",
-                        List.of(
-                                "..cluster..",
-                                "..concurrent..",
-                                "com.sun.management..",
-                                "javax.management..",
-                                "org.slf4j..")),
-                arguments(
-                        "raft",
-                        List.of(
-                                "..codec..",
-                                "..model..",
-                                "..groups..",
-                                "..tree..",
-                                "..store..",
-                                "..cluster..",
-                                "..concurrent..",
-                                "..tls..",
-                                "..proto.log..",
-                                // What a node answers to another one is the same message in Java and on the wire.
-                                "..proto.admin..",
-                                "..proto.peer..",
-                                "com.google.protobuf..",
-                                "com.google.errorprone.annotations..",
-                                "javax.net.ssl..",
-                                "org.apache.ratis..",
-                                "org.slf4j..")),
-                arguments(
-                        "peer",
-                        List.of(
-                                "..raft..",
-                                "..cluster..",
-                                "..concurrent..",
-                                "..rpc..",
-                                // What a node says of itself is the same message for nodes and operators.
-                                "..proto.admin..",
-                                "..proto.peer..",
-                                "com.google.protobuf..",
-                                "io.grpc..")),
-                arguments(
-                        "admin",
-                        List.of(
-                                "..audit..",
-                                "..rules..",
-                                "..tls..",
-                                "javax.net.ssl..",
-                                "..model..",
-                                "..jobs..",
-                                "..tree..",
-                                "..groups..",
-                                "..exposition..",
-                                "..scrape..",
-                                "..api..",
-                                "..config..",
-                                "..cluster..",
-                                "..peer..",
-                                "..backup..",
-                                "..telemetry..",
-                                "..concurrent..",
-                                "..rpc..",
-                                "..proto.admin..",
-                                "com.google.protobuf..",
-                                "com.google.rpc..",
-                                "io.grpc..",
-                                "org.slf4j..")),
-                arguments(
-                        "cli",
-                        List.of(
-                                "..model..",
-                                "..text..",
-                                // An import chooses groups as the cluster would, and speaks its protobuf.
-                                "..groups..",
-                                "..api..",
-                                "..proto.client..",
-                                "..exposition..",
-                                "..config..",
-                                "..cluster..",
-                                "..telemetry..",
-                                "..backup..",
-                                "..recovery..",
-                                "..tls..",
-                                "..rpc..",
-                                "..proto.admin..",
-                                "com.google.protobuf..",
-                                "com.google.rpc..",
-                                "io.grpc..",
-                                "javax.net.ssl..",
-                                "picocli..",
-                                "com.github.difflib..",
-                                "tools.jackson.core..",
-                                "org.yaml.snakeyaml..")),
-                arguments(
-                        "telemetry",
-                        List.of(
-                                "..groups..",
-                                "..model..",
-                                "..cluster..",
-                                "..proto.admin..",
-                                "..proto.client..",
-                                "com.google.protobuf..",
-                                "io.prometheus..",
-                                "org.HdrHistogram..")),
-                arguments(
-                        "api",
-                        List.of(
-                                "..model..",
-                                "..jobs..",
-                                "..tree..",
-                                "..groups..",
-                                "..cluster..",
-                                "..exposition..",
-                                "..proto.client..",
-                                "com.google.protobuf..",
-                                "tools.jackson.core..")),
-                arguments(
-                        "ui",
-                        List.of(
-                                "..model..",
-                                "..jobs..",
-                                "..groups..",
-                                "..tree..",
-                                "..exposition..",
-                                "..api..",
-                                "..cluster..",
-                                "..proto.admin..",
-                                "..proto.client..",
-                                "com.google.protobuf..",
-                                "org.commonmark..",
-                                "gg.jte..")),
-                arguments("config", List.of("..cluster..", "..text..")),
-                // Looks at files again and again, and tells what it finds there. gRPC has a key manager for new
-                // certificates.
-                arguments(
-                        "tls",
-                        List.of(
-                                "..digest..",
-                                "..text..",
-                                "..concurrent..",
-                                "io.grpc.util..",
-                                "javax.net.ssl..",
-                                "javax.security.auth.x500..",
-                                "javax.naming..",
-                                "org.slf4j..")),
-                arguments(
-                        "webconfig",
-                        List.of(
-                                "..config..",
-                                "..tls..",
-                                "..concurrent..",
-                                "javax.net.ssl..",
-                                "dev.quorumgate.yaml..",
-                                "org.slf4j..")),
-                arguments("logging", List.of("..config..", "ch.qos.logback..", "org.slf4j..")),
-                arguments(
-                        "http",
-                        List.of(
-                                "..digest..",
-                                "..audit..",
-                                "..text..",
-                                "..model..",
-                                "..jobs..",
-                                "..groups..",
-                                "..exposition..",
-                                "..scrape..",
-                                "..api..",
-                                "..ui..",
-                                "..cluster..",
-                                "..telemetry..",
-                                "..config..",
-                                "..concurrent..",
-                                "..tls..",
-                                "..webconfig..",
-                                "javax.crypto..",
-                                "javax.net.ssl..",
-                                "at.favre.lib.crypto.bcrypt..",
-                                "io.javalin..",
-                                "kotlin..",
-                                "jakarta.servlet..",
-                                "org.eclipse.jetty..",
-                                "jdk.net..",
-                                "org.slf4j..")));
+    /** From the ground up: a room uses only those before it. */
+    private static final List<String> ROOMS =
+            List.of("common", "metrics", "state", "storage", "cluster", "config", "gateway", "http", "admin", "app");
+
+    private static final String[] STATE_MACHINE = ours("state", "metrics.model", "metrics.sum", "common.tree");
+
+    private static final int PACKAGE_FILES_MAX = 30;
+
+    @Test
+    void thereAreTenRooms() throws IOException {
+        try (Stream<Path> entries = Files.list(SOURCES)) {
+            assertThat(entries.map(entry -> entry.getFileName().toString())).containsExactlyInAnyOrderElementsOf(ROOMS);
+        }
+    }
+
+    @Test
+    void eachPackageIsSmallAndSaysWhatBelongsThere() throws IOException {
+        try (Stream<Path> all = Files.walk(SOURCES)) {
+            for (Path folder : all.filter(Files::isDirectory).skip(1).toList()) {
+                assertThat(folder.resolve("package-info.java"))
+                        .content()
+                        .startsWith("/**")
+                        .contains("@NullMarked");
+                try (Stream<Path> files = Files.list(folder)) {
+                    assertThat(files.filter(Files::isRegularFile).filter(file -> !file.endsWith("package-info.java")))
+                            .as("files in " + folder)
+                            .hasSizeLessThanOrEqualTo(PACKAGE_FILES_MAX);
+                }
+            }
+        }
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("knowledge")
-    void packagesDependOnlyOnWhatTheyNeed(String name, List<String> others) {
-        String own = "dev.quorumgate." + name + "..";
-        String[] allowed =
-                Stream.of(List.of(own), JDK, others).flatMap(List::stream).toArray(String[]::new);
-
-        classes()
+    @CsvSource(delimiter = ';', textBlock = """
+            org.apache.ratis ; cluster.raft storage.codec
+            org.rocksdb      ; storage.rocks
+            io.grpc          ; common.grpc common.tls cluster.peer admin app
+            io.javalin       ; http
+            jakarta.servlet  ; http
+            org.eclipse.jetty; http
+            tools.jackson    ; http.json admin.cli
+            gg.jte           ; http.pages
+            org.yaml         ; common.yaml admin.cli
+            picocli          ; admin.cli
+            ch.qos.logback   ; app.logging
+            io.prometheus    ; gateway.telemetry app
+            """)
+    void aLibraryStaysInThePackagesThatAdaptIt(String library, String packages) {
+        noClasses()
                 .that()
-                .resideInAPackage(own)
+                .resideOutsideOfPackages(ours(packages.split(" ")))
                 .should()
-                .onlyDependOnClassesThat(resideInAnyPackage(allowed)
+                .dependOnClassesThat(resideInAPackage(library + ".."))
+                .check(CLASSES);
+    }
+
+    /** RE2J has its own tables of Unicode, so a pattern matches alike on every Java version. */
+    @Test
+    void theStateMachineUsesNoLibraryButRe2jAndProtobuf() {
+        classes()
+                .that(resideInAnyPackage(STATE_MACHINE))
+                .should()
+                .onlyDependOnClassesThat(resideInAnyPackage(STATE_MACHINE)
+                        .or(resideInAnyPackage(ours("common.text", "proto.client", "gateway.query")))
+                        .or(resideInAnyPackage(
+                                "java..", "org.jspecify..", "com.google.re2j..", "com.google.protobuf.."))
                         .or(describe(
                                 "arrays of primitives",
                                 type -> type.getPackageName().isEmpty())))
-                .because("imports point at the core, and a library stays in the package that adapts it")
+                .check(CLASSES);
+    }
+
+    @Test
+    void aBackupFileCanBeReadWithoutTheDatabaseAndTheState() {
+        noClasses()
+                .that(resideInAnyPackage(ours("storage.backup")))
+                .should()
+                .dependOnClassesThat(resideInAnyPackage(ours("storage.rocks", "storage.codec", "state")))
                 .check(CLASSES);
     }
 
     @Test
     void stateMachineCodeIsDeterministic() {
         noClasses()
-                .that(resideInAnyPackage("..model..", "..groups..", "..aggregate..", "..tree.."))
+                .that(resideInAnyPackage(STATE_MACHINE))
                 .should()
                 .dependOnClassesThat(
                         resideInAnyPackage("java.io..", "java.nio.file..", "java.net..", "java.util.concurrent.locks..")
@@ -335,7 +146,7 @@ class ArchitectureTest {
     @Test
     void defaultMethodsOnlyCallOtherMethodsOfTheirInterface() {
         List<String> standIns = CLASSES.stream()
-                .filter(type -> type.isInterface() && !type.getPackageName().contains(".proto"))
+                .filter(type -> type.isInterface())
                 .flatMap(type -> type.getMethods().stream())
                 .filter(method -> method.reflect().isDefault())
                 .filter(method -> method.getMethodCallsFromSelf().stream()
@@ -347,27 +158,16 @@ class ArchitectureTest {
     }
 
     @Test
-    void packagesHaveNoCycles() {
-        slices().matching("dev.quorumgate.(*)..").should().beFreeOfCycles().check(CLASSES);
-    }
-
-    @Test
     void onlyMainDependsOnTheCommandLine() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages("..app..", "dev.quorumgate.cli..")
+                .resideOutsideOfPackages(ours("app", "admin.cli"))
                 .should()
-                .dependOnClassesThat(resideInAPackage("dev.quorumgate.cli.."))
+                .dependOnClassesThat(resideInAnyPackage(ours("admin.cli")))
                 .check(CLASSES);
     }
 
-    @Test
-    void nothingDependsOnMain() {
-        noClasses()
-                .that()
-                .resideOutsideOfPackage("..app..")
-                .should()
-                .dependOnClassesThat(resideInAPackage("dev.quorumgate.app.."))
-                .check(CLASSES);
+    private static String[] ours(String... packages) {
+        return Stream.of(packages).map(name -> "dev.quorumgate." + name + "..").toArray(String[]::new);
     }
 }

@@ -163,7 +163,7 @@ class FormatsTest {
     /** What the tests of the node hold its answers against. */
     private static String golden(String file) throws IOException {
         return Files.readString(Build.root()
-                .resolve("node/src/test/resources/dev/quorumgate/scrape/golden")
+                .resolve("node/src/test/resources/dev/quorumgate/gateway/scrape/golden")
                 .resolve(file));
     }
 

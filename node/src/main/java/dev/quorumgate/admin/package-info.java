@@ -1,7 +1,4 @@
-/**
- * The admin service for operators, over gRPC. It connects the interfaces of {@code cluster} and {@code groups} with the
- * generated stubs, and does not use Raft directly. Start at {@link dev.quorumgate.admin.AdminEndpoint}.
- */
+/** The admin port, and the command line that calls it. {@code docs/internals/admin.md} explains the decisions. */
 @NullMarked
 package dev.quorumgate.admin;
 

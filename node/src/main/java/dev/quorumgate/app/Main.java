@@ -1,8 +1,9 @@
 package dev.quorumgate.app;
 
-import dev.quorumgate.cli.Cli;
-import dev.quorumgate.logging.Logging;
-import dev.quorumgate.telemetry.BuildInfo;
+import dev.quorumgate.admin.cli.Cli;
+import dev.quorumgate.app.lifecycle.ExitCode;
+import dev.quorumgate.app.logging.Logging;
+import dev.quorumgate.gateway.telemetry.BuildInfo;
 import java.io.OutputStreamWriter;
 import java.io.PrintStream;
 import java.io.PrintWriter;

@@ -1,38 +1,56 @@
 package dev.quorumgate.app;
 
-import dev.quorumgate.admin.AdminEndpoint;
-import dev.quorumgate.admin.GroupAccess;
-import dev.quorumgate.alarms.DiskWatch;
-import dev.quorumgate.cluster.Configuration;
-import dev.quorumgate.cluster.DataFolder;
-import dev.quorumgate.cluster.Member;
-import dev.quorumgate.cluster.NodeIdentity;
-import dev.quorumgate.cluster.StartLine;
-import dev.quorumgate.concurrent.Futures;
-import dev.quorumgate.concurrent.OwnerThread;
+import dev.quorumgate.admin.service.AdminEndpoint;
+import dev.quorumgate.admin.service.GroupAccess;
+import dev.quorumgate.app.bootstrap.ClaimedLog;
+import dev.quorumgate.app.bootstrap.ClaimedReader;
+import dev.quorumgate.app.bootstrap.ClusterBootstrap;
+import dev.quorumgate.app.bootstrap.DataFolderCheck;
+import dev.quorumgate.app.lifecycle.Closer;
+import dev.quorumgate.app.lifecycle.GracefulDrain;
+import dev.quorumgate.app.lifecycle.ServiceManager;
+import dev.quorumgate.app.lifecycle.ShutdownHook;
+import dev.quorumgate.app.lifecycle.StartupBanner;
+import dev.quorumgate.app.lifecycle.Supervisor;
+import dev.quorumgate.app.wiring.FreeAddress;
+import dev.quorumgate.app.wiring.HostDiagnosticsCollector;
+import dev.quorumgate.app.wiring.LeaderTasks;
+import dev.quorumgate.app.wiring.NodeAdmin;
+import dev.quorumgate.app.wiring.NodeAlarms;
+import dev.quorumgate.app.wiring.NodeBackups;
+import dev.quorumgate.app.wiring.NodeReporter;
+import dev.quorumgate.app.wiring.NodeTls;
+import dev.quorumgate.cluster.alarms.DiskWatch;
+import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.peer.BootstrapHandshake;
+import dev.quorumgate.cluster.peer.JoinLoop;
+import dev.quorumgate.cluster.peer.PeerClient;
+import dev.quorumgate.cluster.peer.PeerEndpoint;
+import dev.quorumgate.cluster.raft.RaftNode;
+import dev.quorumgate.cluster.raft.base.RaftSettings;
+import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.common.concurrent.OwnerThread;
+import dev.quorumgate.common.grpc.RpcChannels;
+import dev.quorumgate.common.grpc.RpcServer;
+import dev.quorumgate.common.grpc.RpcTls;
+import dev.quorumgate.common.tls.MutualTls;
 import dev.quorumgate.config.ListenAddress;
 import dev.quorumgate.config.NodeConfig;
-import dev.quorumgate.groups.Groups;
-import dev.quorumgate.http.ClusterInfo;
+import dev.quorumgate.gateway.jobs.Schedules;
+import dev.quorumgate.gateway.telemetry.BuildInfo;
+import dev.quorumgate.gateway.telemetry.ClusterInfo;
+import dev.quorumgate.gateway.telemetry.NodeInfo;
+import dev.quorumgate.gateway.telemetry.NodeMetrics;
+import dev.quorumgate.gateway.telemetry.RefusalLog;
+import dev.quorumgate.gateway.telemetry.RuleMetrics;
 import dev.quorumgate.http.NodeApi;
 import dev.quorumgate.http.server.HttpServer;
-import dev.quorumgate.jobs.Schedules;
-import dev.quorumgate.peer.BootstrapHandshake;
-import dev.quorumgate.peer.JoinLoop;
-import dev.quorumgate.peer.PeerClient;
-import dev.quorumgate.peer.PeerEndpoint;
-import dev.quorumgate.raft.RaftNode;
-import dev.quorumgate.raft.RaftSettings;
-import dev.quorumgate.rpc.RpcChannels;
-import dev.quorumgate.rpc.RpcServer;
-import dev.quorumgate.rpc.RpcTls;
-import dev.quorumgate.telemetry.BuildInfo;
-import dev.quorumgate.telemetry.NodeInfo;
-import dev.quorumgate.telemetry.NodeMetrics;
-import dev.quorumgate.telemetry.RefusalLog;
-import dev.quorumgate.telemetry.RuleMetrics;
-import dev.quorumgate.tls.MutualTls;
-import dev.quorumgate.webconfig.WebConfigFile;
+import dev.quorumgate.http.webconfig.WebConfigFile;
+import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.storage.folder.DataFolder;
+import dev.quorumgate.storage.folder.NodeIdentity;
+import dev.quorumgate.storage.folder.StartLine;
 import io.grpc.ServerServiceDefinition;
 import java.io.Closeable;
 import java.io.IOException;
@@ -53,7 +71,7 @@ import org.slf4j.LoggerFactory;
  * checks work and requests wait while the log is replayed. It stops before replication, so that requests in progress can
  * still use the log.
  */
-final class NodeAssembly implements Closeable {
+public final class NodeAssembly implements Closeable {
     private static final Logger logger = LoggerFactory.getLogger(NodeAssembly.class);
 
     /** The time that the shipped systemd unit allows for a stop. */
@@ -205,7 +223,7 @@ final class NodeAssembly implements Closeable {
     }
 
     /** Like {@link #close}, but without time for load balancers, because a disk that fills up does not wait. */
-    void closeAtOnce() {
+    public void closeAtOnce() {
         drain = () -> {};
         close();
     }

@@ -1,8 +1,9 @@
 package dev.quorumgate.app;
 
-import dev.quorumgate.cluster.DataFolder;
+import dev.quorumgate.app.wiring.FreeAddress;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.http.server.HttpServer;
+import dev.quorumgate.storage.folder.DataFolder;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,15 @@
 package dev.quorumgate.app;
 
+import dev.quorumgate.app.bootstrap.RemovedException;
+import dev.quorumgate.app.lifecycle.ExitCode;
+import dev.quorumgate.app.lifecycle.ShutdownHook;
+import dev.quorumgate.app.lifecycle.Supervisor;
+import dev.quorumgate.app.logging.Logging;
 import dev.quorumgate.config.FlagHelp;
 import dev.quorumgate.config.InvalidConfigException;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.config.NodeConfigReader;
-import dev.quorumgate.logging.Logging;
-import dev.quorumgate.telemetry.BuildInfo;
+import dev.quorumgate.gateway.telemetry.BuildInfo;
 import java.io.IOException;
 import java.security.Security;
 import java.util.List;

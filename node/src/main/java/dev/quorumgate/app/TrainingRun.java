@@ -1,9 +1,12 @@
 package dev.quorumgate.app;
 
+import dev.quorumgate.app.lifecycle.ExitCode;
+import dev.quorumgate.app.lifecycle.ShutdownHook;
+import dev.quorumgate.app.lifecycle.Supervisor;
+import dev.quorumgate.app.logging.Logging;
 import dev.quorumgate.config.InvalidConfigException;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.config.NodeConfigReader;
-import dev.quorumgate.logging.Logging;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -1,7 +1,4 @@
-/**
- * The types for operators: members and the state of nodes. Uses only the JDK, {@code concurrent} and the generated messages. Start at {@link
- * dev.quorumgate.cluster.Members}.
- */
+/** Members and replication. The rooms after this one write and read through {@code log}, and do not use Ratis. */
 @NullMarked
 package dev.quorumgate.cluster;
 

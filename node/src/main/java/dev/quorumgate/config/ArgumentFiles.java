@@ -1,6 +1,6 @@
 package dev.quorumgate.config;
 
-import dev.quorumgate.text.UnicodeText;
+import dev.quorumgate.common.text.UnicodeText;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package dev.quorumgate.config;
 
-import dev.quorumgate.cluster.Member;
-import dev.quorumgate.cluster.Members;
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.Members;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,9 @@
 package dev.quorumgate.config;
 
-import dev.quorumgate.cluster.ByteCount;
-import dev.quorumgate.cluster.Member;
-import dev.quorumgate.cluster.Members;
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.Members;
+import dev.quorumgate.common.text.ByteCount;
+import dev.quorumgate.common.text.Quantities;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.InvalidPathException;

@@ -1,13 +1,13 @@
 package dev.quorumgate.http;
 
-import dev.quorumgate.concurrent.Futures;
-import dev.quorumgate.groups.Groups;
-import dev.quorumgate.groups.GroupsReader;
+import dev.quorumgate.cluster.log.GroupsReader;
+import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.gateway.telemetry.Readiness;
 import dev.quorumgate.http.server.Answer;
 import dev.quorumgate.http.server.Exchange;
 import dev.quorumgate.http.server.RequestPath;
 import dev.quorumgate.http.server.Route;
-import dev.quorumgate.telemetry.Readiness;
+import dev.quorumgate.state.view.Groups;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import dev.quorumgate.cluster.Member;
+import dev.quorumgate.cluster.model.Member;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -15,16 +15,16 @@ import org.xerial.snappy.SnappyFramedOutputStream;
 
 /** Bodies, encoded and decoded by others' code. */
 public final class Bytes {
-    static final String PROTOBUF =
+    public static final String PROTOBUF =
             "application/vnd.google.protobuf; proto=io.prometheus.client.MetricFamily; encoding=delimited";
 
     private Bytes() {}
 
-    static byte[] utf8(String text) {
+    public static byte[] utf8(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    static byte[] gzip(byte[] data) {
+    public static byte[] gzip(byte[] data) {
         return written(out -> {
             try (OutputStream gzip = new GZIPOutputStream(out)) {
                 gzip.write(data);
@@ -37,7 +37,7 @@ public final class Bytes {
     }
 
     /** The body of an answer as it was before it was compressed. */
-    static byte[] decoded(Reply reply) throws IOException {
+    public static byte[] decoded(Reply reply) throws IOException {
         return switch (reply.header("Content-Encoding")) {
             case "" -> reply.body();
             case "gzip" -> gunzip(reply.body());
@@ -46,7 +46,7 @@ public final class Bytes {
         };
     }
 
-    static byte[] snappy(byte[] data) {
+    public static byte[] snappy(byte[] data) {
         return written(out -> {
             try (OutputStream snappy = new SnappyFramedOutputStream(out)) {
                 snappy.write(data);
@@ -54,7 +54,7 @@ public final class Bytes {
         });
     }
 
-    static byte[] delimited(MetricFamily... families) {
+    public static byte[] delimited(MetricFamily... families) {
         return written(out -> {
             for (MetricFamily family : families) {
                 family.writeDelimitedTo(out);
@@ -62,7 +62,7 @@ public final class Bytes {
         });
     }
 
-    static List<MetricFamily> families(byte[] delimited) throws IOException {
+    public static List<MetricFamily> families(byte[] delimited) throws IOException {
         ByteArrayInputStream in = new ByteArrayInputStream(delimited);
         List<MetricFamily> families = new ArrayList<>();
         for (MetricFamily family = MetricFamily.parseDelimitedFrom(in);
@@ -73,7 +73,7 @@ public final class Bytes {
         return families;
     }
 
-    static byte[] concat(byte[]... parts) {
+    public static byte[] concat(byte[]... parts) {
         return written(out -> {
             for (byte[] part : parts) {
                 out.write(part);

@@ -8,18 +8,18 @@ import java.util.Arrays;
 import java.util.List;
 
 /** The programs {@code curl} and {@code openssl} as clients of a {@link TestServer} with TLS. */
-final class Curl {
+public final class Curl {
     /** What it wrote: the body, then status and version of HTTP, if there was an answer. */
-    record Result(int exitCode, String output) {}
+    public record Result(int exitCode, String output) {}
 
     private Curl() {}
 
-    static Result get(TestServer server, String path, String... options) {
+    public static Result get(TestServer server, String path, String... options) {
         return ask(server, path, options);
     }
 
     /** Trusts the authority of the tests, and no other. */
-    static Result ask(TestServer server, String path, String... options) {
+    public static Result ask(TestServer server, String path, String... options) {
         List<String> command = new ArrayList<>(List.of(
                 "curl",
                 "-s",
@@ -33,17 +33,17 @@ final class Curl {
     }
 
     /** Whether a handshake works with these options of {@code openssl s_client}. */
-    static boolean handshake(TestServer server, String options) {
+    public static boolean handshake(TestServer server, String options) {
         return client(server, options).exitCode() == 0;
     }
 
     /** The output of {@code openssl s_client} for a handshake with these options. */
-    static String handshakeOutput(TestServer server, String options) {
+    public static String handshakeOutput(TestServer server, String options) {
         return client(server, options).output();
     }
 
     /** The subject of the server's certificate, from the output of {@code openssl}. */
-    static String certificate(TestServer server) {
+    public static String certificate(TestServer server) {
         return client(server, "").output().replace(" = ", "=");
     }
 

@@ -23,7 +23,7 @@ import org.eclipse.jetty.util.component.LifeCycle;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 
 /** One connection of HTTP/2, whose streams a test begins, ends and breaks off as it likes. */
-final class Http2Client implements AutoCloseable {
+public final class Http2Client implements AutoCloseable {
     /** Nothing here takes so long; it only ends tests that wait for what does not come. */
     private static final int PATIENCE_SECONDS = 60;
 
@@ -34,7 +34,7 @@ final class Http2Client implements AutoCloseable {
     private final Session session;
 
     /** A request and what becomes of it. */
-    static final class Exchanged implements Stream.Listener {
+    public static final class Exchanged implements Stream.Listener {
         private final CompletableFuture<Integer> status = new CompletableFuture<>();
         private final CompletableFuture<Integer> reset = new CompletableFuture<>();
         private final CompletableFuture<Stream> stream = new CompletableFuture<>();
@@ -59,7 +59,7 @@ final class Http2Client implements AutoCloseable {
         }
 
         /** Sends a part of the body. */
-        void send(String data, boolean isLast) {
+        public void send(String data, boolean isLast) {
             Stream open = stream.join();
             open.data(
                     new DataFrame(open.getId(), ByteBuffer.wrap(data.getBytes(StandardCharsets.UTF_8)), isLast),
@@ -67,17 +67,17 @@ final class Http2Client implements AutoCloseable {
         }
 
         /** Says that the client does not want it any more. */
-        void cancel() throws Exception {
+        public void cancel() throws Exception {
             Stream open = stream.join();
             wait(open.reset(new ResetFrame(open.getId(), ErrorCode.CANCEL_STREAM_ERROR.code)));
         }
 
-        int status() throws Exception {
+        public int status() throws Exception {
             return wait(status);
         }
 
         /** Waits until the server breaks it off. */
-        void awaitReset() throws Exception {
+        public void awaitReset() throws Exception {
             wait(reset);
         }
 
@@ -87,12 +87,12 @@ final class Http2Client implements AutoCloseable {
     }
 
     /** Connects to a server with TLS, whatever certificate it has. */
-    Http2Client(TestServer server) throws Exception {
+    public Http2Client(TestServer server) throws Exception {
         this(server, ROOM);
     }
 
     /** @param room bytes of each answer that are taken; more are not read */
-    Http2Client(TestServer server, int room) throws Exception {
+    public Http2Client(TestServer server, int room) throws Exception {
         ClientConnector connector = new ClientConnector();
         connector.setSslContextFactory(new SslContextFactory.Client(true));
         client = new HTTP2Client(connector);
@@ -104,7 +104,7 @@ final class Http2Client implements AutoCloseable {
     }
 
     /** Begins a request; of its answer nothing but the status is read. */
-    Exchanged begin(String method, String path, boolean hasBody) throws Exception {
+    public Exchanged begin(String method, String path, boolean hasBody) throws Exception {
         MetaData.Request request = new MetaData.Request(
                 method, HttpURI.from("https://localhost:" + port + path), HttpVersion.HTTP_2, HttpFields.EMPTY);
         Exchanged exchanged = new Exchanged();

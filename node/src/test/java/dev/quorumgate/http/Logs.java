@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * The log lines written while it is open: those of all classes from WARN up, those that call for an operator, or those of
  * one class.
  */
-final class Logs implements AutoCloseable {
+public final class Logs implements AutoCloseable {
     private final List<ILoggingEvent> events = new CopyOnWriteArrayList<>();
     private final Logger root = (Logger) LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
     private final Logger chosen;
@@ -38,16 +38,16 @@ final class Logs implements AutoCloseable {
         root.addAppender(appender);
     }
 
-    static Logs open() {
+    public static Logs open() {
         return open(Level.WARN, Logs.class);
     }
 
     /** With what one class says from a level on. */
-    static Logs open(Level level, Class<?> of) {
+    public static Logs open(Level level, Class<?> of) {
         return new Logs((Logger) LoggerFactory.getLogger(of), level);
     }
 
-    List<ILoggingEvent> events() {
+    public List<ILoggingEvent> events() {
         return List.copyOf(events);
     }
 

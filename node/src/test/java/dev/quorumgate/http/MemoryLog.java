@@ -1,14 +1,14 @@
 package dev.quorumgate.http;
 
-import dev.quorumgate.groups.AbandonedException;
-import dev.quorumgate.groups.Batch;
-import dev.quorumgate.groups.Command;
-import dev.quorumgate.groups.CommandLog;
-import dev.quorumgate.groups.Groups;
-import dev.quorumgate.groups.GroupsReader;
-import dev.quorumgate.groups.Outcome;
-import dev.quorumgate.groups.Transition;
-import dev.quorumgate.model.GroupingKey;
+import dev.quorumgate.cluster.log.AbandonedException;
+import dev.quorumgate.cluster.log.CommandLog;
+import dev.quorumgate.cluster.log.GroupsReader;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.apply.Transition;
+import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.view.Groups;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -25,11 +25,11 @@ import java.util.function.Supplier;
  * Takes the place of replication, in memory and under the control of a test. Commands and reads are answered immediately,
  * held until they are released, or failed. Each command is a separate log entry, one second after the previous one.
  */
-final class MemoryLog implements CommandLog, GroupsReader, AutoCloseable {
+public final class MemoryLog implements CommandLog, GroupsReader, AutoCloseable {
     static final String THREAD = "memory-log";
 
     /** The time of the first command, Unix seconds. */
-    static final long FIRST_SECONDS = 1_700_000_000;
+    public static final long FIRST_SECONDS = 1_700_000_000;
 
     private final ExecutorService thread = Executors.newSingleThreadExecutor(task -> new Thread(task, THREAD));
 
@@ -45,12 +45,12 @@ final class MemoryLog implements CommandLog, GroupsReader, AutoCloseable {
     private Optional<Supplier<Instant>> clock = Optional.empty();
 
     /** Takes the times of further commands from a clock. */
-    synchronized void useClock(Supplier<Instant> other) {
+    public synchronized void useClock(Supplier<Instant> other) {
         clock = Optional.of(other);
     }
 
     /** Forgets everything, also what a test has told it to do. */
-    synchronized void clear() {
+    public synchronized void clear() {
         groups = Groups.EMPTY;
         commands.clear();
         held.clear();
@@ -64,18 +64,18 @@ final class MemoryLog implements CommandLog, GroupsReader, AutoCloseable {
     }
 
     /** Answers nothing from now on, neither commands nor reads. */
-    synchronized void hold() {
+    public synchronized void hold() {
         holding = true;
         holdingReads = true;
     }
 
     /** Answers no commands from now on. */
-    synchronized void holdCommands() {
+    public synchronized void holdCommands() {
         holding = true;
     }
 
     /** Answers the held requests, in order and from the thread {@value #THREAD}, and all later ones immediately. */
-    synchronized void release() {
+    public synchronized void release() {
         holding = false;
         holdingReads = false;
         held.forEach(thread::execute);
@@ -84,38 +84,38 @@ final class MemoryLog implements CommandLog, GroupsReader, AutoCloseable {
     }
 
     /** How many commands and reads are held. */
-    synchronized int heldCount() {
+    public synchronized int heldCount() {
         return held.size();
     }
 
     /** How many of the commands that are held are not wanted any more. */
-    synchronized int unwantedCount() {
+    public synchronized int unwantedCount() {
         return (int)
                 heldWanted.stream().filter(wanted -> !wanted.getAsBoolean()).count();
     }
 
     /** Fails commands from now on. */
-    synchronized void failAppends(RuntimeException failure) {
+    public synchronized void failAppends(RuntimeException failure) {
         appendFailure = Optional.of(failure);
     }
 
     /** Fails reads from now on. */
-    synchronized void failReads(RuntimeException failure) {
+    public synchronized void failReads(RuntimeException failure) {
         readFailure = Optional.of(failure);
     }
 
     /** Answers reads again. */
-    synchronized void healReads() {
+    public synchronized void healReads() {
         readFailure = Optional.empty();
     }
 
     /** All commands that came, failed ones too. */
-    synchronized List<Command> commands() {
+    public synchronized List<Command> commands() {
         return List.copyOf(commands);
     }
 
     /** The keys of the pushes, failures and single deletions that came. */
-    List<GroupingKey> keys() {
+    public List<GroupingKey> keys() {
         return commands().stream().map(MemoryLog::keyOf).toList();
     }
 

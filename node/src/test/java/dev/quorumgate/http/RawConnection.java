@@ -20,7 +20,7 @@ import java.util.Locale;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 
 /** A connection on which a test sends what it likes, byte for byte: paths and bodies that no client library lets through. */
-final class RawConnection implements Closeable {
+public final class RawConnection implements Closeable {
     /** Nothing here takes so long; it only ends tests that wait for what does not come. */
     private static final int PATIENCE_MILLIS = 60_000;
 
@@ -51,12 +51,12 @@ final class RawConnection implements Closeable {
         return socket;
     }
 
-    static RawConnection open(int port) throws IOException {
+    public static RawConnection open(int port) throws IOException {
         return open(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
     }
 
     /** With TLS, whatever certificate the server has. */
-    static RawConnection openTls(int port) throws Exception {
+    public static RawConnection openTls(int port) throws Exception {
         SslContextFactory.Client tls = new SslContextFactory.Client(true);
         tls.start();
         InetSocketAddress server = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
@@ -65,7 +65,7 @@ final class RawConnection implements Closeable {
                 tls.getSslContext().getSocketFactory().createSocket(plain, server.getHostString(), port, true));
     }
 
-    static RawConnection open(InetSocketAddress server) throws IOException {
+    public static RawConnection open(InetSocketAddress server) throws IOException {
         return new RawConnection(ANY_ADDRESS, server, 0);
     }
 
@@ -79,12 +79,12 @@ final class RawConnection implements Closeable {
     }
 
     /** A connection that takes little at a time, so that the server has to wait until the test reads. */
-    static RawConnection openNarrow(int port) throws IOException {
+    public static RawConnection openNarrow(int port) throws IOException {
         return new RawConnection(ANY_ADDRESS, new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 4096);
     }
 
     /** The head of a request: request line, {@code Host}, and the header lines given. */
-    static String head(String method, String target, String... headers) {
+    public static String head(String method, String target, String... headers) {
         StringBuilder head = new StringBuilder(method + " " + target + " HTTP/1.1\r\nHost: test\r\n");
         for (String header : headers) {
             head.append(header).append("\r\n");
@@ -98,22 +98,22 @@ final class RawConnection implements Closeable {
     }
 
     /** Sends text, each character as one byte. */
-    RawConnection send(String text) throws IOException {
+    public RawConnection send(String text) throws IOException {
         return send(text.getBytes(StandardCharsets.ISO_8859_1));
     }
 
-    RawConnection send(byte[] bytes) throws IOException {
+    public RawConnection send(byte[] bytes) throws IOException {
         socket.getOutputStream().write(bytes);
         return this;
     }
 
     /** Says that nothing more will be sent; the other direction stays open. */
-    void endSending() throws IOException {
+    public void endSending() throws IOException {
         socket.shutdownOutput();
     }
 
     /** Reads an answer to its end. */
-    Reply receive() throws IOException {
+    public Reply receive() throws IOException {
         return receive(true);
     }
 
@@ -123,7 +123,7 @@ final class RawConnection implements Closeable {
     }
 
     /** Whether an answer has begun to come. */
-    boolean isAnswered() {
+    public boolean isAnswered() {
         try {
             return in.available() > 0;
         } catch (IOException e) {
@@ -132,14 +132,14 @@ final class RawConnection implements Closeable {
     }
 
     /** Waits until an answer begins, and reads nothing of it. */
-    void awaitAnswer() throws IOException {
+    public void awaitAnswer() throws IOException {
         in.mark(1);
         assertThat(in.read()).isNotNegative();
         in.reset();
     }
 
     /** Whether the server ends the connection, without another byte; waits for it. */
-    boolean isEnded() throws IOException {
+    public boolean isEnded() throws IOException {
         try {
             return in.read() < 0;
         } catch (SocketException reset) {
@@ -148,7 +148,7 @@ final class RawConnection implements Closeable {
     }
 
     /** Breaks the connection off instead of closing it. */
-    void reset() throws IOException {
+    public void reset() throws IOException {
         socket.setSoLinger(true, 0);
         socket.close();
     }

@@ -4,13 +4,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** An answer, as it came over the wire. */
-final class Reply {
+public final class Reply {
     private final String statusLine;
     private final List<Header> headers;
     private final byte[] body;
 
     /** A header line. */
-    record Header(String name, String value) {}
+    public record Header(String name, String value) {}
 
     Reply(String statusLine, List<Header> headers, byte[] body) {
         this.statusLine = statusLine;
@@ -18,26 +18,26 @@ final class Reply {
         this.body = body;
     }
 
-    String statusLine() {
+    public String statusLine() {
         return statusLine;
     }
 
     /** In their order, repeated ones too. */
-    List<Header> headers() {
+    public List<Header> headers() {
         return headers;
     }
 
     /** Without chunk sizes, otherwise as it came. */
-    byte[] body() {
+    public byte[] body() {
         return body;
     }
 
-    int status() {
+    public int status() {
         return Integer.parseInt(statusLine.split(" ", -1)[1]);
     }
 
     /** The value of a header that may be there once; empty for none. */
-    String header(String name) {
+    public String header(String name) {
         List<String> values = headers.stream()
                 .filter(header -> header.name().equalsIgnoreCase(name))
                 .map(Header::value)
@@ -48,16 +48,16 @@ final class Reply {
         return values.isEmpty() ? "" : values.get(0);
     }
 
-    boolean hasHeader(String name) {
+    public boolean hasHeader(String name) {
         return headers.stream().anyMatch(header -> header.name().equalsIgnoreCase(name));
     }
 
-    String text() {
+    public String text() {
         return new String(body, StandardCharsets.UTF_8);
     }
 
     /** The text without its last line feed. */
-    String error() {
+    public String error() {
         return text().replaceFirst("\n$", "");
     }
 

@@ -3,7 +3,7 @@ package dev.quorumgate.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import dev.quorumgate.groups.ReadUnavailableException;
+import dev.quorumgate.cluster.log.ReadUnavailableException;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

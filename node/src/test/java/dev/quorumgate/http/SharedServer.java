@@ -6,8 +6,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 
 /** For tests that share a server of the default kind, one for each class; it has forgotten all groups before each test. */
-abstract class SharedServer {
-    static TestServer server;
+public abstract class SharedServer {
+    public static TestServer server;
 
     @BeforeAll
     static void start() throws IOException {

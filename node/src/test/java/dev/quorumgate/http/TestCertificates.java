@@ -14,7 +14,7 @@ import java.util.List;
  * pkcs1}, {@code ec}, {@code sec1} and {@code ed} of a server, and {@code good}, {@code expired}, {@code strange} (of another
  * authority) of a client; each as {@code NAME.pem} and {@code NAME.key}. {@code ca.pem} is the authority of all others.
  */
-final class TestCertificates {
+public final class TestCertificates {
     private static final String SCRIPT = """
             set -e
             authority() {
@@ -44,16 +44,16 @@ final class TestCertificates {
 
     private TestCertificates() {}
 
-    static Path certificate(String name) {
+    public static Path certificate(String name) {
         return FOLDER.resolve(name + ".pem");
     }
 
-    static Path key(String name) {
+    public static Path key(String name) {
         return FOLDER.resolve(name + ".key");
     }
 
     /** The lines of {@code tls_server_config} that name a certificate and its key. */
-    static String server(String name) {
+    public static String server(String name) {
         return "tls_server_config:\n  cert_file: " + certificate(name) + "\n  key_file: " + key(name) + "\n";
     }
 

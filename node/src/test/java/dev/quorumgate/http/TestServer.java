@@ -1,16 +1,20 @@
 package dev.quorumgate.http;
 
-import dev.quorumgate.cluster.ClusterView;
-import dev.quorumgate.cluster.Configuration;
-import dev.quorumgate.cluster.Member;
-import dev.quorumgate.cluster.NodeId;
-import dev.quorumgate.cluster.NodeReport;
-import dev.quorumgate.cluster.RaftStatus;
-import dev.quorumgate.cluster.SampleReport;
-import dev.quorumgate.concurrent.PauseWatch;
+import dev.quorumgate.cluster.model.ClusterView;
+import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.NodeReport;
+import dev.quorumgate.cluster.model.RaftStatus;
+import dev.quorumgate.cluster.model.SampleReport;
+import dev.quorumgate.common.concurrent.PauseWatch;
 import dev.quorumgate.config.ListenAddress;
 import dev.quorumgate.config.NodeConfig;
-import dev.quorumgate.groups.TestRules;
+import dev.quorumgate.gateway.telemetry.BuildInfo;
+import dev.quorumgate.gateway.telemetry.ClusterInfo;
+import dev.quorumgate.gateway.telemetry.NodeInfo;
+import dev.quorumgate.gateway.telemetry.NodeMetrics;
+import dev.quorumgate.gateway.telemetry.Readiness;
+import dev.quorumgate.gateway.telemetry.RefusalLog;
 import dev.quorumgate.http.auth.AuthHandler;
 import dev.quorumgate.http.push.CommandAppender;
 import dev.quorumgate.http.server.HttpServer;
@@ -19,12 +23,9 @@ import dev.quorumgate.http.server.ReadMemory;
 import dev.quorumgate.http.server.RequestBodies;
 import dev.quorumgate.http.server.Router;
 import dev.quorumgate.http.server.SendingSlots;
-import dev.quorumgate.telemetry.BuildInfo;
-import dev.quorumgate.telemetry.NodeInfo;
-import dev.quorumgate.telemetry.NodeMetrics;
-import dev.quorumgate.telemetry.Readiness;
-import dev.quorumgate.telemetry.RefusalLog;
-import dev.quorumgate.webconfig.WebConfigFile;
+import dev.quorumgate.http.webconfig.WebConfigFile;
+import dev.quorumgate.state.apply.TestRules;
+import dev.quorumgate.storage.folder.NodeId;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -41,10 +42,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /** The web server of a node on a free port, with a {@link MemoryLog}. */
-final class TestServer implements AutoCloseable {
-    static final String NODE = "n1";
-    static final int BODY_BYTES_MAX = 1 << 20;
-    static final Configuration MEMBERS = new Configuration(
+public final class TestServer implements AutoCloseable {
+    public static final String NODE = "n1";
+    public static final int BODY_BYTES_MAX = 1 << 20;
+    public static final Configuration MEMBERS = new Configuration(
             -1,
             List.of(
                     new Member(NODE, "host1", 9191, 9192),
@@ -52,22 +53,22 @@ final class TestServer implements AutoCloseable {
                     new Member("n3", "fd00::3", 9191, 9192)),
             List.of());
     /** By the log, in which a member has moved. */
-    static final Configuration ADDRESSES = new Configuration(
+    public static final Configuration ADDRESSES = new Configuration(
             1, List.of(new Member(NODE, "host1", 9191, 9192), new Member("n2", "moved", 9191, 9192)), List.of());
 
-    static final Instant STARTED_AT = Instant.parse("2026-05-27T10:00:00.123456789Z");
+    public static final Instant STARTED_AT = Instant.parse("2026-05-27T10:00:00.123456789Z");
     static final Map<String, String> FLAGS = Map.of("web.telemetry-path", "/metrics", "log.level", "info");
 
-    final MemoryLog log = new MemoryLog();
-    final Readiness readiness = new Readiness();
-    volatile Optional<RaftStatus> status =
+    public final MemoryLog log = new MemoryLog();
+    public final Readiness readiness = new Readiness();
+    public volatile Optional<RaftStatus> status =
             Optional.of(new RaftStatus(RaftStatus.Role.FOLLOWER, Optional.of("n2"), 7, 41, 40, -1, ADDRESSES));
     /** What this node says of itself. */
-    volatile NodeReport report = SampleReport.of(NODE).build();
+    public volatile NodeReport report = SampleReport.of(NODE).build();
     /** What all say of themselves that answer. */
-    volatile ClusterView view = new ClusterView(SampleReport.MEMBERS, Map.of(), Map.of());
+    public volatile ClusterView view = new ClusterView(SampleReport.MEMBERS, Map.of(), Map.of());
     /** Whether the leader says that no pushes are stored. */
-    volatile boolean pushesRefused;
+    public volatile boolean pushesRefused;
 
     volatile Supplier<CompletableFuture<Boolean>> leadership = () -> CompletableFuture.completedFuture(true);
 
@@ -77,15 +78,15 @@ final class TestServer implements AutoCloseable {
     private final HttpServer server;
     private final WebConfigFile webConfig;
 
-    final NodeMetrics metrics;
+    public final NodeMetrics metrics;
 
-    final RefusalLog refusals = new RefusalLog();
+    public final RefusalLog refusals = new RefusalLog();
 
-    final MemoryBudget memory;
+    public final MemoryBudget memory;
 
-    final RequestBodies bodies;
+    public final RequestBodies bodies;
 
-    final ReadMemory readMemory = new ReadMemory(64 << 20);
+    public final ReadMemory readMemory = new ReadMemory(64 << 20);
 
     private TestServer(Setup setup) throws IOException {
         readiness.ready();
@@ -146,25 +147,25 @@ final class TestServer implements AutoCloseable {
     }
 
     /** Uses the real time for pushes, and lets this node answer surveys, as jobs and the trash need it. */
-    TestServer live() {
+    public TestServer live() {
         log.useClock(Instant::now);
         view = new ClusterView(SampleReport.MEMBERS, Map.of(report.self().id(), report), Map.of());
         return this;
     }
 
-    static HttpServer serve(
+    public static HttpServer serve(
             Router router, NodeConfig.Web web, WebConfigFile webConfig, Duration idleTimeout, int restingMax)
             throws IOException {
         return HttpServer.start(
                 router, new AuthHandler(webConfig::state, web, router), web, webConfig, idleTimeout, restingMax);
     }
 
-    int connections() {
+    public int connections() {
         return server.connections();
     }
 
     /** How a server differs from the default. */
-    static final class Setup {
+    public static final class Setup {
         private boolean checked = true;
         private boolean utf8Names;
         private boolean lifecycle;
@@ -188,32 +189,32 @@ final class TestServer implements AutoCloseable {
         private PauseWatch pauses = PauseWatch.ofThisProcess();
         private Duration held = CommandAppender.HELD;
 
-        Setup unchecked() {
+        public Setup unchecked() {
             checked = false;
             return this;
         }
 
-        Setup utf8Names() {
+        public Setup utf8Names() {
             utf8Names = true;
             return this;
         }
 
-        Setup lifecycle() {
+        public Setup lifecycle() {
             lifecycle = true;
             return this;
         }
 
-        Setup adminApi() {
+        public Setup adminApi() {
             adminApi = true;
             return this;
         }
 
-        Setup limits(NodeConfig.Limits most) {
+        public Setup limits(NodeConfig.Limits most) {
             limits = most;
             return this;
         }
 
-        Setup maxStaleness(Duration duration) {
+        public Setup maxStaleness(Duration duration) {
             maxStaleness = duration;
             return this;
         }
@@ -223,105 +224,105 @@ final class TestServer implements AutoCloseable {
             return this;
         }
 
-        Setup routePrefix(String prefix) {
+        public Setup routePrefix(String prefix) {
             routePrefix = prefix;
             return this;
         }
 
         /** Without a slash at the end; empty for none. */
-        Setup externalUrl(String url) {
+        public Setup externalUrl(String url) {
             externalUrl = url;
             return this;
         }
 
         /** The file with TLS, passwords and so on; followed as by a node. */
-        Setup webConfig(Path file) {
+        public Setup webConfig(Path file) {
             webConfig = Optional.of(file);
             return this;
         }
 
-        Setup restingMax(int connections) {
+        public Setup restingMax(int connections) {
             restingMax = connections;
             return this;
         }
 
-        Setup publicHealth() {
+        public Setup publicHealth() {
             publicHealth = true;
             return this;
         }
 
         /** As in a cluster, whose nodes tell their own metrics apart by this. */
-        Setup instance(String name) {
+        public Setup instance(String name) {
             instance = Optional.of(name);
             return this;
         }
 
-        Setup host(String address) {
+        public Setup host(String address) {
             host = address;
             return this;
         }
 
         /** How many bytes of memory all bodies may take together. */
-        Setup bodyMemory(long bytes) {
+        public Setup bodyMemory(long bytes) {
             bodyMemory = bytes;
             return this;
         }
 
         /** How slowly bodies may arrive. */
-        Setup pace(Duration time, long bytes) {
+        public Setup pace(Duration time, long bytes) {
             grace = time;
             bytesPerSecond = bytes;
             return this;
         }
 
         /** After how long a body may have to give way to others. */
-        Setup slowAfter(Duration time) {
+        public Setup slowAfter(Duration time) {
             slowAfter = time;
             return this;
         }
 
         /** The number of concurrent scrapes, and the time after which a slow one may be aborted. */
-        Setup scrapes(int atOnce, Duration patience) {
+        public Setup scrapes(int atOnce, Duration patience) {
             scrapes = new SendingSlots(atOnce, patience, "scrapes");
             return this;
         }
 
-        Setup idleTimeout(Duration timeout) {
+        public Setup idleTimeout(Duration timeout) {
             idleTimeout = timeout;
             return this;
         }
 
         /** What says whether this process has just stood still. */
-        Setup pauses(PauseWatch watch) {
+        public Setup pauses(PauseWatch watch) {
             pauses = watch;
             return this;
         }
 
         /** How long a request waits for the log before it matters whether its client has gone. */
-        Setup held(Duration time) {
+        public Setup held(Duration time) {
             held = time;
             return this;
         }
 
-        TestServer start() throws IOException {
+        public TestServer start() throws IOException {
             return new TestServer(this);
         }
     }
 
-    static Setup with() {
+    public static Setup with() {
         return new Setup();
     }
 
-    int port() {
+    public int port() {
         return server.addresses().get(0).port();
     }
 
-    RawConnection connect() throws IOException {
+    public RawConnection connect() throws IOException {
         return RawConnection.open(port());
     }
 
     /** Sends a request over a new connection. A body has a {@code Content-Length}. */
-    Reply ask(String method, String target, byte[] body, String... headers) throws IOException {
+    public Reply ask(String method, String target, byte[] body, String... headers) throws IOException {
         List<String> lines = new ArrayList<>(Arrays.asList(headers));
         if (body.length > 0 || method.equals("PUT") || method.equals("POST")) {
             lines.add("Content-Length: " + body.length);
@@ -332,7 +333,7 @@ final class TestServer implements AutoCloseable {
     }
 
     /** PUT from 127.0.0.N. */
-    Reply putFrom(int n, String target, String body) throws IOException {
+    public Reply putFrom(int n, String target, String body) throws IOException {
         byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
         try (RawConnection connection = RawConnection.openFrom(n, port())) {
             return ask(connection, "PUT", target, bytes, List.of("Content-Length: " + bytes.length));
@@ -346,28 +347,28 @@ final class TestServer implements AutoCloseable {
         return method.equals("HEAD") ? connection.receiveHead() : connection.receive();
     }
 
-    Reply ask(String method, String target, String body, String... headers) throws IOException {
+    public Reply ask(String method, String target, String body, String... headers) throws IOException {
         return ask(method, target, body.getBytes(StandardCharsets.UTF_8), headers);
     }
 
-    Reply get(String target, String... headers) throws IOException {
+    public Reply get(String target, String... headers) throws IOException {
         return ask("GET", target, "", headers);
     }
 
-    Reply put(String target, String body, String... headers) throws IOException {
+    public Reply put(String target, String body, String... headers) throws IOException {
         return ask("PUT", target, body, headers);
     }
 
-    Reply post(String target, String body, String... headers) throws IOException {
+    public Reply post(String target, String body, String... headers) throws IOException {
         return ask("POST", target, body, headers);
     }
 
-    Reply delete(String target, String... headers) throws IOException {
+    public Reply delete(String target, String... headers) throws IOException {
         return ask("DELETE", target, "", headers);
     }
 
     /** Stops the web server alone. */
-    void stop() {
+    public void stop() {
         server.close();
     }
 
@@ -378,7 +379,7 @@ final class TestServer implements AutoCloseable {
         log.close();
     }
 
-    TestServer rules(String yaml) {
+    public TestServer rules(String yaml) {
         log.append(TestRules.set(yaml)).join();
         return this;
     }

@@ -1,15 +1,15 @@
 package dev.quorumgate.http.auth;
 
-import dev.quorumgate.cluster.ClusterView;
-import dev.quorumgate.concurrent.Futures;
-import dev.quorumgate.groups.Groups;
-import dev.quorumgate.groups.GroupsReader;
-import dev.quorumgate.groups.Permissions;
-import dev.quorumgate.groups.ReadUnavailableException;
-import dev.quorumgate.groups.Right;
+import dev.quorumgate.cluster.log.GroupsReader;
+import dev.quorumgate.cluster.log.ReadUnavailableException;
+import dev.quorumgate.cluster.model.ClusterView;
+import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.http.server.Exchange;
 import dev.quorumgate.http.server.RequestException;
 import dev.quorumgate.http.server.Resource;
+import dev.quorumgate.state.rules.Permissions;
+import dev.quorumgate.state.rules.Right;
+import dev.quorumgate.state.view.Groups;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -1,15 +1,15 @@
 package dev.quorumgate.http.auth;
 
-import dev.quorumgate.concurrent.Futures;
+import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.common.tls.CertificateNames;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.http.server.Exchange;
 import dev.quorumgate.http.server.PlainErrors;
 import dev.quorumgate.http.server.RequestBodies;
 import dev.quorumgate.http.server.Route;
 import dev.quorumgate.http.server.Router;
-import dev.quorumgate.tls.CertificateNames;
-import dev.quorumgate.webconfig.WebConfig;
-import dev.quorumgate.webconfig.WebConfigFile;
+import dev.quorumgate.http.webconfig.WebConfig;
+import dev.quorumgate.http.webconfig.WebConfigFile;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package dev.quorumgate.http.auth;
 
-import dev.quorumgate.telemetry.NodeMetrics;
+import dev.quorumgate.gateway.telemetry.NodeMetrics;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;

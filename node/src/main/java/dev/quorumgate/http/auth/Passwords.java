@@ -2,8 +2,8 @@ package dev.quorumgate.http.auth;
 
 import at.favre.lib.crypto.bcrypt.BCrypt;
 import at.favre.lib.crypto.bcrypt.LongPasswordStrategies;
-import dev.quorumgate.concurrent.Futures;
-import dev.quorumgate.webconfig.Secret;
+import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.http.webconfig.Secret;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;

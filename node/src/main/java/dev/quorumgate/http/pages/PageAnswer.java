@@ -1,13 +1,13 @@
 package dev.quorumgate.http.pages;
 
-import dev.quorumgate.groups.Groups;
+import dev.quorumgate.gateway.scrape.Compression;
+import dev.quorumgate.http.pages.view.Frame;
+import dev.quorumgate.http.pages.view.PageData;
 import dev.quorumgate.http.scrape.AcceptEncoding;
 import dev.quorumgate.http.server.Answer;
 import dev.quorumgate.http.server.Exchange;
-import dev.quorumgate.model.Hash64;
-import dev.quorumgate.scrape.Compression;
-import dev.quorumgate.ui.Frame;
-import dev.quorumgate.ui.PageData;
+import dev.quorumgate.metrics.model.Hash64;
+import dev.quorumgate.state.view.Groups;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package dev.quorumgate.http.pages;
 
-import dev.quorumgate.digest.Sha256;
+import dev.quorumgate.common.text.Sha256;
 import dev.quorumgate.http.server.Answer;
 import dev.quorumgate.http.server.Exchange;
 import dev.quorumgate.http.server.RequestPath;

@@ -1,4 +1,4 @@
-/** The web pages. {@code ui} has their content. */
+/** Answers the requests for web pages. {@code view} has their content. */
 @NullMarked
 package dev.quorumgate.http.pages;
 

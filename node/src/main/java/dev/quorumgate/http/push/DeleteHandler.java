@@ -1,10 +1,10 @@
 package dev.quorumgate.http.push;
 
-import dev.quorumgate.exposition.NameRules;
 import dev.quorumgate.http.server.Exchange;
 import dev.quorumgate.http.server.RequestPath;
 import dev.quorumgate.http.server.Route;
-import dev.quorumgate.model.GroupingKey;
+import dev.quorumgate.metrics.format.NameRules;
+import dev.quorumgate.metrics.model.GroupingKey;
 import java.util.concurrent.CompletableFuture;
 
 /** DELETE of a group. The response follows when the group is deleted; the Pushgateway only queues the deletion. */

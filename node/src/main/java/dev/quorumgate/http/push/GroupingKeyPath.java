@@ -1,12 +1,12 @@
 package dev.quorumgate.http.push;
 
-import dev.quorumgate.exposition.GoQuote;
-import dev.quorumgate.exposition.NameRules;
+import dev.quorumgate.common.text.Utf8Length;
 import dev.quorumgate.http.server.RequestException;
 import dev.quorumgate.http.server.RequestPath;
-import dev.quorumgate.model.GroupingKey;
-import dev.quorumgate.model.Label;
-import dev.quorumgate.model.Utf8Length;
+import dev.quorumgate.metrics.format.GoQuote;
+import dev.quorumgate.metrics.format.NameRules;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Label;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;

@@ -1,9 +1,9 @@
 package dev.quorumgate.http.push;
 
-import dev.quorumgate.groups.Hint;
-import dev.quorumgate.groups.Outcome;
 import dev.quorumgate.http.server.Exchange;
-import dev.quorumgate.model.GroupingKey;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.command.Hint;
+import dev.quorumgate.state.command.Outcome;
 
 /**
  * Warns about probable mistakes in a header, which clients ignore: they rely on the status and the body.

@@ -1,6 +1,6 @@
 package dev.quorumgate.http.push;
 
-import dev.quorumgate.digest.Sha256;
+import dev.quorumgate.common.text.Sha256;
 import dev.quorumgate.http.server.Exchange;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

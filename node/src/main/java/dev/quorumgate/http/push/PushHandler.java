@@ -1,13 +1,13 @@
 package dev.quorumgate.http.push;
 
-import dev.quorumgate.concurrent.Futures;
-import dev.quorumgate.groups.Command;
-import dev.quorumgate.groups.Outcome;
+import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.http.server.Exchange;
 import dev.quorumgate.http.server.RequestException;
 import dev.quorumgate.http.server.RequestPath;
 import dev.quorumgate.http.server.Route;
-import dev.quorumgate.model.GroupingKey;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Outcome;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 

@@ -1,13 +1,13 @@
 package dev.quorumgate.http.push;
 
-import dev.quorumgate.cluster.RefusedPush;
-import dev.quorumgate.concurrent.Futures;
-import dev.quorumgate.groups.Outcome;
+import dev.quorumgate.cluster.model.RefusedPush;
+import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.gateway.telemetry.NodeMetrics;
+import dev.quorumgate.gateway.telemetry.RefusalLog;
 import dev.quorumgate.http.server.Exchange;
 import dev.quorumgate.http.server.RequestException;
-import dev.quorumgate.model.GroupingKey;
-import dev.quorumgate.telemetry.NodeMetrics;
-import dev.quorumgate.telemetry.RefusalLog;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.command.Outcome;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;

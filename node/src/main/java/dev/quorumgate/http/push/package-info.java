@@ -1,4 +1,4 @@
-/** Pushing and deleting a group. Start with {@link dev.quorumgate.http.push.PushHandler}. */
+/** Pushing and deleting a group. Start at {@link dev.quorumgate.http.push.PushHandler}. */
 @NullMarked
 package dev.quorumgate.http.push;
 

@@ -1,14 +1,14 @@
 package dev.quorumgate.http.query;
 
-import dev.quorumgate.api.JsonDocument;
-import dev.quorumgate.api.MetricsV1;
-import dev.quorumgate.api.StatusV1;
+import dev.quorumgate.gateway.telemetry.NodeInfo;
+import dev.quorumgate.http.json.JsonDocument;
+import dev.quorumgate.http.json.MetricsV1;
+import dev.quorumgate.http.json.StatusV1;
 import dev.quorumgate.http.server.Exchange;
 import dev.quorumgate.http.server.JsonAnswer;
 import dev.quorumgate.http.server.RequestPath;
 import dev.quorumgate.http.server.Resource;
 import dev.quorumgate.http.server.Route;
-import dev.quorumgate.telemetry.NodeInfo;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.time.ZoneId;

@@ -1,18 +1,18 @@
 package dev.quorumgate.http.query;
 
-import dev.quorumgate.api.InvalidParameterException;
-import dev.quorumgate.api.JobQuery;
-import dev.quorumgate.api.JobsV2;
-import dev.quorumgate.cluster.ClusterView;
-import dev.quorumgate.groups.Permissions;
-import dev.quorumgate.groups.Right;
+import dev.quorumgate.cluster.model.ClusterView;
+import dev.quorumgate.gateway.query.JobQuery;
 import dev.quorumgate.http.auth.AccessControl;
+import dev.quorumgate.http.json.JobsV2;
 import dev.quorumgate.http.server.Answer;
 import dev.quorumgate.http.server.Exchange;
 import dev.quorumgate.http.server.JsonAnswer;
 import dev.quorumgate.http.server.QueryParameters;
 import dev.quorumgate.http.server.RequestException;
 import dev.quorumgate.http.server.RequestPath;
+import dev.quorumgate.state.rules.Permissions;
+import dev.quorumgate.state.rules.Right;
+import dev.quorumgate.state.select.InvalidParameterException;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;

@@ -1,12 +1,9 @@
 package dev.quorumgate.http.query;
 
-import dev.quorumgate.audit.AuditLog;
-import dev.quorumgate.concurrent.Futures;
-import dev.quorumgate.groups.Groups;
-import dev.quorumgate.groups.GroupsReader;
-import dev.quorumgate.groups.Permissions;
-import dev.quorumgate.groups.ReadUnavailableException;
-import dev.quorumgate.groups.Right;
+import dev.quorumgate.cluster.log.GroupsReader;
+import dev.quorumgate.cluster.log.ReadUnavailableException;
+import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.gateway.audit.AuditLog;
 import dev.quorumgate.http.auth.AccessControl;
 import dev.quorumgate.http.server.Answer;
 import dev.quorumgate.http.server.Exchange;
@@ -14,6 +11,9 @@ import dev.quorumgate.http.server.JsonAnswer;
 import dev.quorumgate.http.server.ReadMemory;
 import dev.quorumgate.http.server.RequestException;
 import dev.quorumgate.http.server.SendingSlots;
+import dev.quorumgate.state.rules.Permissions;
+import dev.quorumgate.state.rules.Right;
+import dev.quorumgate.state.view.Groups;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.concurrent.CompletableFuture;

@@ -1,12 +1,7 @@
 package dev.quorumgate.http.query;
 
-import dev.quorumgate.api.InvalidParameterException;
-import dev.quorumgate.api.PushReport;
-import dev.quorumgate.groups.Command;
-import dev.quorumgate.groups.Outcome;
-import dev.quorumgate.groups.Permissions;
-import dev.quorumgate.groups.Right;
 import dev.quorumgate.http.auth.AccessControl;
+import dev.quorumgate.http.json.PushReport;
 import dev.quorumgate.http.push.CommandAppender;
 import dev.quorumgate.http.push.HintHeader;
 import dev.quorumgate.http.push.PushMonitor;
@@ -18,7 +13,12 @@ import dev.quorumgate.http.server.QueryParameters;
 import dev.quorumgate.http.server.RequestException;
 import dev.quorumgate.http.server.RequestPath;
 import dev.quorumgate.http.server.Route;
-import dev.quorumgate.model.GroupingKey;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.rules.Permissions;
+import dev.quorumgate.state.rules.Right;
+import dev.quorumgate.state.select.InvalidParameterException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 

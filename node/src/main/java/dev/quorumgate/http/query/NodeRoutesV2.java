@@ -1,16 +1,16 @@
 package dev.quorumgate.http.query;
 
-import dev.quorumgate.api.NodeV2;
-import dev.quorumgate.cluster.Configuration;
-import dev.quorumgate.cluster.RaftStatus;
-import dev.quorumgate.groups.GroupsReader;
+import dev.quorumgate.cluster.log.GroupsReader;
+import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.RaftStatus;
+import dev.quorumgate.gateway.telemetry.NodeInfo;
+import dev.quorumgate.gateway.telemetry.Readiness;
+import dev.quorumgate.http.json.NodeV2;
 import dev.quorumgate.http.server.Exchange;
 import dev.quorumgate.http.server.JsonAnswer;
 import dev.quorumgate.http.server.QueryParameters;
 import dev.quorumgate.http.server.RequestPath;
 import dev.quorumgate.http.server.Route;
-import dev.quorumgate.telemetry.NodeInfo;
-import dev.quorumgate.telemetry.Readiness;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;

@@ -1,15 +1,9 @@
 package dev.quorumgate.http.query;
 
-import dev.quorumgate.api.InvalidParameterException;
-import dev.quorumgate.api.Parameters;
-import dev.quorumgate.api.Search;
-import dev.quorumgate.api.TrashQuery;
-import dev.quorumgate.api.TrashV2;
-import dev.quorumgate.groups.Command;
-import dev.quorumgate.groups.Groups;
-import dev.quorumgate.groups.Outcome;
-import dev.quorumgate.groups.PushRules;
-import dev.quorumgate.groups.TooMuchToMatchException;
+import dev.quorumgate.gateway.query.Parameters;
+import dev.quorumgate.gateway.query.Search;
+import dev.quorumgate.gateway.query.TrashQuery;
+import dev.quorumgate.http.json.TrashV2;
 import dev.quorumgate.http.push.CommandAppender;
 import dev.quorumgate.http.server.Answer;
 import dev.quorumgate.http.server.Exchange;
@@ -17,6 +11,12 @@ import dev.quorumgate.http.server.JsonAnswer;
 import dev.quorumgate.http.server.QueryParameters;
 import dev.quorumgate.http.server.RequestException;
 import dev.quorumgate.http.server.RequestPath;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.command.PushRules;
+import dev.quorumgate.state.select.InvalidParameterException;
+import dev.quorumgate.state.select.TooMuchToMatchException;
+import dev.quorumgate.state.view.Groups;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 

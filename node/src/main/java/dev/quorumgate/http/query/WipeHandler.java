@@ -1,12 +1,12 @@
 package dev.quorumgate.http.query;
 
-import dev.quorumgate.groups.Command;
 import dev.quorumgate.http.auth.CsrfCheck;
 import dev.quorumgate.http.push.CommandAppender;
 import dev.quorumgate.http.server.Exchange;
 import dev.quorumgate.http.server.RequestPath;
 import dev.quorumgate.http.server.Resource;
 import dev.quorumgate.http.server.Route;
+import dev.quorumgate.state.command.Command;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 

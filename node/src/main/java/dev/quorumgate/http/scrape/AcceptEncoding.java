@@ -1,6 +1,6 @@
 package dev.quorumgate.http.scrape;
 
-import dev.quorumgate.scrape.Compression;
+import dev.quorumgate.gateway.scrape.Compression;
 import java.util.Locale;
 
 /**

@@ -1,6 +1,6 @@
 package dev.quorumgate.http.server;
 
-import dev.quorumgate.api.Problem;
+import dev.quorumgate.http.json.Problem;
 import java.io.IOException;
 import java.util.SortedMap;
 import org.eclipse.jetty.http.HttpStatus;

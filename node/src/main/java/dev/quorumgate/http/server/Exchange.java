@@ -1,7 +1,7 @@
 package dev.quorumgate.http.server;
 
-import dev.quorumgate.audit.Actor;
-import dev.quorumgate.concurrent.Futures;
+import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.gateway.audit.Actor;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.List;

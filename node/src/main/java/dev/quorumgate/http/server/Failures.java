@@ -1,6 +1,6 @@
 package dev.quorumgate.http.server;
 
-import dev.quorumgate.concurrent.Futures;
+import dev.quorumgate.common.concurrent.Futures;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketException;

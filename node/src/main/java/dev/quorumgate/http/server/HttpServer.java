@@ -2,7 +2,7 @@ package dev.quorumgate.http.server;
 
 import dev.quorumgate.config.ListenAddress;
 import dev.quorumgate.config.NodeConfig;
-import dev.quorumgate.webconfig.WebConfigFile;
+import dev.quorumgate.http.webconfig.WebConfigFile;
 import io.javalin.Javalin;
 import io.javalin.compression.CompressionStrategy;
 import io.javalin.http.Context;

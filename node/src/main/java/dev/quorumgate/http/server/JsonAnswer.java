@@ -1,6 +1,6 @@
 package dev.quorumgate.http.server;
 
-import dev.quorumgate.api.JsonDocument;
+import dev.quorumgate.http.json.JsonDocument;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;

@@ -1,6 +1,6 @@
 package dev.quorumgate.http.server;
 
-import dev.quorumgate.model.GroupingKey;
+import dev.quorumgate.metrics.model.GroupingKey;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.quorumgate.http.server;
 
-import dev.quorumgate.concurrent.Futures;
+import dev.quorumgate.common.concurrent.Futures;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;

@@ -1,7 +1,7 @@
 package dev.quorumgate.http.server;
 
-import dev.quorumgate.api.InvalidParameterException;
-import dev.quorumgate.api.Parameters;
+import dev.quorumgate.gateway.query.Parameters;
+import dev.quorumgate.state.select.InvalidParameterException;
 import java.util.List;
 import java.util.Map;
 

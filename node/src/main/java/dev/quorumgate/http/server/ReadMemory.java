@@ -1,8 +1,8 @@
 package dev.quorumgate.http.server;
 
-import dev.quorumgate.groups.Groups;
-import dev.quorumgate.groups.ReplacedBytes;
-import dev.quorumgate.scrape.ScrapeCache;
+import dev.quorumgate.gateway.scrape.ScrapeCache;
+import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.ReplacedBytes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;

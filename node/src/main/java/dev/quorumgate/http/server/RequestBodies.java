@@ -1,6 +1,6 @@
 package dev.quorumgate.http.server;
 
-import dev.quorumgate.exposition.ByteBuilder;
+import dev.quorumgate.metrics.format.ByteBuilder;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collections;

@@ -1,6 +1,6 @@
 package dev.quorumgate.http.server;
 
-import dev.quorumgate.api.InvalidParameterException;
+import dev.quorumgate.state.select.InvalidParameterException;
 import java.util.Collections;
 import java.util.Locale;
 import java.util.SortedMap;

@@ -1,6 +1,6 @@
 package dev.quorumgate.http.server;
 
-import dev.quorumgate.model.Utf8Length;
+import dev.quorumgate.common.text.Utf8Length;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.quorumgate.http.server;
 
-import dev.quorumgate.concurrent.Futures;
-import dev.quorumgate.telemetry.NodeMetrics;
+import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.gateway.telemetry.NodeMetrics;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package dev.quorumgate.http.server;
 
-import dev.quorumgate.tls.ClientTrust;
-import dev.quorumgate.webconfig.ClientAuth;
-import dev.quorumgate.webconfig.Curves;
-import dev.quorumgate.webconfig.TlsMaterial;
-import dev.quorumgate.webconfig.WebConfig;
-import dev.quorumgate.webconfig.WebConfigFile;
+import dev.quorumgate.common.tls.ClientTrust;
+import dev.quorumgate.http.webconfig.ClientAuth;
+import dev.quorumgate.http.webconfig.Curves;
+import dev.quorumgate.http.webconfig.TlsMaterial;
+import dev.quorumgate.http.webconfig.WebConfig;
+import dev.quorumgate.http.webconfig.WebConfigFile;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 /**
- * The web server: connections, routing, request bodies, responses and errors. Start with {@link dev.quorumgate.http.server.HttpServer}, then
- * {@link dev.quorumgate.http.server.Router}. Nothing here knows what the routes do.
+ * The web server: connections, request bodies, responses and errors. Nothing here knows what the routes do. Start at
+ * {@link dev.quorumgate.http.server.HttpServer}.
  */
 @NullMarked
 package dev.quorumgate.http.server;

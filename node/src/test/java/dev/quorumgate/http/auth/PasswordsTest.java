@@ -3,7 +3,7 @@ package dev.quorumgate.http.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorumgate.webconfig.Secret;
+import dev.quorumgate.http.webconfig.Secret;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;

@@ -1,0 +1,252 @@
+package dev.quorumgate.admin.cli;
+
+import dev.quorumgate.admin.cli.backup.BackupInspectVerb;
+import dev.quorumgate.admin.cli.backup.BackupRestoreVerb;
+import dev.quorumgate.admin.cli.backup.BackupSaveVerb;
+import dev.quorumgate.admin.cli.backup.BackupVerifyVerb;
+import dev.quorumgate.admin.cli.backup.RecoverApplyVerb;
+import dev.quorumgate.admin.cli.backup.RecoverPlanVerb;
+import dev.quorumgate.admin.cli.backup.SnapshotCreateVerb;
+import dev.quorumgate.admin.cli.base.CliException;
+import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.admin.cli.base.ServerErrors;
+import dev.quorumgate.admin.cli.base.VerbGroup;
+import dev.quorumgate.admin.cli.complete.CompletionVerb;
+import dev.quorumgate.admin.cli.doctor.DoctorVerb;
+import dev.quorumgate.admin.cli.group.GroupDeleteVerb;
+import dev.quorumgate.admin.cli.group.GroupGetVerb;
+import dev.quorumgate.admin.cli.group.GroupListVerb;
+import dev.quorumgate.admin.cli.group.GroupRestoreVerb;
+import dev.quorumgate.admin.cli.group.JobListVerb;
+import dev.quorumgate.admin.cli.group.JobRefusedVerb;
+import dev.quorumgate.admin.cli.group.PushVerb;
+import dev.quorumgate.admin.cli.group.TopVerb;
+import dev.quorumgate.admin.cli.group.WipeVerb;
+import dev.quorumgate.admin.cli.importing.ImportVerb;
+import dev.quorumgate.admin.cli.member.DrainVerb;
+import dev.quorumgate.admin.cli.member.LeaderShowVerb;
+import dev.quorumgate.admin.cli.member.LeaderStepDownVerb;
+import dev.quorumgate.admin.cli.member.LeaderTransferVerb;
+import dev.quorumgate.admin.cli.member.MemberAddVerb;
+import dev.quorumgate.admin.cli.member.MemberListVerb;
+import dev.quorumgate.admin.cli.member.MemberPromoteVerb;
+import dev.quorumgate.admin.cli.member.MemberRemoveVerb;
+import dev.quorumgate.admin.cli.member.MemberReplaceVerb;
+import dev.quorumgate.admin.cli.member.UndrainVerb;
+import dev.quorumgate.admin.cli.rules.RulesApplyVerb;
+import dev.quorumgate.admin.cli.rules.RulesDiffVerb;
+import dev.quorumgate.admin.cli.rules.RulesGetVerb;
+import dev.quorumgate.admin.cli.status.AlarmClearVerb;
+import dev.quorumgate.admin.cli.status.AlarmListVerb;
+import dev.quorumgate.admin.cli.status.HealthVerb;
+import dev.quorumgate.admin.cli.status.StatusVerb;
+import dev.quorumgate.admin.cli.status.VerifyVerb;
+import dev.quorumgate.admin.cli.status.VersionVerb;
+import dev.quorumgate.common.text.ControlCharacters;
+import dev.quorumgate.common.text.FileFailure;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import picocli.CommandLine;
+import picocli.CommandLine.Help.Ansi;
+
+/** The commands for operators: {@code quorumgate VERB}. */
+public final class Cli {
+    private static final String NAME = "quorumgate";
+
+    /** The commands in the order of the help text. */
+    private static final List<String> VERBS = List.of(
+            "status",
+            "health",
+            "member",
+            "leader",
+            "drain",
+            "undrain",
+            "snapshot",
+            "verify",
+            "alarm",
+            "job",
+            "group",
+            "rules",
+            "push",
+            "import",
+            "wipe",
+            "top",
+            "doctor",
+            "backup",
+            "recover",
+            "version",
+            "completion");
+
+    /** A strong reference, so that the level of the logger stays. */
+    private static final Logger GRPC = Logger.getLogger("io.grpc");
+
+    private Cli() {}
+
+    /** Runs a command and returns its exit code. */
+    public static int run(List<String> arguments, PrintWriter out, PrintWriter err) {
+        GRPC.setLevel(Level.OFF); // the failed call reports the same
+        CommandLine root = arguments.isEmpty() || !VERBS.contains(arguments.get(0))
+                ? tree().addSubcommand("serve", new Root()) // it is not for this command, but may have been meant
+                : treeOf(arguments.get(0));
+        try {
+            return root.setOut(out).setErr(err).execute(arguments.toArray(String[]::new));
+        } finally {
+            out.flush();
+            err.flush();
+        }
+    }
+
+    /** The usage. */
+    public static String usage() {
+        return tree().getUsageMessage(Ansi.OFF);
+    }
+
+    /** All commands. */
+    public static CommandLine tree() {
+        return treeOf(VERBS.toArray(String[]::new));
+    }
+
+    /** Building all commands takes longer than running most of them. */
+    private static CommandLine treeOf(String... verbs) {
+        CommandLine root = new CommandLine(new Root());
+        for (String verb : verbs) {
+            root.addSubcommand(verb, verb(verb));
+        }
+        return root.setCaseInsensitiveEnumValuesAllowed(true)
+                .setColorScheme(CommandLine.Help.defaultColorScheme(Ansi.OFF))
+                .setParameterExceptionHandler(Cli::mistaken)
+                .setExecutionExceptionHandler((failure, command, parsed) -> failed(failure, command));
+    }
+
+    private static CommandLine verb(String name) {
+        return switch (name) {
+            case "status" -> new CommandLine(new StatusVerb());
+            case "health" -> new CommandLine(new HealthVerb());
+            case "member" ->
+                VerbGroup.of(
+                        name,
+                        "Add, replace and remove members.",
+                        List.of(
+                                new MemberListVerb(),
+                                new MemberAddVerb(),
+                                new MemberPromoteVerb(),
+                                new MemberRemoveVerb(),
+                                new MemberReplaceVerb()));
+            case "leader" ->
+                VerbGroup.of(
+                        name,
+                        "Show or change the leader.",
+                        List.of(new LeaderShowVerb(), new LeaderTransferVerb(), new LeaderStepDownVerb()));
+            case "drain" -> new CommandLine(new DrainVerb());
+            case "undrain" -> new CommandLine(new UndrainVerb());
+            case "snapshot" -> VerbGroup.of(name, "Manage snapshots.", List.of(new SnapshotCreateVerb()));
+            case "verify" -> new CommandLine(new VerifyVerb());
+            case "alarm" ->
+                VerbGroup.of(name, "List and clear alarms.", List.of(new AlarmListVerb(), new AlarmClearVerb()));
+            case "job" ->
+                VerbGroup.of(
+                        name,
+                        "Show which jobs are overdue or failing, and why.",
+                        List.of(new JobListVerb(), new JobRefusedVerb()));
+            case "group" ->
+                VerbGroup.of(
+                        name,
+                        "List, show, delete and restore groups.",
+                        List.of(
+                                new GroupListVerb(),
+                                new GroupGetVerb(),
+                                new GroupDeleteVerb(),
+                                new GroupRestoreVerb()));
+            case "rules" ->
+                VerbGroup.of(
+                        name,
+                        "Manage expiry, limits, aggregation and access.",
+                        List.of(new RulesGetVerb(), new RulesDiffVerb(), new RulesApplyVerb()));
+            case "push" -> new CommandLine(new PushVerb());
+            case "wipe" -> new CommandLine(new WipeVerb());
+            case "top" -> new CommandLine(new TopVerb());
+            case "backup" ->
+                VerbGroup.of(
+                        name,
+                        "Save, check and restore backups.",
+                        List.of(
+                                new BackupSaveVerb(),
+                                new BackupInspectVerb(),
+                                new BackupVerifyVerb(),
+                                new BackupRestoreVerb()));
+            case "recover" ->
+                VerbGroup.of(
+                        name,
+                        "Start a new cluster after the loss of a majority.",
+                        List.of(new RecoverPlanVerb(), new RecoverApplyVerb()));
+            case "doctor" -> new CommandLine(new DoctorVerb());
+            case "import" -> new CommandLine(new ImportVerb());
+            case "version" -> new CommandLine(new VersionVerb());
+            case "completion" -> new CommandLine(new CompletionVerb());
+            default -> throw new IllegalArgumentException("no verb '" + name + "'");
+        };
+    }
+
+    private static int mistaken(CommandLine.ParameterException mistake, String[] arguments) {
+        CommandLine command = mistake.getCommandLine();
+        command.getErr().println(NAME + ": " + words(mistake));
+        CommandLine.UnmatchedArgumentException.printSuggestions(mistake, command.getErr());
+        command.getErr()
+                .println("'" + command.getCommandSpec().qualifiedName() + " --help' lists the "
+                        + (command.getSubcommands().isEmpty() ? "flags" : "commands"));
+        return ExitCode.USAGE.number();
+    }
+
+    private static String words(CommandLine.ParameterException mistake) {
+        if (mistake instanceof CommandLine.UnmatchedArgumentException unmatched) {
+            List<String> unknown = unmatched.getUnmatched();
+            boolean isFlag = unknown.get(0).startsWith("-");
+            boolean isVerb = mistake.getCommandLine().getSubcommands().size() > 0;
+            return (isFlag ? "unknown flag " : isVerb ? "unknown command " : "unexpected argument ") + "'"
+                    + unknown.get(0) + "'";
+        }
+        return String.valueOf(mistake.getMessage());
+    }
+
+    private static int failed(Exception failure, CommandLine command) {
+        CliException reported;
+        if (failure instanceof CliException known) {
+            reported = known;
+        } else if (failure instanceof StatusRuntimeException status) {
+            reported = ServerErrors.of(status);
+        } else if (failure instanceof CommandLine.ParameterException mistake) {
+            return mistaken(mistake, new String[0]);
+        } else if (failure instanceof IOException of) {
+            reported = new CliException(ExitCode.FAILED, FileFailure.words(of));
+        } else {
+            reported = new CliException(ExitCode.FAILED, "internal error: " + failure + " (please report this)");
+        }
+        command.getErr().println(ControlCharacters.escape(NAME + ": " + reported.getMessage()));
+        return reported.exitCode().number();
+    }
+
+    @CommandLine.Command(
+            name = NAME,
+            synopsisHeading = "usage: ",
+            customSynopsis = {
+                "quorumgate COMMAND [flags]  administer a cluster",
+                "       quorumgate [serve] [flags]  run a node"
+            },
+            commandListHeading = "%nCommands:%n",
+            footer =
+                    "%n'quorumgate COMMAND --help' shows the flags of a command, 'quorumgate serve --help' those of a node.",
+            usageHelpWidth = 120)
+    private static final class Root implements Runnable {
+        @CommandLine.Spec
+        private CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
+
+        @Override
+        public void run() {
+            throw new CommandLine.ParameterException(spec.commandLine(), "expected a command");
+        }
+    }
+}

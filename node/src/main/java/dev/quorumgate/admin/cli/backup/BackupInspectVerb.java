@@ -1,0 +1,25 @@
+package dev.quorumgate.admin.cli.backup;
+
+import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.admin.cli.base.Verb;
+import dev.quorumgate.cluster.recovery.BackupFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code backup inspect}: describes a backup file and checks that it is intact. */
+@Command(
+        name = "inspect",
+        description = "Show what a backup contains, and check that the file is undamaged. Needs no running node.")
+public final class BackupInspectVerb extends Verb {
+    @Parameters(paramLabel = "FILE", description = "The backup.")
+    private Path file = Path.of("");
+
+    @Override
+    protected ExitCode run() throws IOException {
+        BackupReport.requireFile(file);
+        show(BackupReport.of(file, BackupFile.inspect(file)));
+        return ExitCode.DONE;
+    }
+}

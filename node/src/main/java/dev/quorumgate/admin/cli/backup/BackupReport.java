@@ -1,0 +1,42 @@
+package dev.quorumgate.admin.cli.backup;
+
+import dev.quorumgate.admin.cli.base.CliException;
+import dev.quorumgate.admin.cli.output.Cell;
+import dev.quorumgate.admin.cli.output.Report;
+import dev.quorumgate.cluster.recovery.BackupFile;
+import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.storage.backup.BackupManifest;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+
+/** The common output of the commands for backup files. */
+final class BackupReport {
+    private BackupReport() {}
+
+    /** Adds the facts of a backup. */
+    static Report of(Path file, BackupFile.Facts facts) {
+        BackupManifest manifest = facts.manifest();
+        return new Report()
+                .fact("file", Cell.of(file.toString()))
+                .fact("index", Cell.of(manifest.position().index()))
+                .fact("term", Cell.of(manifest.position().term()))
+                .fact("groups", Cell.of(manifest.groups()))
+                .fact("series", Cell.of(Groups.pushedSeries(manifest.series(), manifest.groups())))
+                .fact("hash", Cell.hash(facts.hash()))
+                .fact("taken", Cell.time(manifest.taken(), Instant.now()))
+                .fact("cluster_id", Cell.of(manifest.clusterId()))
+                .fact("node", Cell.of(manifest.node()))
+                .fact("members", Cell.of(manifest.members(), String.join(", ", manifest.members())))
+                .fact("version", Cell.of(manifest.version()))
+                .fact("records", Cell.of(facts.records()))
+                .fact("bytes", "size", Cell.bytes(facts.bytes()))
+                .fact("sha256", Cell.of(facts.sha256()));
+    }
+
+    static void requireFile(Path file) {
+        if (!Files.isRegularFile(file)) {
+            throw CliException.noSuchFile(file);
+        }
+    }
+}

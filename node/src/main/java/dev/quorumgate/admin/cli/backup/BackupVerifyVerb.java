@@ -1,0 +1,28 @@
+package dev.quorumgate.admin.cli.backup;
+
+import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.admin.cli.base.Verb;
+import dev.quorumgate.admin.cli.output.Cell;
+import dev.quorumgate.cluster.recovery.BackupFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code backup verify}: checks whether a node can start from a file. */
+@Command(
+        name = "verify",
+        description =
+                "Check that a node could start with a backup, by reading it as a node does at its start. Needs no running"
+                        + " node.")
+public final class BackupVerifyVerb extends Verb {
+    @Parameters(paramLabel = "FILE", description = "The backup.")
+    private Path file = Path.of("");
+
+    @Override
+    protected ExitCode run() throws IOException {
+        BackupReport.requireFile(file);
+        show(BackupReport.of(file, BackupFile.verify(file)).fact("intact", Cell.of(true, "yes")));
+        return ExitCode.DONE;
+    }
+}

@@ -1,0 +1,69 @@
+package dev.quorumgate.admin.cli.backup;
+
+import dev.quorumgate.admin.cli.output.Cell;
+import dev.quorumgate.admin.cli.output.Report;
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.recovery.FolderSummary;
+import dev.quorumgate.cluster.recovery.Presence;
+import dev.quorumgate.cluster.recovery.RecoveryPlan;
+import java.util.List;
+
+/** Writes a recovery plan. */
+final class RecoveryReport {
+    private RecoveryReport() {}
+
+    static Report of(RecoveryPlan plan, Presence presence) {
+        FolderSummary best = plan.best();
+        Report report = new Report()
+                .fact("cluster_id", Cell.of(best.identity().clusterId()))
+                .fact("best", Cell.of(best.folder().toString()))
+                .fact("node", Cell.of(best.identity().node()))
+                .fact("index", Cell.of(plan.last().index()))
+                .fact("term", Cell.of(plan.last().term()))
+                .fact("groups", Cell.of(best.contents().groups()))
+                .fact("series", Cell.of(best.contents().pushedSeries()))
+                .fact("hash", Cell.hash(best.contents().hash()))
+                .fact("voters", names(plan.configuration().voters()))
+                .fact("majority", Cell.of(plan.majority()))
+                .fact("voters_here", names(plan.intact()))
+                .fact("voters_missing", names(plan.missing()))
+                .fact("voters_answering", names(presence.answering()))
+                .fact("lost", Cell.of(plan.loss()));
+        Report.Section folders = report.section("folders")
+                .column("folder")
+                .column("node")
+                .number("last_term")
+                .number("last_index")
+                .number("snapshot_index", "SNAPSHOT")
+                .number("groups")
+                .number("series")
+                .column("hash")
+                .column("damage");
+        for (FolderSummary survey : plan.surveys()) {
+            folders.row(
+                    Cell.of(survey.folder().toString()),
+                    Cell.of(survey.identity().node()),
+                    Cell.of(survey.last().term()),
+                    Cell.of(survey.last().index()),
+                    Cell.count(survey.snapshotIndex().orElse(-1)),
+                    Cell.of(survey.contents().groups()),
+                    Cell.of(survey.contents().pushedSeries()),
+                    Cell.hash(survey.contents().hash()),
+                    list(survey.damage(), "; "));
+        }
+        Report.Section voters =
+                report.section("answers").column("voter").column("address").column("answer");
+        for (Presence.Answer answer : presence.answers()) {
+            voters.row(Cell.of(answer.voter().name()), Cell.of(answer.voter().adminAddress()), Cell.of(answer.text()));
+        }
+        return report;
+    }
+
+    private static Cell names(List<Member> members) {
+        return list(members.stream().map(Member::name).toList(), ", ");
+    }
+
+    private static Cell list(List<String> all, String separator) {
+        return Cell.of(all, all.isEmpty() ? "-" : String.join(separator, all));
+    }
+}

@@ -1,0 +1,258 @@
+package dev.quorumgate.admin.cli.base;
+
+import dev.quorumgate.common.grpc.RpcChannels;
+import dev.quorumgate.common.grpc.RpcServer;
+import dev.quorumgate.common.tls.MutualTls;
+import dev.quorumgate.proto.admin.AdminServiceGrpc;
+import dev.quorumgate.proto.admin.AdminServiceGrpc.AdminServiceBlockingStub;
+import dev.quorumgate.proto.admin.StatusRequest;
+import io.grpc.CallOptions;
+import io.grpc.ConnectivityState;
+import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
+import io.grpc.health.v1.HealthGrpc;
+import io.grpc.netty.shaded.io.netty.util.internal.logging.InternalLoggerFactory;
+import io.grpc.netty.shaded.io.netty.util.internal.logging.JdkLoggerFactory;
+import io.grpc.stub.ClientCalls;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The nodes that a command may call, and its deadline. The command calls the first node that serves, or else the first one
+ * that accepts a connection, and no other: a call that may have had an effect is never repeated.
+ */
+public final class Endpoints implements AutoCloseable {
+    static {
+        // Netty would look for the logging library of the node, which starts more slowly than the call takes
+        InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
+        // and it would unpack a native library for a single connection
+        System.setProperty("io.grpc.netty.shaded.io.netty.transport.noNative", "true");
+    }
+
+    private static final long CONNECT_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long SERVING_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private static final int DEFAULT_PORT = 9192;
+
+    private List<String> addresses;
+    private final Optional<MutualTls> tls;
+    private final long deadlineNanos;
+    private final Duration attempt;
+    private @Nullable ManagedChannel channel;
+    private String answering = "";
+
+    /**
+     * @param patience the time for the whole command
+     * @param attempt the time for one attempt to connect; a command that may wait for hours must not wait that long for a frozen node
+     * @param tls empty for none
+     */
+    Endpoints(List<String> addresses, Duration patience, Duration attempt, Optional<MutualTls> tls) {
+        this.attempt = attempt;
+        this.tls = tls;
+        this.addresses = addresses.stream()
+                .map(each -> each.replaceFirst("^https?://", "").replaceFirst("/$", ""))
+                .map(each -> each.matches(".*:\\d+") ? each : each + ":" + DEFAULT_PORT)
+                .distinct()
+                .toList();
+        this.deadlineNanos = System.nanoTime() + patience.toNanos();
+    }
+
+    /**
+     * The admin service of the selected node, with the remaining time as deadline.
+     *
+     * @throws CliException if no node can be reached
+     */
+    public AdminServiceBlockingStub stub() {
+        return AdminServiceGrpc.newBlockingStub(channel()).withDeadlineAfter(nanosLeft(), TimeUnit.NANOSECONDS);
+    }
+
+    /** Like {@link #stub}, but with a deadline of at most {@code most}. */
+    public AdminServiceBlockingStub stub(Duration most) {
+        return AdminServiceGrpc.newBlockingStub(channel())
+                .withDeadlineAfter(upTo(most).toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /** Like {@link #stub}, but without a deadline, for callers that set one for each step. */
+    public AdminServiceBlockingStub stubWithoutDeadline() {
+        return AdminServiceGrpc.newBlockingStub(channel());
+    }
+
+    /** All endpoints, in the order in which they are tried. */
+    public List<String> addresses() {
+        return addresses;
+    }
+
+    /** Puts endpoints that are known to accept connections first. */
+    public void prefer(List<String> open) {
+        addresses = Stream.concat(open.stream(), addresses.stream()).distinct().toList();
+    }
+
+    /** The selected endpoint; empty before the first call. */
+    public String answering() {
+        return answering;
+    }
+
+    public Duration left() {
+        return Duration.ofNanos(nanosLeft());
+    }
+
+    /** The remaining time, but at most {@code most}. */
+    public Duration upTo(Duration most) {
+        return Duration.ofNanos(Math.min(most.toNanos(), nanosLeft()));
+    }
+
+    /** Selects an endpoint again, beginning with the first. For calls without effect, after a failed one. */
+    public void startOver() {
+        close();
+        channel = null;
+    }
+
+    @Override
+    public void close() {
+        if (channel != null) {
+            channel.shutdownNow();
+        }
+    }
+
+    private long nanosLeft() {
+        return Math.max(1, deadlineNanos - System.nanoTime());
+    }
+
+    private ManagedChannel channel() {
+        if (channel == null) {
+            channel = connect();
+        }
+        return channel;
+    }
+
+    /**
+     * The next endpoint is tried while the previous ones still connect, because on a busy machine all of them may take long.
+     */
+    private ManagedChannel connect() {
+        long begun = System.nanoTime();
+        // the same time is left for the answer of each
+        long end = begun + Math.min(attempt.toNanos(), nanosLeft() / (addresses.size() + 1) * addresses.size());
+        Map<String, ManagedChannel> candidates = new LinkedHashMap<>();
+        for (String address : addresses) {
+            candidates.put(address, RpcChannels.open(address, tls));
+            boolean isLast = candidates.size() == addresses.size();
+            answering = firstReady(candidates, isLast ? end : Math.min(end, System.nanoTime() + CONNECT_NANOS));
+            if (!answering.isEmpty()) {
+                ManagedChannel connected = servingOr(Objects.requireNonNull(candidates.remove(answering)), candidates);
+                candidates.values().forEach(ManagedChannel::shutdownNow);
+                return connected;
+            }
+        }
+        long patience = System.nanoTime() - begun;
+        List<CliException> failures = new ArrayList<>();
+        candidates.forEach((address, candidate) -> failures.add(whyNot(candidate, address, patience)));
+        candidates.values().forEach(ManagedChannel::shutdownNow);
+        throw worst(failures);
+    }
+
+    /**
+     * Another node, if the connected one does not serve and one that does can be reached soon. The first node may still wait
+     * to join, or be isolated, and then cannot do what the others can.
+     */
+    private ManagedChannel servingOr(ManagedChannel connected, Map<String, ManagedChannel> others) {
+        if (addresses.size() == 1 || serves(connected)) {
+            return connected;
+        }
+        addresses.stream()
+                .filter(address -> !address.equals(answering))
+                .forEach(address -> others.computeIfAbsent(address, each -> RpcChannels.open(each, tls)));
+        long end = System.nanoTime() + Math.min(SERVING_NANOS, nanosLeft() / 4);
+        for (String next = firstReady(others, end); !next.isEmpty(); next = firstReady(others, end)) {
+            ManagedChannel other = Objects.requireNonNull(others.remove(next));
+            if (serves(other)) {
+                connected.shutdownNow();
+                answering = next;
+                return other;
+            }
+            other.shutdownNow();
+        }
+        return connected;
+    }
+
+    private boolean serves(ManagedChannel candidate) {
+        try {
+            return HealthGrpc.newBlockingStub(candidate)
+                            .withDeadlineAfter(Math.min(SERVING_NANOS, nanosLeft()), TimeUnit.NANOSECONDS)
+                            .check(HealthCheckRequest.newBuilder()
+                                    .setService(RpcServer.READINESS)
+                                    .build())
+                            .getStatus()
+                    == ServingStatus.SERVING;
+        } catch (StatusRuntimeException e) {
+            return false; // the call itself will report the problem
+        }
+    }
+
+    /** The first endpoint with a connection; empty if the time is up or none can be reached. */
+    private static String firstReady(Map<String, ManagedChannel> candidates, long end) {
+        Semaphore changes = new Semaphore(0);
+        try {
+            do {
+                int failed = 0;
+                for (Map.Entry<String, ManagedChannel> each : candidates.entrySet()) {
+                    ConnectivityState state = each.getValue().getState(true);
+                    if (state == ConnectivityState.READY) {
+                        return each.getKey();
+                    }
+                    failed += state == ConnectivityState.TRANSIENT_FAILURE ? 1 : 0;
+                    each.getValue().notifyWhenStateChanged(state, changes::release);
+                }
+                if (failed == candidates.size()) {
+                    return "";
+                }
+            } while (changes.tryAcquire(end - System.nanoTime(), TimeUnit.NANOSECONDS));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return "";
+    }
+
+    /** A status call has no effect, and on a failed channel it returns the reason at once. */
+    private CliException whyNot(ManagedChannel candidate, String address, long patienceNanos) {
+        if (candidate.getState(false) != ConnectivityState.TRANSIENT_FAILURE) {
+            return new CliException(
+                    ExitCode.UNREACHABLE,
+                    address + ": no connection within " + TimeUnit.NANOSECONDS.toMillis(patienceNanos) + " ms");
+        }
+        try {
+            ClientCalls.blockingUnaryCall(
+                    candidate,
+                    AdminServiceGrpc.getStatusMethod(),
+                    CallOptions.DEFAULT.withDeadlineAfter(Math.min(CONNECT_NANOS, nanosLeft()), TimeUnit.NANOSECONDS),
+                    StatusRequest.getDefaultInstance());
+            return new CliException(ExitCode.UNREACHABLE, address + ": connecting took too long; try again");
+        } catch (StatusRuntimeException e) {
+            return ServerErrors.unreachable(address, e);
+        }
+    }
+
+    private static CliException worst(List<CliException> failures) {
+        ExitCode code = failures.stream().anyMatch(each -> each.exitCode() == ExitCode.AUTHENTICATION)
+                ? ExitCode.AUTHENTICATION
+                : ExitCode.UNREACHABLE;
+        StringBuilder text = new StringBuilder(
+                failures.size() == 1 ? "cannot reach the endpoint " : "cannot reach any endpoint:\n  ");
+        text.append(String.join(
+                "\n  ", failures.stream().map(CliException::getMessage).toList()));
+        if (code == ExitCode.UNREACHABLE) {
+            text.append("\nset --endpoints or QUORUMGATE_ENDPOINTS to the admin ports of nodes: HOST:9192,...");
+        }
+        return new CliException(code, text.toString());
+    }
+}

@@ -1,0 +1,74 @@
+package dev.quorumgate.admin.cli.base;
+
+import io.grpc.StatusRuntimeException;
+import java.time.Duration;
+import java.util.List;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** A command that calls a cluster. */
+public abstract class OnlineVerb extends Verb {
+    /** The additional time for a command that concerns many groups, which the cluster does in steps. */
+    protected static final Duration STEPS = Duration.ofMinutes(2);
+
+    @Option(
+            names = "--endpoints",
+            paramLabel = "HOST:PORT,...",
+            split = ",",
+            defaultValue = "${env:QUORUMGATE_ENDPOINTS:-127.0.0.1:9192}",
+            description =
+                    "Admin addresses of nodes, HOST:9192,... The first node that is ready answers, or else the first that can be reached."
+                            + " Default: QUORUMGATE_ENDPOINTS, or 127.0.0.1:9192.",
+            order = 90)
+    private List<String> endpoints = List.of();
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "TIME",
+            defaultValue = "${env:QUORUMGATE_TIMEOUT:-5s}",
+            converter = DurationConverter.class,
+            description =
+                    "Time limit of the command; if it waits for longer, of each attempt to connect. Default: QUORUMGATE_TIMEOUT, or 5s.",
+            order = 91)
+    private Duration timeout = Duration.ZERO;
+
+    @Mixin
+    private TlsFlags tls = new TlsFlags();
+
+    @Option(
+            names = {"-v", "--verbose"},
+            description = "Show which node answered, and how long it took.",
+            order = 96)
+    private boolean isVerbose;
+
+    protected abstract ExitCode run(Endpoints endpoints) throws Exception;
+
+    /** The timeout of the whole command. A command that waits for something adds its own time. */
+    protected Duration patience() {
+        return timeout;
+    }
+
+    protected final Duration timeout() {
+        return timeout;
+    }
+
+    /** Whether a call may have had its effect although it failed. */
+    protected static boolean isOutcomeUnknown(StatusRuntimeException failure) {
+        return ServerErrors.of(failure).exitCode() == ExitCode.UNKNOWN;
+    }
+
+    @Override
+    protected final ExitCode run() throws Exception {
+        long begun = System.nanoTime();
+        Watchdog watchdog = Watchdog.after(patience(), err());
+        try (Endpoints connected = new Endpoints(endpoints, patience(), timeout, tls.tls())) {
+            ExitCode code = run(connected);
+            if (isVerbose) {
+                say("answered by " + connected.answering() + " in " + (System.nanoTime() - begun) / 1_000_000 + " ms");
+            }
+            return code;
+        } finally {
+            watchdog.stop();
+        }
+    }
+}

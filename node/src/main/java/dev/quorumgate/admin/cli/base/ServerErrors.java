@@ -1,0 +1,139 @@
+package dev.quorumgate.admin.cli.base;
+
+import com.google.protobuf.Any;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import dev.quorumgate.common.tls.TlsRefusals;
+import dev.quorumgate.proto.admin.NoQuorum;
+import dev.quorumgate.proto.admin.QuorumSafety;
+import dev.quorumgate.proto.admin.Refusal;
+import dev.quorumgate.proto.admin.Silence;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.protobuf.StatusProto;
+import java.util.Optional;
+
+/** Turns failed calls into messages and exit codes. */
+public final class ServerErrors {
+    /** gRPC's text for a server that speaks HTTP/1. */
+    private static final String HTTP_1 = "First received frame was not SETTINGS";
+
+    private ServerErrors() {}
+
+    public static CliException of(StatusRuntimeException failure) {
+        Status status = failure.getStatus();
+        String text = Optional.ofNullable(status.getDescription()).orElse(status.getCode() + " without a reason");
+        Optional<Refusal> refusal = detail(failure, Refusal.class);
+        return switch (status.getCode()) {
+            case INVALID_ARGUMENT -> new CliException(ExitCode.USAGE, text);
+            case NOT_FOUND -> new CliException(ExitCode.NOT_FOUND, text);
+            case UNAUTHENTICATED, PERMISSION_DENIED -> new CliException(ExitCode.AUTHENTICATION, text);
+            case DEADLINE_EXCEEDED ->
+                new CliException(
+                        ExitCode.UNKNOWN,
+                        "no answer in time; it is unknown whether the command had an effect. Check that before you repeat "
+                                + "it with a longer --timeout");
+            case FAILED_PRECONDITION ->
+                refusal.map(each -> new CliException(ExitCode.REFUSED, words(text, each)))
+                        .orElseGet(() -> new CliException(ExitCode.FAILED, text));
+            case UNAVAILABLE -> unavailable(failure, text);
+            case UNIMPLEMENTED ->
+                new CliException(
+                        ExitCode.UNREACHABLE,
+                        "the endpoint does not support this call (" + text + "); it is the Raft port of a "
+                                + "node instead of its admin port (9192 by default), or the node has an older version");
+            default -> new CliException(ExitCode.FAILED, text);
+        };
+    }
+
+    /** A connection that could not be established. */
+    static CliException unreachable(String address, StatusRuntimeException failure) {
+        Optional<String> ofTls = TlsRefusals.reason(failure);
+        if (ofTls.isPresent()) {
+            return new CliException(ExitCode.AUTHENTICATION, address + ": " + ofTls.get());
+        }
+        Throwable root = root(failure);
+        String reason = root == failure
+                ? Optional.ofNullable(failure.getStatus().getDescription()).orElse("no reason given")
+                : Optional.ofNullable(root.getMessage()).orElse(root.toString());
+        return new CliException(
+                ExitCode.UNREACHABLE,
+                address + ": "
+                        + (reason.startsWith(HTTP_1)
+                                ? "this is an HTTP port, not an admin port (9192 by default)"
+                                : reason + advice(reason)));
+    }
+
+    /** For ports that speak another protocol. */
+    private static String advice(String reason) {
+        return reason.contains("Connection reset") || reason.contains("Connection closed")
+                ? "; if the node uses TLS, set --tls-ca-file, --tls-cert-file and --tls-key-file"
+                : "";
+    }
+
+    private static CliException unavailable(StatusRuntimeException failure, String text) {
+        if (detail(failure, NoQuorum.class).isPresent()) {
+            return new CliException(ExitCode.NO_QUORUM, text);
+        }
+        if (detail(failure, Silence.class).isPresent()) {
+            return new CliException(ExitCode.UNREACHABLE, text);
+        }
+        return TlsRefusals.reason(failure)
+                .map(reason -> new CliException(ExitCode.AUTHENTICATION, reason))
+                // there was a connection, and it may have carried the call
+                .orElseGet(() -> new CliException(
+                        ExitCode.UNKNOWN,
+                        "the connection was lost (" + text + "); it is unknown whether the "
+                                + "command had an effect"));
+    }
+
+    private static String words(String text, Refusal refusal) {
+        StringBuilder words = new StringBuilder("refused: ").append(text);
+        if (refusal.hasQuorum()) {
+            words.append("\n  now    ").append(words(refusal.getQuorum().getBefore()));
+            words.append("\n  after  ").append(words(refusal.getQuorum().getAfter()));
+            int tolerance = refusal.getQuorum().getAfter().getTolerance();
+            words.append(
+                    tolerance < 0
+                            ? ": the cluster could not store anything any more"
+                            : tolerance == 0 ? ": the next failure stops the cluster" : "");
+        }
+        if (!refusal.getInstead().isEmpty()) {
+            words.append("\ninstead: ").append(refusal.getInstead());
+        }
+        if (refusal.getMayBeForced()) {
+            words.append("\nto do it anyway: --force=")
+                    .append(refusal.getClusterId())
+                    .append("  (the cluster id)");
+        }
+        return words.toString();
+    }
+
+    static String words(QuorumSafety safety) {
+        return safety.getVoters() + (safety.getVoters() == 1 ? " voter, " : " voters, ") + safety.getSoundVoters()
+                + " healthy, tolerance " + safety.getTolerance();
+    }
+
+    private static <M extends Message> Optional<M> detail(StatusRuntimeException failure, Class<M> kind) {
+        com.google.rpc.Status status = StatusProto.fromThrowable(failure);
+        for (Any each : status == null ? java.util.List.<Any>of() : status.getDetailsList()) {
+            if (each.is(kind)) {
+                try {
+                    return Optional.of(each.unpack(kind));
+                } catch (InvalidProtocolBufferException e) {
+                    return Optional
+                            .empty(); // from a version that reports it differently; the text has the same information
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Throwable root(Throwable failure) {
+        Throwable root = failure;
+        while (root.getCause() != null) {
+            root = root.getCause();
+        }
+        return root;
+    }
+}

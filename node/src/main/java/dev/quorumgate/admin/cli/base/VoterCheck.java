@@ -1,0 +1,108 @@
+package dev.quorumgate.admin.cli.base;
+
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.recovery.Presence;
+import dev.quorumgate.cluster.recovery.RecoveryPlan;
+import dev.quorumgate.common.grpc.PortCheck;
+import dev.quorumgate.common.tls.MutualTls;
+import dev.quorumgate.proto.admin.Role;
+import dev.quorumgate.proto.admin.StatusReply;
+import dev.quorumgate.proto.admin.StatusRequest;
+import io.grpc.StatusRuntimeException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Asks all voters that are named in data folders, at the same time, whether they are running. */
+public final class VoterCheck {
+    private static final Duration CONNECT_MAX = Duration.ofSeconds(2);
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "TIME",
+            defaultValue = "${env:QUORUMGATE_TIMEOUT:-5s}",
+            converter = DurationConverter.class,
+            description = "Maximum time to wait for an answer from the members named in the folders."
+                    + " Default: QUORUMGATE_TIMEOUT, or 5s.",
+            order = 91)
+    private Duration timeout = Duration.ZERO;
+
+    @Mixin
+    private TlsFlags tls = new TlsFlags();
+
+    /** An answer, with the leader that it names. */
+    private record Reply(Presence.Answer answer, String leader) {
+        static Reply without(Member voter, Presence.Kind kind, String why) {
+            return new Reply(new Presence.Answer(voter, kind, why), "");
+        }
+    }
+
+    public Presence of(RecoveryPlan plan) {
+        Optional<MutualTls> identity = tls.tls();
+        String clusterId = plan.best().identity().clusterId();
+        List<CompletableFuture<Reply>> asked = plan.configuration().allVoters().stream()
+                .map(voter -> PortCheck.problem(voter.adminAddress(), upTo(CONNECT_MAX))
+                        .thenApplyAsync(
+                                problem -> problem.map(why -> Reply.without(voter, Presence.Kind.SILENT, why))
+                                        .orElseGet(() -> ask(voter, clusterId, identity)),
+                                VoterCheck::onThread))
+                .toList();
+        List<Reply> replies = asked.stream().map(CompletableFuture::join).toList();
+        return new Presence(
+                replies.stream().map(Reply::answer).toList(),
+                replies.stream()
+                        .map(Reply::leader)
+                        .filter(leader -> !leader.isEmpty())
+                        .findFirst()
+                        .orElse(""));
+    }
+
+    /** The common pool may have fewer threads than there are voters, and each thread blocks. */
+    private static void onThread(Runnable task) {
+        Thread thread = new Thread(task, "voter-check");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private Duration upTo(Duration most) {
+        return timeout.compareTo(most) < 0 ? timeout : most;
+    }
+
+    private Reply ask(Member voter, String clusterId, Optional<MutualTls> identity) {
+        String address = voter.adminAddress();
+        try (Endpoints endpoint = new Endpoints(List.of(address), timeout, timeout, identity)) {
+            StatusReply status = endpoint.stub().status(StatusRequest.getDefaultInstance());
+            if (!status.getClusterId().equals(clusterId)) {
+                return Reply.without(
+                        voter, Presence.Kind.SILENT, "the node at " + address + " does not belong to this cluster");
+            }
+            return isMember(voter, status)
+                    ? new Reply(new Presence.Answer(voter, Presence.Kind.ANSWERS, ""), status.getLeader())
+                    : new Reply(
+                            new Presence.Answer(
+                                    voter, Presence.Kind.SILENT, "the node at " + address + " has another data folder"),
+                            status.getLeader());
+        } catch (StatusRuntimeException e) {
+            return Reply.without(
+                    voter,
+                    Presence.Kind.LISTENS,
+                    String.valueOf(ServerErrors.of(e).getMessage()));
+        } catch (CliException e) {
+            // further lines explain how to name endpoints, but here these come from the folder
+            String why = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
+            return Reply.without(voter, Presence.Kind.LISTENS, why);
+        }
+    }
+
+    /** A node with an empty folder at the address of a voter has a different id. */
+    private static boolean isMember(Member voter, StatusReply status) {
+        return status.getMembersList().stream()
+                .map(StatusReply.Row::getReport)
+                .anyMatch(report ->
+                        report.getMember().getPeerId().equals(voter.id().toString())
+                                && report.getRole() != Role.WAITING);
+    }
+}

@@ -1,0 +1,39 @@
+package dev.quorumgate.admin.cli.base;
+
+import java.io.PrintWriter;
+import java.time.Duration;
+
+/** Ends the process if all other timeouts fail, so that a command never hangs. */
+final class Watchdog {
+    private static final Duration GRACE = Duration.ofSeconds(1);
+
+    private final Thread thread;
+
+    private Watchdog(Thread thread) {
+        this.thread = thread;
+    }
+
+    /** Watches until it is stopped. */
+    static Watchdog after(Duration patience, PrintWriter err) {
+        Thread thread = new Thread(
+                () -> {
+                    try {
+                        Thread.sleep(patience.plus(GRACE).toMillis());
+                        err.println("quorumgate: not finished after " + patience.toSeconds() + " s; it is "
+                                + "unknown whether the command had an effect");
+                        err.flush();
+                        Runtime.getRuntime().halt(ExitCode.UNKNOWN.number());
+                    } catch (InterruptedException e) {
+                        Thread.currentThread().interrupt(); // the expected end
+                    }
+                },
+                "watchdog");
+        thread.setDaemon(true);
+        thread.start();
+        return new Watchdog(thread);
+    }
+
+    void stop() {
+        thread.interrupt();
+    }
+}

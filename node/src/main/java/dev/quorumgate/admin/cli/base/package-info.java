@@ -1,0 +1,8 @@
+/**
+ * What all commands share: flags, connections, errors and exit codes. Start at
+ * {@link dev.quorumgate.admin.cli.base.Verb}.
+ */
+@NullMarked
+package dev.quorumgate.admin.cli.base;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,50 @@
+package dev.quorumgate.admin.cli.complete;
+
+import dev.quorumgate.admin.cli.Cli;
+import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.admin.cli.base.Verb;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code completion}: prints a completion script for a shell. */
+@Command(
+        name = "completion",
+        description = {
+            "Print a script for tab completion.",
+            "  bash: source <(quorumgate completion bash)",
+            "  zsh:  source <(quorumgate completion zsh)",
+            "  fish: quorumgate completion fish | source"
+        })
+public final class CompletionVerb extends Verb {
+    /** The supported shells. */
+    enum Shell {
+        BASH,
+        ZSH,
+        FISH
+    }
+
+    /** The names of the shells on the command line. */
+    static final class Shells extends ArrayList<String> {
+        private static final long serialVersionUID = 1;
+
+        Shells() {
+            super(List.of("bash", "zsh", "fish"));
+        }
+    }
+
+    @Parameters(paramLabel = "SHELL", completionCandidates = Shells.class, description = "bash, zsh or fish.")
+    private Shell shell = Shell.BASH;
+
+    @Override
+    protected ExitCode run() {
+        out().print(
+                        switch (shell) {
+                            case BASH, ZSH -> BashScript.of(Cli.tree());
+                            case FISH -> FishScript.of(Cli.tree());
+                        });
+        out().flush();
+        return ExitCode.DONE;
+    }
+}

@@ -1,0 +1,5 @@
+/** Completion scripts for shells. */
+@NullMarked
+package dev.quorumgate.admin.cli.complete;
+
+import org.jspecify.annotations.NullMarked;

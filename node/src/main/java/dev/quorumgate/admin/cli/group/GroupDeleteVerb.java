@@ -1,0 +1,84 @@
+package dev.quorumgate.admin.cli.group;
+
+import dev.quorumgate.admin.cli.base.CliException;
+import dev.quorumgate.admin.cli.base.Endpoints;
+import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.admin.cli.base.OnlineVerb;
+import dev.quorumgate.admin.cli.base.Texts;
+import dev.quorumgate.admin.cli.output.Cell;
+import dev.quorumgate.admin.cli.output.Report;
+import dev.quorumgate.proto.admin.DeleteGroupsReply;
+import dev.quorumgate.proto.admin.DeleteGroupsRequest;
+import java.time.Duration;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code group delete}. */
+@Command(
+        name = "delete",
+        description = {
+            "Delete the matching groups. If more than one group matches, --yes or --expect is needed. "
+                    + "Otherwise the groups are listed, and"
+                    + " the exit code is 6. 'group restore' undoes a deletion, unless that was made while"
+                    + " pushes were refused for lack of disk space or memory."
+        })
+public final class GroupDeleteVerb extends OnlineVerb {
+    @Option(
+            names = "--match",
+            paramLabel = "SELECTOR",
+            required = true,
+            description = "Label matchers, such as '{job=\"etl\",zone=~\"eu-.*\"}'.")
+    private String selector = "";
+
+    @Option(names = "--dry-run", description = "Show what would be deleted.")
+    private boolean isDryRun;
+
+    @Option(names = "--expect", paramLabel = "N", description = "Delete the groups only if exactly N match.")
+    private Optional<Long> expected = Optional.empty();
+
+    @Option(names = "--yes", description = "Delete the groups, however many match.")
+    private boolean isSure;
+
+    @Override
+    protected Duration patience() {
+        return isDryRun ? timeout() : timeout().plus(STEPS);
+    }
+
+    @Override
+    protected ExitCode run(Endpoints endpoints) {
+        DeleteGroupsRequest.Builder request = DeleteGroupsRequest.newBuilder().setSelector(selector);
+        if (!isDryRun && (isSure || expected.isPresent())) {
+            expected.ifPresent(request::setExpectedCount);
+            return deleted(endpoints, request);
+        }
+        DeleteGroupsReply matching =
+                endpoints.stub().deleteGroups(request.setDryRun(true).build());
+        if (matching.getGroups() == 0 && !isDryRun) {
+            throw new CliException(ExitCode.NOT_FOUND, "no group matches " + selector);
+        }
+        if (matching.getGroups() == 1 && !isDryRun) {
+            return deleted(endpoints, request.setDryRun(false).setExpectedCount(1));
+        }
+        Report report = new Report().fact("matching", Cell.of(matching.getGroups()));
+        Report.Section groups = GroupListVerb.section(report, "groups");
+        matching.getMatchingList().forEach(group -> GroupListVerb.add(groups, group));
+        show(report);
+        if (isDryRun) {
+            return ExitCode.DONE;
+        }
+        say("nothing was deleted: " + matching.getGroups() + " groups match; --expect=" + matching.getGroups()
+                + " deletes them, unless another one appears");
+        return ExitCode.REFUSED;
+    }
+
+    private ExitCode deleted(Endpoints endpoints, DeleteGroupsRequest.Builder request) {
+        DeleteGroupsReply reply = endpoints.stub().deleteGroups(request.build());
+        show(new Report().fact("deleted", Cell.of(reply.getGroups())));
+        Texts.notRestorable(reply.getNotRestorable()).ifPresent(this::say);
+        if (reply.getGroups() == 0) {
+            throw new CliException(ExitCode.NOT_FOUND, "no group matches " + selector);
+        }
+        return ExitCode.DONE;
+    }
+}

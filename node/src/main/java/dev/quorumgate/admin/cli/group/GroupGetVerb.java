@@ -1,0 +1,76 @@
+package dev.quorumgate.admin.cli.group;
+
+import com.google.protobuf.ByteString;
+import dev.quorumgate.admin.cli.base.Endpoints;
+import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.admin.cli.base.OnlineVerb;
+import dev.quorumgate.admin.cli.base.Texts;
+import dev.quorumgate.admin.cli.output.Cell;
+import dev.quorumgate.admin.cli.output.Format;
+import dev.quorumgate.admin.cli.output.Report;
+import dev.quorumgate.common.text.ControlCharacters;
+import dev.quorumgate.proto.admin.GetGroupReply;
+import dev.quorumgate.proto.admin.GetGroupRequest;
+import dev.quorumgate.proto.admin.GroupPart;
+import dev.quorumgate.proto.admin.GroupSummary;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.util.Iterator;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code group get}. */
+@Command(
+        name = "get",
+        description = "Show the metrics of one group. With -o json or yaml, also the times of its pushes.")
+public final class GroupGetVerb extends OnlineVerb {
+    @Mixin
+    private GroupLabels group = new GroupLabels();
+
+    @Override
+    protected ExitCode run(Endpoints endpoints) {
+        if (group.labels().isEmpty()) {
+            throw usage("which group? Use --job JOB, and -g NAME=VALUE for each further label");
+        }
+        GetGroupReply reply = read(
+                endpoints,
+                GetGroupRequest.newBuilder().addAllLabels(group.labels()).build());
+        if (format() == Format.TABLE) {
+            out().print(ControlCharacters.escape(reply.getExposition()));
+            out().flush();
+            return ExitCode.DONE;
+        }
+        GroupSummary summary = reply.getSummary();
+        show(new Report()
+                .fact("labels", Texts.group(summary.getLabelsList()))
+                .fact("push_time", Texts.time(summary.getPushNanos()))
+                .fact("failure_time", Texts.time(summary.getFailureNanos()))
+                .fact("failure_reason", Cell.of(summary.getFailureReason()))
+                .fact("failure_source", Cell.of(summary.getFailureSource()))
+                .fact("families", Cell.of(summary.getFamilies()))
+                .fact("series", Cell.of(summary.getSeries()))
+                .fact("bytes", Cell.bytes(summary.getBytes()))
+                .fact("exposition", Cell.of(reply.getExposition())));
+        return ExitCode.DONE;
+    }
+
+    private static GetGroupReply read(Endpoints endpoints, GetGroupRequest request) {
+        try {
+            Iterator<GroupPart> parts = endpoints.stub().streamGroup(request);
+            GroupSummary summary = parts.next().getSummary();
+            ByteString text = ByteString.EMPTY;
+            while (parts.hasNext()) {
+                text = text.concat(parts.next().getExposition());
+            }
+            return GetGroupReply.newBuilder()
+                    .setSummary(summary)
+                    .setExpositionBytes(text)
+                    .build();
+        } catch (StatusRuntimeException e) {
+            if (e.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
+                throw e;
+            }
+            return endpoints.stub().getGroup(request); // a node of an earlier version
+        }
+    }
+}

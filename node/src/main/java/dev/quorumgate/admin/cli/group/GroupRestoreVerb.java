@@ -1,0 +1,103 @@
+package dev.quorumgate.admin.cli.group;
+
+import dev.quorumgate.admin.cli.base.CliException;
+import dev.quorumgate.admin.cli.base.DurationConverter;
+import dev.quorumgate.admin.cli.base.Endpoints;
+import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.admin.cli.base.OnlineVerb;
+import dev.quorumgate.admin.cli.base.Texts;
+import dev.quorumgate.admin.cli.output.Cell;
+import dev.quorumgate.admin.cli.output.Report;
+import dev.quorumgate.proto.admin.ListDeletionsReply;
+import dev.quorumgate.proto.admin.RestoreGroupsReply;
+import dev.quorumgate.proto.admin.RestoreGroupsRequest;
+import dev.quorumgate.proto.admin.TrashFilter;
+import java.time.Duration;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code group restore}. */
+@Command(
+        name = "restore",
+        description = "Bring back groups that were deleted or wiped in the last 24 hours, with their old push times."
+                + " Groups that were pushed again stay as they are. If a group conflicts with others or exceeds a limit,"
+                + " it is skipped, and the exit code is 6.")
+public final class GroupRestoreVerb extends OnlineVerb {
+    @Option(
+            names = "--deletion",
+            paramLabel = "ID",
+            description = "Only the groups of this deletion. --dry-run shows the ids.")
+    private Optional<Long> deletion = Optional.empty();
+
+    @Option(
+            names = "--match",
+            paramLabel = "SELECTOR",
+            description = "Only groups that match, such as '{job=\"etl\"}'.")
+    private String selector = "";
+
+    @Option(
+            names = "--since",
+            paramLabel = "DURATION",
+            converter = DurationConverter.class,
+            description = "Only groups that were deleted within this time, such as 10m.")
+    private Duration since = Duration.ZERO;
+
+    @Option(names = "--all", description = "All deleted groups.")
+    private boolean isAll;
+
+    @Option(names = "--dry-run", description = "List the deletions, and restore nothing.")
+    private boolean isDryRun;
+
+    @Override
+    protected Duration patience() {
+        return isDryRun ? timeout() : timeout().plus(STEPS);
+    }
+
+    @Override
+    protected ExitCode run(Endpoints endpoints) {
+        TrashFilter.Builder filter = TrashFilter.newBuilder().setSearch(selector);
+        deletion.ifPresent(filter::setDeletion);
+        if (!since.isZero()) {
+            filter.setMaxAgeSeconds(Math.max(1, since.toSeconds()));
+        }
+        if (isDryRun) {
+            show(report(endpoints.stub().listDeletions(filter.build())));
+            return ExitCode.DONE;
+        }
+        RestoreGroupsReply reply = endpoints
+                .stub()
+                .restoreGroups(RestoreGroupsRequest.newBuilder()
+                        .setFilter(filter)
+                        .setAll(isAll)
+                        .build());
+        if (reply.getRestored() + reply.getSkipped() + reply.getPushedAgain() == 0) {
+            throw new CliException(
+                    ExitCode.NOT_FOUND,
+                    "no such group can be restored; 'group restore --dry-run' lists those that can");
+        }
+        show(new Report()
+                .fact("restored", Cell.of(reply.getRestored()))
+                .fact("pushed_again", Cell.of(reply.getPushedAgain()))
+                .fact("skipped", Cell.of(reply.getSkipped()))
+                .fact("reason", Cell.of(reply.getReason())));
+        return reply.getSkipped() == 0 ? ExitCode.DONE : ExitCode.REFUSED;
+    }
+
+    private static Report report(ListDeletionsReply reply) {
+        Report report = new Report().fact("restorable", Cell.of(reply.getGroups()));
+        Report.Section deletions = report.section("deletions")
+                .number("id", "DELETION")
+                .column("time")
+                .number("groups")
+                .column("first_group");
+        for (ListDeletionsReply.Deletion each : reply.getDeletionsList()) {
+            deletions.row(
+                    Cell.of(each.getId()),
+                    Texts.time(each.getTimeNanos()),
+                    Cell.of(each.getGroups()),
+                    Texts.group(each.getFirstGroupList()));
+        }
+        return report;
+    }
+}

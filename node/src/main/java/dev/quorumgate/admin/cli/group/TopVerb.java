@@ -1,0 +1,64 @@
+package dev.quorumgate.admin.cli.group;
+
+import dev.quorumgate.admin.cli.base.Endpoints;
+import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.admin.cli.base.OnlineVerb;
+import dev.quorumgate.admin.cli.output.Cell;
+import dev.quorumgate.admin.cli.output.Report;
+import dev.quorumgate.proto.admin.TopReply;
+import dev.quorumgate.proto.admin.TopRequest;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code top}. */
+@Command(
+        name = "top",
+        description = {
+            "Show the largest groups and jobs, and the jobs with the most refused pushes.",
+            "Refused pushes are counted since the start of each node."
+        })
+public final class TopVerb extends OnlineVerb {
+    @Option(
+            names = "--limit",
+            paramLabel = "N",
+            defaultValue = "10",
+            description = "Number of rows. Default: ${DEFAULT-VALUE}.")
+    private int limit;
+
+    @Override
+    protected ExitCode run(Endpoints endpoints) {
+        if (limit < 1) {
+            throw usage("--limit: expected a number of at least 1, got " + limit);
+        }
+        TopReply reply =
+                endpoints.stub().top(TopRequest.newBuilder().setLimit(limit).build());
+        Report report = new Report().fact("answered_by", Cell.of(reply.getAnsweredBy()));
+        Report.Section groups = GroupListVerb.section(report, "groups");
+        reply.getGroupsBySeriesList().forEach(group -> GroupListVerb.add(groups, group));
+        Report.Section jobs = report.section("jobs")
+                .column("job")
+                .number("groups")
+                .number("series")
+                .number("bytes");
+        for (TopReply.Job job : reply.getJobsBySeriesList()) {
+            jobs.row(
+                    Cell.of(job.getJob()),
+                    Cell.of(job.getGroups()),
+                    Cell.of(job.getSeries()),
+                    Cell.bytes(job.getBytes()));
+        }
+        Report.Section refused = report.section("refused_jobs")
+                .column("job", "REFUSED JOB")
+                .number("refused")
+                .column("last_reason");
+        for (TopReply.RefusedJob job : reply.getJobsByRefusalsList()) {
+            refused.row(Cell.of(job.getJob()), Cell.of(job.getRefused()), Cell.of(job.getLastReason()));
+        }
+        show(report);
+        if (reply.getSilentCount() > 0) {
+            say("refusals counted by " + String.join(", ", reply.getSilentList())
+                    + " are missing, because there was no answer");
+        }
+        return ExitCode.DONE;
+    }
+}

@@ -1,0 +1,44 @@
+package dev.quorumgate.admin.cli.group;
+
+import dev.quorumgate.admin.cli.base.Endpoints;
+import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.admin.cli.base.OnlineVerb;
+import dev.quorumgate.admin.cli.base.Texts;
+import dev.quorumgate.admin.cli.output.Cell;
+import dev.quorumgate.admin.cli.output.Report;
+import dev.quorumgate.proto.admin.WipeReply;
+import dev.quorumgate.proto.admin.WipeRequest;
+import java.time.Duration;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code wipe}. */
+@Command(name = "wipe", description = "Delete all groups. Needs the id of the cluster, which 'status' shows.")
+public final class WipeVerb extends OnlineVerb {
+    @Option(names = "--cluster-id", paramLabel = "ID", defaultValue = "", description = "The id of the cluster.")
+    private String clusterId = "";
+
+    @Option(names = "--dry-run", description = "Show what would be deleted.")
+    private boolean isDryRun;
+
+    @Override
+    protected Duration patience() {
+        return isDryRun ? timeout() : timeout().plus(STEPS);
+    }
+
+    @Override
+    protected ExitCode run(Endpoints endpoints) {
+        WipeReply reply = endpoints
+                .stub()
+                .wipe(WipeRequest.newBuilder()
+                        .setClusterId(clusterId)
+                        .setDryRun(isDryRun)
+                        .build());
+        show(new Report()
+                .fact("dry_run", Cell.yesOrNo(isDryRun))
+                .fact("groups", Cell.of(reply.getGroups()))
+                .fact("series", Cell.of(reply.getSeries())));
+        Texts.notRestorable(reply.getNotRestorable()).ifPresent(this::say);
+        return ExitCode.DONE;
+    }
+}

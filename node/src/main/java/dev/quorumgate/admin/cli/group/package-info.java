@@ -1,0 +1,5 @@
+/** The commands that push, list, delete and restore groups, and that list jobs. */
+@NullMarked
+package dev.quorumgate.admin.cli.group;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,186 @@
+package dev.quorumgate.admin.cli.importing;
+
+import dev.quorumgate.admin.cli.importing.ImportWarnings.Loss;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Label;
+import dev.quorumgate.proto.client.Metric;
+import dev.quorumgate.proto.client.MetricFamily;
+import dev.quorumgate.proto.client.MetricType;
+import dev.quorumgate.state.command.TimeFamilies;
+import dev.quorumgate.state.select.GroupSelector;
+import dev.quorumgate.state.select.Selection;
+import dev.quorumgate.state.select.TooMuchToMatchException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.DoubleStream;
+
+/**
+ * Builds groups from the query API. The API shows the state of one moment, so no group is half old and half new. The scrape
+ * is from another moment, and only completes series whose state is the same in both. Used by one thread.
+ */
+final class GroupReader {
+    private static final String LABELS = "labels";
+    private static final double NANOS_PER_SECOND = 1e9;
+
+    private final ScrapeIndex scrape;
+    private final Selection selection;
+    private final ImportWarnings losses;
+    private final boolean isScraped;
+
+    /** @param isScraped whether there was a scrape */
+    GroupReader(ScrapeIndex scrape, GroupSelector selector, boolean isScraped, ImportWarnings losses) {
+        this.scrape = scrape;
+        this.selection = new Selection(selector, Long.MAX_VALUE); // no other thread waits for it
+        this.isScraped = isScraped;
+        this.losses = losses;
+    }
+
+    /** The group from an element of the API's data; empty if it is not selected or cannot be imported. */
+    Optional<SourceGroup> read(Object element) throws SourceException {
+        if (!(element instanceof Map<?, ?> told)) {
+            throw new SourceException("its query API has a group that is not a JSON object");
+        }
+        try {
+            Map<?, ?> labels = JsonTrees.map(told, LABELS);
+            return isFamily(labels) ? withoutLabels(told) : read(GroupingKey.of(ApiMetric.labels(labels)), told);
+        } catch (IllegalArgumentException e) {
+            throw new SourceException("its query API has an invalid group: " + e.getMessage());
+        }
+    }
+
+    private boolean isChosen(GroupingKey key) {
+        try {
+            return selection.chooses(key);
+        } catch (TooMuchToMatchException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Its series are accounted for, but the group that they belong to is unknown. */
+    private Optional<SourceGroup> withoutLabels(Map<?, ?> told) throws SourceException {
+        losses.add(Loss.HIDDEN_LABELS, "families " + told.keySet());
+        for (Map.Entry<?, ?> each : told.entrySet()) {
+            if (each.getValue() instanceof Map<?, ?> family && isFamily(family)) {
+                for (ApiMetric metric : metrics(family)) {
+                    scrape.see(String.valueOf(each.getKey()), metric.labels());
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<SourceGroup> read(GroupingKey key, Map<?, ?> told) throws SourceException {
+        String group = Label.format(key.labels());
+        boolean isChosen = isChosen(key);
+        List<MetricFamily> families = new ArrayList<>();
+        for (Map.Entry<?, ?> each : told.entrySet()) {
+            String name = String.valueOf(each.getKey());
+            if (each.getValue() instanceof Map<?, ?> family && isFamily(family) && !TimeFamilies.reserves(name)) {
+                ImportWarnings counted = isChosen ? losses : new ImportWarnings();
+                family(name, family, group, counted).ifPresent(families::add);
+            }
+        }
+        if (!isChosen) {
+            return Optional.empty();
+        }
+        long pushedAtNanos = nanos(told, TimeFamilies.PUSH_TIME.name());
+        if (families.isEmpty() && pushedAtNanos == 0) {
+            losses.add(Loss.NEVER_PUSHED, group);
+            return Optional.empty();
+        }
+        return Optional.of(
+                new SourceGroup(key.labels(), families, pushedAtNanos, nanos(told, TimeFamilies.FAILURE_TIME.name())));
+    }
+
+    private Optional<MetricFamily> family(String name, Map<?, ?> told, String group, ImportWarnings counted)
+            throws SourceException {
+        MetricFamily.Builder family = MetricFamily.newBuilder().setName(name).setType(type(told));
+        if (told.get("help") instanceof String help) {
+            family.setHelp(help);
+        }
+        scrape.unit(name).ifPresent(family::setUnit);
+        String place = name + " of " + group;
+        List<ApiMetric> metrics = metrics(told);
+        for (ApiMetric metric : metrics) {
+            if (!scrape.see(name, metric.labels()) && isScraped) {
+                counted.add(Loss.ONLY_TOLD, place);
+            }
+            Optional<Metric> whole = metric(name, metric, place, counted);
+            whole.ifPresentOrElse(family::addMetric, () -> counted.add(Loss.HISTOGRAMS, place));
+        }
+        if (metrics.isEmpty()) {
+            counted.add(Loss.EMPTY_FAMILIES, place);
+        }
+        return family.getMetricCount() == 0 ? Optional.empty() : Optional.of(family.build());
+    }
+
+    private Optional<Metric> metric(String family, ApiMetric told, String place, ImportWarnings counted)
+            throws SourceException {
+        Optional<Metric> scraped = scrape.fuller(family, told.labels());
+        if (scraped.isEmpty() || !told.isSameStateAs(scraped.get())) {
+            return told.metric();
+        }
+        if (scraped.get().hasTimestampMs()) {
+            counted.add(Loss.TIMESTAMPS, place);
+        }
+        return Optional.of(scraped.get().toBuilder().clearTimestampMs().build());
+    }
+
+    private static List<ApiMetric> metrics(Map<?, ?> family) throws SourceException {
+        List<ApiMetric> metrics = new ArrayList<>();
+        MetricType type = type(family);
+        for (Object each : family.get("metrics") instanceof List<?> list ? list : List.of()) {
+            if (!(each instanceof Map<?, ?> metric)) {
+                throw new SourceException("its query API has a metric that is not a JSON object");
+            }
+            metrics.add(ApiMetric.of(type, metric));
+        }
+        return metrics;
+    }
+
+    private static MetricType type(Map<?, ?> family) throws SourceException {
+        String type = JsonTrees.string(family, "type");
+        try {
+            return MetricType.valueOf(type);
+        } catch (IllegalArgumentException e) {
+            throw new SourceException("its query API has the unknown metric type \"" + type + "\"");
+        }
+    }
+
+    /** Grouping labels have texts as values, and families have objects. */
+    private static boolean isFamily(Map<?, ?> told) {
+        return told.containsKey("time_stamp")
+                && told.containsKey("type")
+                && told.containsKey("metrics")
+                && (told.get("metrics") instanceof List || "null".equals(told.get("metrics")));
+    }
+
+    /** One of the gateway's own times, converted from seconds; 0 if it is missing. */
+    private static long nanos(Map<?, ?> told, String family) throws SourceException {
+        if (told.get(family) instanceof Map<?, ?> gauge
+                && gauge.get("metrics") instanceof List<?> metrics
+                && !metrics.isEmpty()
+                && metrics.get(0) instanceof Map<?, ?> metric) {
+            String seconds = JsonTrees.string(metric, "value");
+            try {
+                return nanos(Double.parseDouble(seconds));
+            } catch (NumberFormatException e) {
+                throw new SourceException("its query API has a " + family + " that is not a time: " + seconds);
+            }
+        }
+        return 0;
+    }
+
+    /**
+     * Nanoseconds that convert back to exactly the same seconds. Both are rounded, and not every number of nanoseconds does.
+     */
+    private static long nanos(double seconds) {
+        double nanos = seconds * NANOS_PER_SECOND;
+        return (long) DoubleStream.of(nanos, Math.nextUp(nanos), Math.nextDown(nanos))
+                .filter(each -> each / NANOS_PER_SECOND == seconds)
+                .findFirst()
+                .orElse(nanos);
+    }
+}

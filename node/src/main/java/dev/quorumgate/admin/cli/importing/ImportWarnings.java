@@ -1,0 +1,63 @@
+package dev.quorumgate.admin.cli.importing;
+
+import dev.quorumgate.admin.cli.output.Cell;
+import dev.quorumgate.admin.cli.output.Report;
+import java.util.EnumMap;
+import java.util.Map;
+
+/** What could not be imported: how often, why, and an example. Used by one thread. */
+public final class ImportWarnings {
+    private final Map<Loss, Met> met = new EnumMap<>(Loss.class);
+
+    /** The kinds of data that can be lost. */
+    public enum Loss {
+        NEVER_PUSHED("groups without any successful push", "they contain only the time of the failure"),
+        HIDDEN_LABELS(
+                "groups with a family named 'labels'",
+                "it hides their grouping labels in the query API; push them again"),
+        EMPTY_FAMILIES("families without metrics", "Quorumgate does not store them"),
+        TIMESTAMPS("timestamps of samples", "Quorumgate stores no timestamps of samples"),
+        HISTOGRAMS(
+                "native and gauge histograms",
+                "the query API omits a part of them, and the scrape had another state " + "or none; repeat the import"),
+        SCRAPE("exemplars, units, times of creation, native histograms", "only the scrape has them, and it failed"),
+        ONLY_SCRAPED("series found only in the scrape", "they were deleted or changed during the import; repeat it"),
+        ONLY_TOLD(
+                "series found only in the query API",
+                "they were imported; the scrape omits them, or they were pushed during the import");
+
+        private final String what;
+        private final String why;
+
+        Loss(String what, String why) {
+            this.what = what;
+            this.why = why;
+        }
+    }
+
+    private record Met(long count, String first) {}
+
+    void add(Loss loss, String where) {
+        add(loss, 1, where);
+    }
+
+    void add(Loss loss, long count, String where) {
+        met.merge(loss, new Met(count, where), (old, more) -> new Met(old.count + more.count, old.first));
+    }
+
+    long count(Loss loss) {
+        Met found = met.get(loss);
+        return found == null ? 0 : found.count;
+    }
+
+    /** Appends a table of the warnings. */
+    public void appendTo(Report report) {
+        Report.Section section = report.section("left_behind")
+                .column("what", "LEFT BEHIND")
+                .number("count")
+                .column("why")
+                .column("first", "FIRST MET");
+        met.forEach((loss, found) ->
+                section.row(Cell.of(loss.what), Cell.of(found.count), Cell.of(loss.why), Cell.of(found.first)));
+    }
+}

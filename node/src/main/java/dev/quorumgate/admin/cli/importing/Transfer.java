@@ -1,0 +1,164 @@
+package dev.quorumgate.admin.cli.importing;
+
+import dev.quorumgate.metrics.model.Label;
+import dev.quorumgate.proto.admin.PushReply;
+import dev.quorumgate.proto.admin.PushRequest;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Function;
+
+/** Pushes groups, several at the same time. Used by one thread. */
+public final class Transfer implements AutoCloseable {
+    private static final int AT_A_TIME = 8;
+    private static final int STATUS_OK = 200;
+
+    /** Errors that concern a single group. All others would fail the remaining groups as well. */
+    private static final Set<Status.Code> OF_ONE_GROUP =
+            Set.of(Status.Code.INVALID_ARGUMENT, Status.Code.FAILED_PRECONDITION);
+
+    /**
+     * gRPC's text for a message that exceeds the node's limit. The same status code also means that a node is overloaded.
+     */
+    private static final String TOO_LARGE = "exceeds maximum size";
+
+    private static final int TRIES = 5;
+    private static final long PAUSE_MILLIS = 1000;
+
+    private final Function<PushRequest, PushReply> cluster;
+    private final boolean isDryRun;
+    private final ExecutorService threads = Executors.newFixedThreadPool(AT_A_TIME, task -> {
+        Thread thread = new Thread(task, "import");
+        thread.setDaemon(true);
+        return thread;
+    });
+    private final Deque<Future<Pushed>> underWay = new ArrayDeque<>();
+    private final List<Pushed> pushed = new ArrayList<>();
+
+    /**
+     * The result for a group.
+     *
+     * @param labels its grouping labels
+     * @param isNewerHere whether it was pushed to the cluster since, and was therefore not changed
+     * @param refusal why it was refused; empty if it was not
+     */
+    public record Pushed(
+            List<dev.quorumgate.proto.admin.Label> labels,
+            int families,
+            int series,
+            boolean isNewerHere,
+            String refusal) {
+        public Pushed {
+            labels = List.copyOf(labels);
+        }
+
+        public boolean isRefused() {
+            return !refusal.isEmpty();
+        }
+
+        public boolean isStored() {
+            return !isRefused() && !isNewerHere;
+        }
+    }
+
+    /**
+     * A transfer to a cluster.
+     *
+     * @param cluster pushes a group; called by several threads
+     * @param isDryRun whether the cluster only checks the groups
+     */
+    public Transfer(Function<PushRequest, PushReply> cluster, boolean isDryRun) {
+        this.cluster = cluster;
+        this.isDryRun = isDryRun;
+    }
+
+    /**
+     * Pushes a group, and waits while too many are in progress.
+     *
+     * @throws StatusRuntimeException of an earlier group, if it makes no sense to continue
+     */
+    public void push(SourceGroup group) {
+        while (underWay.size() >= AT_A_TIME) {
+            settleOne();
+        }
+        underWay.add(threads.submit((Callable<Pushed>) () -> send(group)));
+    }
+
+    /** Waits for all groups; throws like {@link #push}. */
+    public void finish() {
+        while (!underWay.isEmpty()) {
+            settleOne();
+        }
+    }
+
+    /** The results so far, in the order of the groups. */
+    public List<Pushed> pushed() {
+        return pushed;
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+    }
+
+    private void settleOne() {
+        try {
+            pushed.add(underWay.remove().get());
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof StatusRuntimeException status) {
+                throw status;
+            }
+            throw new IllegalStateException(e.getCause());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private Pushed send(SourceGroup group) throws InterruptedException {
+        PushRequest.Builder request = PushRequest.newBuilder()
+                .setContentType(SourceGroup.CONTENT_TYPE)
+                .setBody(group.body())
+                // The group as the old gateway has it, without families that an earlier import or another client has
+                // left in the cluster.
+                .setReplaceGroup(true)
+                .setPushedAtNanos(group.pushedAtNanos())
+                .setFailedAtNanos(group.failedAtNanos())
+                .setDryRun(isDryRun);
+        for (Label label : group.labels()) {
+            request.addLabelsBuilder().setName(label.name()).setValue(label.value());
+        }
+        PushReply reply = reply(request.build());
+        String refusal = reply.getStatus() == STATUS_OK ? "" : reply.getText().isEmpty() ? "refused" : reply.getText();
+        return new Pushed(
+                request.getLabelsList(), group.families().size(), group.series(), reply.getPushedSince(), refusal);
+    }
+
+    /** The response of the cluster. An error that concerns this group alone is returned as a refusal. */
+    private PushReply reply(PushRequest request) throws InterruptedException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return cluster.apply(request);
+            } catch (StatusRuntimeException e) {
+                Status.Code code = e.getStatus().getCode();
+                String told = String.valueOf(e.getStatus().getDescription());
+                if (OF_ONE_GROUP.contains(code) || told.contains(TOO_LARGE)) {
+                    return PushReply.newBuilder().setText(told).build();
+                }
+                if (code != Status.Code.RESOURCE_EXHAUSTED || attempt == TRIES) {
+                    throw e;
+                }
+            }
+            Thread.sleep(PAUSE_MILLIS); // it is overloaded or has no space
+        }
+    }
+}

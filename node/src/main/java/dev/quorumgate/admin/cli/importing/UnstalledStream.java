@@ -1,0 +1,54 @@
+package dev.quorumgate.admin.cli.importing;
+
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * A response that may take long as a whole but must not stall. It only supports reads of several bytes. Used by one thread.
+ */
+final class UnstalledStream extends FilterInputStream {
+    private final Duration patience;
+    private final ExecutorService reader = Executors.newSingleThreadExecutor(task -> {
+        Thread thread = new Thread(task, "source");
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    UnstalledStream(InputStream in, Duration patience) {
+        super(in);
+        this.patience = patience;
+    }
+
+    @Override
+    public int read() throws IOException {
+        byte[] one = new byte[1];
+        return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+    }
+
+    @Override
+    public int read(byte[] bytes, int offset, int length) throws IOException {
+        try {
+            return reader.submit(() -> in.read(bytes, offset, length)).get(patience.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException e) {
+            throw new IOException("nothing arrived for " + patience.toMillis() + " ms; use a longer --timeout", e);
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof IOException failure ? failure : new IOException(e.getCause());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException(e);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        reader.shutdownNow();
+        super.close();
+    }
+}

@@ -1,0 +1,149 @@
+package dev.quorumgate.admin.cli.member;
+
+import dev.quorumgate.admin.cli.base.CliException;
+import dev.quorumgate.admin.cli.base.DurationConverter;
+import dev.quorumgate.admin.cli.base.Endpoints;
+import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.admin.cli.base.OnlineVerb;
+import dev.quorumgate.admin.cli.output.Cell;
+import dev.quorumgate.admin.cli.output.Report;
+import dev.quorumgate.proto.admin.SetDrainedReply;
+import dev.quorumgate.proto.admin.SetDrainedReply.Stop;
+import dev.quorumgate.proto.admin.SetDrainedRequest;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code drain}. */
+@Command(
+        name = "drain",
+        description = {
+            "Move clients and leadership away from a node before it is stopped. Lasts until its next start.",
+            "With --wait, also wait until the other members are a majority without it. The node keeps serving "
+                    + "and voting"
+                    + " meanwhile. The command does not wait if all others are drained, too, or if there is "
+                    + "no majority anyway.",
+            "Exit code 6: do not stop the node."
+        })
+public final class DrainVerb extends OnlineVerb {
+    private static final long PAUSE_MILLIS = 1000;
+
+    /** An election, or the restart of another member, takes less time. */
+    private static final Duration BRIEF = Duration.ofSeconds(30);
+
+    private static final Set<Status.Code> AGAIN =
+            Set.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED, Status.Code.ABORTED);
+
+    @Parameters(paramLabel = "NAME", description = "The node.")
+    private String name = "";
+
+    @Option(
+            names = "--force",
+            paramLabel = "ID",
+            defaultValue = "",
+            description = "Drain the node even if no other member is ready. Takes the id of the cluster.")
+    private String force = "";
+
+    @Option(
+            names = "--wait",
+            paramLabel = "TIME",
+            converter = DurationConverter.class,
+            description = "Maximum time to wait until the node may be stopped.")
+    private Optional<Duration> wait = Optional.empty();
+
+    private String printed = "";
+
+    @Override
+    protected Duration patience() {
+        return timeout().plus(wait.orElse(Duration.ZERO));
+    }
+
+    @Override
+    protected ExitCode run(Endpoints endpoints) throws InterruptedException {
+        show(report(name, true, wait.isPresent() ? untilItMayBeStopped(endpoints) : drain(endpoints)));
+        return ExitCode.DONE;
+    }
+
+    private SetDrainedReply untilItMayBeStopped(Endpoints endpoints) throws InterruptedException {
+        long end = System.nanoTime() + wait.orElse(Duration.ZERO).toNanos();
+        long lastNeeded = System.nanoTime();
+        Optional<RuntimeException> unanswered = Optional.empty();
+        do {
+            boolean isNeeded = System.nanoTime() - lastNeeded < BRIEF.toNanos();
+            try {
+                SetDrainedReply reply = drain(endpoints);
+                unanswered = Optional.empty();
+                if (reply.getStop() == Stop.STOP_UNSPECIFIED) {
+                    throw new CliException(
+                            ExitCode.FAILED,
+                            name
+                                    + " is drained, but its version does not say whether it may be stopped; "
+                                    + "see: quorumgate status");
+                }
+                if (reply.getStop() == Stop.COSTS_MAJORITY) {
+                    lastNeeded = System.nanoTime();
+                    print(reply);
+                } else if (reply.getStop() != Stop.COSTS_NOTHING || !isNeeded) {
+                    return reply;
+                }
+            } catch (CliException | StatusRuntimeException e) {
+                if (!isNeeded || isFinal(e)) {
+                    throw e;
+                }
+                unanswered = Optional.of(e);
+                endpoints.startOver();
+            }
+            TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+        } while (System.nanoTime() - end < 0);
+        if (unanswered.isPresent()) {
+            throw unanswered.get();
+        }
+        throw new CliException(
+                ExitCode.REFUSED,
+                "do not stop " + name + ": the others are no majority without it\nIt stays drained. "
+                        + "To undo that: quorumgate undrain " + name);
+    }
+
+    private SetDrainedReply drain(Endpoints endpoints) {
+        return endpoints
+                .stub(timeout())
+                .setDrained(SetDrainedRequest.newBuilder()
+                        .setName(name)
+                        .setDrained(true)
+                        .setForceClusterId(force)
+                        .setBeforeStop(wait.isPresent())
+                        .build());
+    }
+
+    private void print(SetDrainedReply reply) {
+        String away = String.join(", ", reply.getAwayList());
+        String text = "waiting: without " + name + " the others are no majority"
+                + (away.isEmpty() ? "" : "; not ready: " + away);
+        if (!text.equals(printed)) {
+            say(text);
+            printed = text;
+        }
+    }
+
+    private static boolean isFinal(RuntimeException failure) {
+        if (failure instanceof CliException known) {
+            return known.exitCode() != ExitCode.UNREACHABLE;
+        }
+        return failure instanceof StatusRuntimeException refused
+                && !AGAIN.contains(refused.getStatus().getCode());
+    }
+
+    static Report report(String name, boolean isDrained, SetDrainedReply reply) {
+        return new Report()
+                .fact("name", Cell.of(name))
+                .fact("drained", Cell.yesOrNo(isDrained))
+                .fact("was_drained", Cell.yesOrNo(reply.getWasDrained()))
+                .fact("leader", Cell.of(reply.getLeader()));
+    }
+}

@@ -1,0 +1,23 @@
+package dev.quorumgate.admin.cli.member;
+
+import dev.quorumgate.cluster.model.Members;
+import dev.quorumgate.config.MemberListParser;
+import dev.quorumgate.proto.admin.MemberAddress;
+import java.util.Optional;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+/** Parses a new node, such as {@code n4=host4:9191:9192}. The default admin port is the Raft port plus one. */
+final class MemberAddressConverter implements ITypeConverter<MemberAddress> {
+    static final String LABEL = "NAME=HOST:RAFTPORT[:ADMINPORT]";
+
+    @Override
+    public MemberAddress convert(String text) {
+        Optional<Members> members = MemberListParser.parse(text, problem -> {});
+        if (members.isEmpty() || members.get().all().size() != 1) {
+            throw new TypeConversionException("expected " + LABEL + ", got '" + text + "'");
+        }
+        // The id depends on the data folder of the node, which only the leader knows.
+        return members.get().all().get(0).toMessage().toBuilder().clearPeerId().build();
+    }
+}

@@ -1,0 +1,5 @@
+/** The commands that change members, transfer leadership and drain nodes. */
+@NullMarked
+package dev.quorumgate.admin.cli.member;
+
+import org.jspecify.annotations.NullMarked;

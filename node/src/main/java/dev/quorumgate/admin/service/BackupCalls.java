@@ -1,0 +1,56 @@
+package dev.quorumgate.admin.service;
+
+import dev.quorumgate.admin.service.base.Operators;
+import dev.quorumgate.admin.service.base.PartStream;
+import dev.quorumgate.cluster.model.BackupSource;
+import dev.quorumgate.cluster.model.NodeException;
+import dev.quorumgate.common.grpc.FlowControlledStream;
+import dev.quorumgate.gateway.audit.AuditLog;
+import dev.quorumgate.proto.admin.BackupPart;
+import io.grpc.Status;
+import java.io.IOException;
+import java.util.concurrent.Semaphore;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Sends backups of this node, one at a time: each reads all of the store. */
+final class BackupCalls {
+    private static final Logger logger = LoggerFactory.getLogger(BackupCalls.class);
+
+    private static final AuditLog.Action BACKUP = new AuditLog.Action("backup", "all groups");
+
+    private final BackupSource source;
+    private final Semaphore turn = new Semaphore(1);
+
+    BackupCalls(BackupSource source) {
+        this.source = source;
+    }
+
+    void save(boolean allowStale, FlowControlledStream<BackupPart> out) throws NodeException, InterruptedException {
+        if (!turn.tryAcquire()) {
+            throw Status.RESOURCE_EXHAUSTED
+                    .withDescription(
+                            "this node gives a backup already; ask again when that is done, or ask another node")
+                    .asRuntimeException();
+        }
+        try {
+            PartStream<BackupPart> parts = new PartStream<>(
+                    out, bytes -> BackupPart.newBuilder().setBytes(bytes).build());
+            long groups = source.writeTo(parts, allowStale);
+            parts.flush();
+            AuditLog.write(Operators.current(), BACKUP, AuditLog.DONE, groups);
+        } catch (FlowControlledStream.NobodyListensException e) {
+            AuditLog.write(Operators.current(), BACKUP, AuditLog.UNKNOWN, 0);
+            throw e;
+        } catch (IOException e) {
+            AuditLog.write(Operators.current(), BACKUP, AuditLog.UNKNOWN, 0);
+            logger.warn("a backup was aborted: {}", e.getMessage());
+            throw Status.UNAVAILABLE
+                    .withDescription(e.getMessage())
+                    .withCause(e)
+                    .asRuntimeException();
+        } finally {
+            turn.release();
+        }
+    }
+}

@@ -1,0 +1,100 @@
+package dev.quorumgate.admin.service;
+
+import dev.quorumgate.admin.service.base.CallDeadline;
+import dev.quorumgate.admin.service.base.Forwarding;
+import dev.quorumgate.cluster.model.ClusterAdmin;
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.NodeReport;
+import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.common.grpc.PortCheck;
+import dev.quorumgate.proto.admin.AdminServiceGrpc;
+import dev.quorumgate.proto.admin.DiagnoseReply;
+import dev.quorumgate.proto.admin.DiagnoseRequest;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** Reports the machine of a node, and which members it can reach. */
+final class DiagnoseCalls {
+    /** Timeout for one port or one report. */
+    private static final Duration REACH = Duration.ofMillis(1500);
+
+    private final ClusterAdmin admin;
+    private final Forwarding forwarding;
+    private final Supplier<HostDiagnostics> surroundings;
+
+    DiagnoseCalls(ClusterAdmin admin, Forwarding forwarding, Supplier<HostDiagnostics> surroundings) {
+        this.admin = admin;
+        this.forwarding = forwarding;
+        this.surroundings = surroundings;
+    }
+
+    /** Runs on the named member, or on this node if there is no name. */
+    DiagnoseReply diagnose(DiagnoseRequest request, CallDeadline deadline) throws Exception {
+        return request.getName().isEmpty()
+                ? here(deadline)
+                : forwarding.by(request.getName(), AdminServiceGrpc.getDiagnoseMethod(), request, deadline, this::here);
+    }
+
+    private DiagnoseReply here(CallDeadline deadline) {
+        Duration time = deadline.upTo(REACH);
+        List<CompletableFuture<DiagnoseReply.Reach>> reached = new ArrayList<>();
+        for (Member member : admin.configuration().all()) {
+            if (!member.id().equals(admin.self().id())) {
+                reached.add(PortCheck.problem(member.raftAddress(), time)
+                        .thenApply(problem -> reach(member, member.raftAddress())
+                                .setProblem(problem.orElse(""))
+                                .build()));
+                reached.add(adminPort(member, time));
+            }
+        }
+        HostDiagnostics around = surroundings.get();
+        DiagnoseReply.Builder reply = DiagnoseReply.newBuilder()
+                .setReport(admin.report().message())
+                .setFileLimit(around.fileLimit())
+                .setFilesOpen(around.filesOpen())
+                .setJavaVersion(around.javaVersion())
+                .setStoragePath(around.storage().toString())
+                .setStorageKind(around.storageKind());
+        for (HostDiagnostics.Certificate each : around.certificates()) {
+            reply.addCertificatesBuilder()
+                    .setUse(each.use())
+                    .setFile(each.file())
+                    .setSubject(each.subject())
+                    .setNotAfterSeconds(each.end().getEpochSecond());
+        }
+        reached.forEach(each -> reply.addReach(each.join()));
+        return reply.build();
+    }
+
+    private CompletableFuture<DiagnoseReply.Reach> adminPort(Member member, Duration time) {
+        long begun = System.nanoTime();
+        Instant asked = Instant.now();
+        return admin.reportOf(member, 0, time).handle((report, failure) -> {
+            DiagnoseReply.Reach.Builder reach = reach(member, member.adminAddress());
+            return report == null
+                    ? reach.setProblem(String.valueOf(Futures.cause(failure).getMessage()))
+                            .build()
+                    : reach.setClockOffsetMillis(
+                                    offsetMillis(report, asked, Duration.ofNanos(System.nanoTime() - begun)))
+                            .build();
+        });
+    }
+
+    /** The minimum difference between the clock of another node and this one. The other node may have answered at any time since the request. */
+    static long offsetMillis(NodeReport report, Instant asked, Duration answeredAfter) {
+        Instant clock = report.clock();
+        if (clock.isBefore(asked)) {
+            return Duration.between(asked, clock).toMillis();
+        }
+        Instant answered = asked.plus(answeredAfter);
+        return clock.isAfter(answered) ? Duration.between(answered, clock).toMillis() : 0;
+    }
+
+    private static DiagnoseReply.Reach.Builder reach(Member member, String address) {
+        return DiagnoseReply.Reach.newBuilder().setMember(member.name()).setAddress(address);
+    }
+}

@@ -1,0 +1,207 @@
+package dev.quorumgate.admin.service;
+
+import com.google.protobuf.ByteString;
+import dev.quorumgate.admin.service.base.CallDeadline;
+import dev.quorumgate.admin.service.base.Errors;
+import dev.quorumgate.admin.service.base.Operators;
+import dev.quorumgate.admin.service.base.PartStream;
+import dev.quorumgate.cluster.model.ClusterAdmin;
+import dev.quorumgate.cluster.model.RefusedException;
+import dev.quorumgate.common.grpc.FlowControlledStream;
+import dev.quorumgate.gateway.query.GroupPage;
+import dev.quorumgate.gateway.query.GroupQuery;
+import dev.quorumgate.gateway.query.GroupSize;
+import dev.quorumgate.gateway.scrape.GroupText;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.proto.admin.DeleteGroupsReply;
+import dev.quorumgate.proto.admin.DeleteGroupsRequest;
+import dev.quorumgate.proto.admin.GetGroupReply;
+import dev.quorumgate.proto.admin.GetGroupRequest;
+import dev.quorumgate.proto.admin.GroupPart;
+import dev.quorumgate.proto.admin.GroupSummary;
+import dev.quorumgate.proto.admin.ListGroupsRequest;
+import dev.quorumgate.proto.admin.WipeReply;
+import dev.quorumgate.proto.admin.WipeRequest;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Hint;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.select.GroupSelector;
+import dev.quorumgate.state.select.InvalidParameterException;
+import dev.quorumgate.state.select.Selection;
+import dev.quorumgate.state.select.SelectorParser;
+import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.Groups;
+import io.grpc.Status;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** Reads and deletes groups. Like over HTTP, every node can do that. */
+final class GroupCalls {
+
+    private static final int LIMIT = 100;
+    private static final int LIMIT_MAX = 100_000;
+    private static final int NAMED_MAX = 20;
+
+    /** The number of groups of a list that are sorted at a time. */
+    private static final int SORTED_MAX = 5000;
+
+    /** The longest text in one message, which is copied several times on its way. */
+    private static final long TEXT_BYTES_MAX = Runtime.getRuntime().maxMemory() / 64;
+
+    private final ClusterAdmin admin;
+    private final GroupAccess groups;
+
+    GroupCalls(ClusterAdmin admin, GroupAccess groups) {
+        this.admin = admin;
+        this.groups = groups;
+    }
+
+    void list(ListGroupsRequest request, CallDeadline deadline, FlowControlledStream<GroupSummary> out)
+            throws Exception {
+        int limit = request.getLimit() == 0 ? LIMIT : Math.min(request.getLimit(), LIMIT_MAX);
+        int left = Math.max(1, limit);
+        GroupQuery query =
+                GroupQuery.of(selector(request.getSelector()), request.getSort(), Math.min(left, SORTED_MAX));
+        List<Group> matching = query.groups(view(deadline));
+        for (left = Math.min(left, matching.size()); left > 0; left -= query.limit()) {
+            GroupPage page = GroupPage.of(matching, query);
+            for (Group group : page.groups().subList(0, Math.min(left, query.limit()))) {
+                out.send(summary(group));
+            }
+            query = query.after(page.nextCursor());
+        }
+    }
+
+    GetGroupReply get(GetGroupRequest request, CallDeadline deadline) throws Exception {
+        Group group = group(request, deadline);
+        return GetGroupReply.newBuilder()
+                .setSummary(summary(group))
+                .setExpositionBytes(text(group))
+                .build();
+    }
+
+    void stream(GetGroupRequest request, CallDeadline deadline, FlowControlledStream<GroupPart> out) throws Exception {
+        Group group = group(request, deadline);
+        out.send(GroupPart.newBuilder().setSummary(summary(group)).build());
+        PartStream<GroupPart> parts = new PartStream<>(
+                out, bytes -> GroupPart.newBuilder().setExposition(bytes).build());
+        GroupText.write(group, parts);
+        parts.flush();
+    }
+
+    private Group group(GetGroupRequest request, CallDeadline deadline) throws Exception {
+        GroupingKey key = GroupKeys.of(request.getLabelsList(), groups.names());
+        Groups view = view(deadline);
+        Group group = view.byKey().get(key);
+        if (group == null) {
+            throw Errors.notFound("there is no group " + key
+                    + (view.hasJob(key.job())
+                            ? "; the job has others: 'group list' shows their labels, and -g NAME=VALUE selects one"
+                            : ""));
+        }
+        return group;
+    }
+
+    DeleteGroupsReply delete(DeleteGroupsRequest request, CallDeadline deadline) throws Exception {
+        if (request.getSelector().isEmpty()) {
+            throw Errors.invalid("a selector is needed, such as {job=\"x\"}; to delete everything there is wipe");
+        }
+        GroupSelector selector = selector(request.getSelector());
+        Groups view = view(deadline);
+        List<Group> matching = Selection.forCommand(selector).from(view.byKey());
+        DeleteGroupsReply.Builder reply = DeleteGroupsReply.newBuilder().setGroups(matching.size());
+        if (request.getDryRun()) {
+            matching.stream().limit(NAMED_MAX).forEach(group -> reply.addMatching(summary(group)));
+            return reply.build();
+        }
+        OptionalLong expected =
+                request.hasExpectedCount() ? OptionalLong.of(request.getExpectedCount()) : OptionalLong.empty();
+        Outcome outcome = expected.orElse(matching.size()) == matching.size()
+                ? deadline.await(
+                        groups.append(Operators.current(), Command.DeleteMatching.seenIn(view, selector, expected)))
+                : new Outcome.UnexpectedCount(matching.size());
+        if (outcome instanceof Outcome.UnexpectedCount unexpected) {
+            throw new RefusedException(
+                    unexpected.matching() + " groups match, which is not the expected count; nothing was deleted",
+                    Optional.empty(),
+                    "look at them again with --dry-run",
+                    false);
+        }
+        if (outcome instanceof Outcome.Rejected rejected) {
+            throw Errors.invalid(rejected.reason());
+        }
+        long deleted = outcome instanceof Outcome.Accepted accepted ? accepted.deletedGroups() : 0;
+        return reply.setGroups(deleted)
+                .setNotRestorable(Hint.NotRestorable.in(outcome))
+                .build();
+    }
+
+    WipeReply wipe(WipeRequest request, CallDeadline deadline) throws Exception {
+        Groups view = view(deadline);
+        WipeReply.Builder reply =
+                WipeReply.newBuilder().setGroups(view.byKey().size()).setSeries(view.pushedSeriesCount());
+        if (request.getDryRun()) {
+            return reply.build();
+        }
+        if (!request.getClusterId().equals(admin.clusterId())) {
+            throw new RefusedException(
+                    request.getClusterId().isEmpty()
+                            ? "deleting all groups needs the id of the cluster"
+                            : "'" + request.getClusterId() + "' is not the id of this cluster",
+                    Optional.empty(),
+                    "use --cluster-id=ID; 'quorumgate status' shows the id",
+                    false);
+        }
+        Outcome outcome = deadline.await(groups.append(Operators.current(), new Command.Wipe()));
+        long deleted = outcome instanceof Outcome.Accepted accepted ? accepted.deletedGroups() : 0;
+        return reply.setGroups(deleted)
+                .setNotRestorable(Hint.NotRestorable.in(outcome))
+                .build();
+    }
+
+    private Groups view(CallDeadline deadline) throws Exception {
+        return deadline.await(groups.reader().linearizable());
+    }
+
+    private static GroupSelector selector(String text) throws InvalidParameterException {
+        return SelectorParser.selector(text.isEmpty() ? List.of() : List.of(text));
+    }
+
+    static GroupSummary summary(Group group) {
+        return summary(group, GroupSize.of(group));
+    }
+
+    static GroupSummary summary(Group group, GroupSize size) {
+        return GroupSummary.newBuilder()
+                .addAllLabels(GroupKeys.messages(group.key()))
+                .setPushNanos(group.pushTimeNanos())
+                .setFailureNanos(group.failure().timeNanos())
+                .setFailureReason(group.failure().reason())
+                .setFailureSource(group.failure().source())
+                .setFamilies(group.families().size())
+                .setSeries(size.series())
+                .setBytes(size.bytes())
+                .setExpired(group.isExpired())
+                .build();
+    }
+
+    private static ByteString text(Group group) throws IOException {
+        ByteString.Output text = ByteString.newOutput();
+        GroupText.write(group, new FilterOutputStream(text) {
+            @Override
+            public void write(byte[] bytes, int from, int length) {
+                if (text.size() + length > TEXT_BYTES_MAX) {
+                    throw Status.RESOURCE_EXHAUSTED
+                            .withDescription(
+                                    "the group is too large for one message; use the call StreamGroup, or a newer command line")
+                            .asRuntimeException();
+                }
+                text.write(bytes, from, length);
+            }
+        });
+        return text.toByteString();
+    }
+}

@@ -1,0 +1,51 @@
+package dev.quorumgate.admin.service;
+
+import dev.quorumgate.admin.service.base.Errors;
+import dev.quorumgate.metrics.format.NameRules;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Label;
+import java.util.List;
+
+/** Parses grouping keys, with the same rules as for the paths of pushes. */
+final class GroupKeys {
+    private static final String RESERVED_PREFIX = "__";
+
+    private GroupKeys() {}
+
+    /**
+     * @throws io.grpc.StatusRuntimeException if the labels are not a valid grouping key
+     */
+    static GroupingKey of(List<dev.quorumgate.proto.admin.Label> labels, NameRules names) {
+        if (labels.size() > GroupingKey.LABELS_MAX) {
+            throw Errors.invalid(
+                    labels.size() + " grouping labels; at most " + GroupingKey.LABELS_MAX + " are possible");
+        }
+        for (dev.quorumgate.proto.admin.Label label : labels) {
+            if (!names.allowsLabel(label.getName()) || label.getName().startsWith(RESERVED_PREFIX)) {
+                throw Errors.invalid("improper label name \"" + label.getName() + "\"");
+            }
+        }
+        try {
+            return GroupingKey.of(labels.stream()
+                    .map(each -> new Label(each.getName(), each.getValue()))
+                    .toList());
+        } catch (IllegalArgumentException e) {
+            throw Errors.invalid(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** {@code job} first, then the others by name. */
+    static List<dev.quorumgate.proto.admin.Label> messages(GroupingKey key) {
+        return key.labels().stream()
+                .sorted((one, other) -> Boolean.compare(isJob(other), isJob(one)))
+                .map(label -> dev.quorumgate.proto.admin.Label.newBuilder()
+                        .setName(label.name())
+                        .setValue(label.value())
+                        .build())
+                .toList();
+    }
+
+    private static boolean isJob(Label label) {
+        return label.name().equals(GroupingKey.JOB);
+    }
+}

@@ -1,0 +1,31 @@
+package dev.quorumgate.admin.service;
+
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * What a node knows about its machine.
+ *
+ * @param fileLimit maximum number of open files; 0 if unknown
+ * @param storageKind type of the file system, such as ext4 or tmpfs; empty if unknown
+ */
+public record HostDiagnostics(
+        long fileLimit,
+        long filesOpen,
+        String javaVersion,
+        Path storage,
+        String storageKind,
+        List<Certificate> certificates) {
+    public HostDiagnostics {
+        certificates = List.copyOf(certificates);
+    }
+
+    /**
+     * A certificate of the node.
+     *
+     * @param use who sees it
+     * @param end of its validity
+     */
+    public record Certificate(String use, String file, String subject, Instant end) {}
+}

@@ -1,0 +1,91 @@
+package dev.quorumgate.admin.service;
+
+import dev.quorumgate.admin.service.base.CallDeadline;
+import dev.quorumgate.admin.service.base.Operators;
+import dev.quorumgate.common.text.Utf16;
+import dev.quorumgate.gateway.rules.InvalidRulesException;
+import dev.quorumgate.gateway.rules.RuleWarnings;
+import dev.quorumgate.gateway.rules.RulesParser;
+import dev.quorumgate.gateway.rules.RulesPreview;
+import dev.quorumgate.proto.admin.ApplyRulesReply;
+import dev.quorumgate.proto.admin.ApplyRulesRequest;
+import dev.quorumgate.proto.admin.GetRulesReply;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.rules.StoreLimits;
+import dev.quorumgate.state.view.ActiveRules;
+import dev.quorumgate.state.view.Groups;
+import io.grpc.Status;
+import java.time.Instant;
+import java.util.Locale;
+
+/** Shows and replaces the rules. */
+final class RulesCalls {
+    private static final int NAMED_MAX = 1000;
+    private static final int KEY_LENGTH_MAX = 250;
+
+    private final GroupAccess groups;
+
+    RulesCalls(GroupAccess groups) {
+        this.groups = groups;
+    }
+
+    GetRulesReply get(CallDeadline deadline) throws Exception {
+        ActiveRules rules = deadline.await(groups.reader().linearizable()).rules();
+        return GetRulesReply.newBuilder()
+                .setText(rules.document().text())
+                .setVersion(rules.version())
+                .build();
+    }
+
+    ApplyRulesReply apply(ApplyRulesRequest request, CallDeadline deadline) throws Exception {
+        ApplyRulesReply.Builder reply = ApplyRulesReply.newBuilder();
+        Rules rules;
+        try {
+            rules = RulesParser.parse(request.getText());
+        } catch (InvalidRulesException e) {
+            return reply.addAllMistakes(String.valueOf(e.getMessage()).lines().toList())
+                    .build();
+        }
+        Groups view = deadline.await(groups.reader().linearizable());
+        describe(RulesPreview.of(view, rules, Instant.now()), reply);
+        boolean isChange =
+                !rules.equals(view.rules().document()) || view.backlog().rules().isPresent();
+        if (!request.getDryRun() && isChange) {
+            if (deadline.isOver()) {
+                // DEADLINE_EXCEEDED would mean that the effect is unknown.
+                throw Status.ABORTED
+                        .withDescription("checking the rules took too long, and nothing was changed; raise --timeout")
+                        .asRuntimeException();
+            }
+            deadline.await(groups.append(Operators.current(), new Command.SetRules(rules)));
+        }
+        return reply.setPreviousText(view.rules().document().text())
+                .addAllWarnings(RuleWarnings.of(view.rules().document(), rules, groups.canLogIn()))
+                .build();
+    }
+
+    private static void describe(RulesPreview preview, ApplyRulesReply.Builder reply) {
+        for (RulesPreview.Match match : preview.rules()) {
+            ApplyRulesReply.Match.Builder rule = reply.addRulesBuilder()
+                    .setSelector(match.rule().selector().toString())
+                    .setGroups(match.groups())
+                    .setSeries(match.series());
+            StoreLimits limits = match.rule().limits();
+            if (limits.groups() != StoreLimits.NONE) {
+                rule.setMaxGroups(limits.groups());
+            }
+            if (limits.series() != StoreLimits.NONE) {
+                rule.setMaxSeries(limits.series());
+            }
+        }
+        preview.affected()
+                .forEach((effect, keys) -> reply.addEffectsBuilder()
+                        .setKind(effect.name().toLowerCase(Locale.ROOT))
+                        .setGroups(keys.size())
+                        .addAllFirstGroups(keys.stream()
+                                .limit(NAMED_MAX)
+                                .map(key -> Utf16.cut(key.toString(), KEY_LENGTH_MAX))
+                                .toList()));
+    }
+}

@@ -1,0 +1,106 @@
+package dev.quorumgate.admin.service;
+
+import dev.quorumgate.admin.service.base.CallDeadline;
+import dev.quorumgate.admin.service.base.Quorums;
+import dev.quorumgate.admin.service.base.Round;
+import dev.quorumgate.cluster.model.ClusterAdmin;
+import dev.quorumgate.cluster.model.ClusterView;
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.RaftStatus;
+import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.proto.admin.HealthReply;
+import dev.quorumgate.proto.admin.ListAlarmsReply;
+import dev.quorumgate.proto.admin.StatusReply;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/** Reports the state of the cluster. */
+final class StatusCalls {
+    private final ClusterAdmin admin;
+
+    StatusCalls(ClusterAdmin admin) {
+        this.admin = admin;
+    }
+
+    StatusReply status(CallDeadline deadline) {
+        CompletableFuture<Member> confirmed = admin.confirmedLeader(deadline.upTo(Round.TIME));
+        ClusterView view = Round.ask(admin, deadline);
+        Optional<Member> leader =
+                confirmed.handle((found, failure) -> Optional.ofNullable(found)).join();
+        StatusReply.Builder reply = StatusReply.newBuilder()
+                .setClusterId(admin.clusterId())
+                .setAnsweredBy(admin.self().name())
+                .setLeader(leader.map(Member::name).orElse(""))
+                .setTerm(view.term())
+                .setQuorum(Quorums.message(view.safetyInService()));
+        view.pushesRefusedBecause(leader.isPresent()).ifPresent(reply::setPushesRefusedBecause);
+        return reply.addAllMembers(view.rows(admin.report())).build();
+    }
+
+    HealthReply health(CallDeadline deadline) throws Exception {
+        long begun = System.nanoTime();
+        long index = deadline.await(admin.mark(deadline.leftForAnother()));
+        long committed = millisSince(begun);
+        HealthReply.Builder reply = HealthReply.newBuilder().setIndex(index).setCommitMillis(committed);
+        Map<Member, CompletableFuture<HealthReply.Member>> members = admin.configuration().all().stream()
+                .collect(Collectors.toMap(member -> member, member -> reached(member, index, begun, deadline)));
+        members.entrySet().stream()
+                .sorted(Comparator.comparing(each -> each.getKey().id()))
+                .forEach(each -> reply.addMembers(each.getValue().join()));
+        return reply.build();
+    }
+
+    ListAlarmsReply alarms(CallDeadline deadline) {
+        ClusterView view = Round.ask(admin, deadline);
+        ListAlarmsReply.Builder reply = ListAlarmsReply.newBuilder();
+        view.reports()
+                .values()
+                .forEach(report -> reply.addAllAlarms(report.message().getAlarmsList()));
+        view.silent().keySet().forEach(id -> reply.addSilent(id.name()));
+        return reply.build();
+    }
+
+    private CompletableFuture<HealthReply.Member> reached(
+            Member member, long index, long begun, CallDeadline deadline) {
+        return admin.reportOf(member, index, deadline.left()).handle((report, failure) -> {
+            HealthReply.Member.Builder row = HealthReply.Member.newBuilder()
+                    .setName(member.name())
+                    .setMillis(millisSince(begun))
+                    .setReached(report != null && report.appliedIndex() >= index);
+            if (report == null) {
+                row.setProblem(
+                        failure == null
+                                ? "does not answer"
+                                : String.valueOf(Futures.cause(failure).getMessage()));
+            } else if (report.appliedIndex() < index) {
+                row.setProblem("has applied " + report.appliedIndex() + " of " + index);
+            } else if (report.role() == RaftStatus.Role.LEADER
+                    && !report.configuration().has(admin.self().id())
+                    && admin.configuration().has(admin.self().id())) {
+                // Its index is one of another log. The alarm TWO_LEADERS follows only after some seconds.
+                row.setReached(false)
+                        .setProblem("leads a cluster without " + admin.self().name());
+            } else {
+                String alarms = report.alarms().stream()
+                        .map(alarm -> alarm.kind() + ": " + alarm.detail())
+                        .collect(Collectors.joining("; "));
+                // a restarting node answers until it stops, and has not returned yet
+                row.setProblem(
+                        alarms.isEmpty()
+                                ? report.pushesRefusedBecause()
+                                        .or(report::unreadyBecause)
+                                        .orElse("")
+                                : alarms);
+            }
+            return row.build();
+        });
+    }
+
+    private static long millisSince(long begun) {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
+    }
+}

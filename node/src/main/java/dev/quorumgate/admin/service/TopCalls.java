@@ -1,0 +1,66 @@
+package dev.quorumgate.admin.service;
+
+import dev.quorumgate.admin.service.base.CallDeadline;
+import dev.quorumgate.cluster.log.ReadUnavailableException;
+import dev.quorumgate.cluster.model.ClusterAdmin;
+import dev.quorumgate.common.tree.FirstFew;
+import dev.quorumgate.gateway.query.GroupSize;
+import dev.quorumgate.proto.admin.TopReply;
+import dev.quorumgate.proto.admin.TopRequest;
+import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.Groups;
+import java.util.Comparator;
+
+/** Lists the largest groups and jobs, from this node's data and without a confirmation by a majority. */
+final class TopCalls {
+    private static final int LIMIT = 10;
+    static final int LIMIT_MAX = 1000;
+
+    private final ClusterAdmin admin;
+    private final GroupAccess groups;
+    private final RefusedJobs refusals;
+
+    TopCalls(ClusterAdmin admin, GroupAccess groups, RefusedJobs refusals) {
+        this.admin = admin;
+        this.groups = groups;
+        this.refusals = refusals;
+    }
+
+    private record Sized(Group group, GroupSize size) {}
+
+    TopReply top(TopRequest request, CallDeadline deadline) throws ReadUnavailableException {
+        Groups view = groups.reader().latest();
+        if (!view.isLoaded()) {
+            throw new ReadUnavailableException("this node has not loaded its groups yet");
+        }
+        int limit = request.getLimit() == 0 ? LIMIT : Math.min(request.getLimit(), LIMIT_MAX);
+        FirstFew<Sized> largestGroups = new FirstFew<>(
+                Comparator.comparingLong((Sized each) -> -each.size.series()).thenComparing(each -> each.group.key()),
+                limit);
+        FirstFew<TopReply.Job> largestJobs = new FirstFew<>(
+                Comparator.comparingLong((TopReply.Job job) -> -job.getSeries()).thenComparing(TopReply.Job::getJob),
+                limit);
+        TopReply.Job.Builder job = TopReply.Job.newBuilder();
+        view.byKey().forEachEntry((key, group) -> {
+            // Keys are sorted by job first.
+            if (job.getGroups() > 0 && !job.getJob().equals(key.job())) {
+                largestJobs.offer(job.build());
+                job.clear();
+            }
+            GroupSize size = GroupSize.of(group);
+            largestGroups.offer(new Sized(group, size));
+            job.setJob(key.job())
+                    .setGroups(job.getGroups() + 1)
+                    .setSeries(job.getSeries() + size.series())
+                    .setBytes(job.getBytes() + size.bytes());
+        });
+        if (job.getGroups() > 0) {
+            largestJobs.offer(job.build());
+        }
+        TopReply.Builder reply =
+                TopReply.newBuilder().setAnsweredBy(admin.self().name()).addAllJobsBySeries(largestJobs.sorted());
+        largestGroups.sorted().forEach(each -> reply.addGroupsBySeries(GroupCalls.summary(each.group, each.size)));
+        refusals.addTo(reply, limit, deadline);
+        return reply.build();
+    }
+}

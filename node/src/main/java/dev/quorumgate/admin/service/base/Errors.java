@@ -1,0 +1,156 @@
+package dev.quorumgate.admin.service.base;
+
+import com.google.protobuf.Any;
+import com.google.protobuf.Message;
+import com.google.rpc.Code;
+import dev.quorumgate.cluster.log.NotAppendedException;
+import dev.quorumgate.cluster.log.OutcomeUnknownException;
+import dev.quorumgate.cluster.log.ReadUnavailableException;
+import dev.quorumgate.cluster.log.StoreFullException;
+import dev.quorumgate.cluster.log.TooLargeException;
+import dev.quorumgate.cluster.model.ChangeUnderWayException;
+import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.NoQuorumException;
+import dev.quorumgate.cluster.model.NodeException;
+import dev.quorumgate.cluster.model.NotLeaderException;
+import dev.quorumgate.cluster.model.RefusedException;
+import dev.quorumgate.cluster.model.SilentMemberException;
+import dev.quorumgate.metrics.format.BodyTooLargeException;
+import dev.quorumgate.metrics.format.MalformedPushException;
+import dev.quorumgate.proto.admin.NoQuorum;
+import dev.quorumgate.proto.admin.Refusal;
+import dev.quorumgate.proto.admin.Silence;
+import dev.quorumgate.state.command.LimitExceededException;
+import dev.quorumgate.state.select.InvalidParameterException;
+import dev.quorumgate.state.select.TooMuchToMatchException;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.protobuf.StatusProto;
+import java.io.IOException;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Converts failures to the gRPC errors that {@code admin.proto} lists. */
+public final class Errors {
+    private static final Logger logger = LoggerFactory.getLogger(Errors.class);
+
+    /** Marks, in the trailers, a call that has to go to the leader. */
+    private static final Metadata.Key<String> NOT_LEADER =
+            Metadata.Key.of("quorumgate-not-leader", Metadata.ASCII_STRING_MARSHALLER);
+
+    private final Supplier<String> clusterId;
+
+    /** @param clusterId id of the cluster, which operators need to force a change */
+    public Errors(Supplier<String> clusterId) {
+        this.clusterId = clusterId;
+    }
+
+    public static StatusRuntimeException notFound(String what) {
+        return Status.NOT_FOUND.withDescription(what).asRuntimeException();
+    }
+
+    public static StatusRuntimeException noMember(Configuration members, String name) {
+        return notFound("there is no member '" + name + "'; there are: "
+                + String.join(", ", members.all().stream().map(Member::name).toList()));
+    }
+
+    public static StatusRuntimeException invalid(String what) {
+        return Status.INVALID_ARGUMENT.withDescription(what).asRuntimeException();
+    }
+
+    /** Whether a forwarded call reached a node that does not lead. */
+    static boolean isNotLeader(StatusRuntimeException failure) {
+        Metadata trailers = failure.getTrailers();
+        return trailers != null && trailers.containsKey(NOT_LEADER);
+    }
+
+    public StatusRuntimeException of(Throwable failure) {
+        String text = String.valueOf(failure.getMessage());
+        if (failure instanceof StatusRuntimeException known) {
+            return known;
+        }
+        if (failure instanceof NodeException refusal) {
+            return of(refusal, text);
+        }
+        if (failure instanceof ReadUnavailableException || failure instanceof NotAppendedException) {
+            return status(Code.UNAVAILABLE, text, NoQuorum.getDefaultInstance());
+        }
+        if (failure instanceof StoreFullException) {
+            return status(Code.RESOURCE_EXHAUSTED, "not stored: " + text, null);
+        }
+        if (failure instanceof OutcomeUnknownException || failure instanceof TimeoutException) {
+            return status(Code.DEADLINE_EXCEEDED, text, null);
+        }
+        if (failure instanceof InvalidParameterException
+                || failure instanceof MalformedPushException
+                || failure instanceof BodyTooLargeException
+                || failure instanceof LimitExceededException
+                || failure instanceof TooLargeException
+                || failure instanceof TooMuchToMatchException) {
+            return status(Code.INVALID_ARGUMENT, text, null);
+        }
+        if (failure instanceof IOException) {
+            return status(Code.UNAVAILABLE, text, null); // of another node, or of the disk of this node
+        }
+        if (failure instanceof CancellationException) {
+            return status(Code.CANCELLED, text, null); // the caller has disconnected
+        }
+        if (failure instanceof InterruptedException) {
+            return status(Code.UNAVAILABLE, "this node is stopping", null);
+        }
+        logger.error("an admin call failed unexpectedly", failure);
+        return status(Code.INTERNAL, "internal error, see the log of the node: " + failure, null);
+    }
+
+    private StatusRuntimeException of(NodeException failure, String text) {
+        if (failure instanceof NotLeaderException) {
+            Metadata trailers = new Metadata();
+            trailers.put(NOT_LEADER, "true");
+            return Status.ABORTED.withDescription(text).asRuntimeException(trailers);
+        }
+        if (failure instanceof ChangeUnderWayException) {
+            return status(Code.ABORTED, text, null);
+        }
+        if (failure instanceof SilentMemberException silent) {
+            Silence detail = Silence.newBuilder()
+                    .setMember(silent.name())
+                    .setAddress(silent.address())
+                    .build();
+            return status(Code.UNAVAILABLE, text, detail);
+        }
+        if (failure instanceof NoQuorumException none) {
+            NoQuorum detail = NoQuorum.newBuilder()
+                    .setVoters(none.voters())
+                    .setAnswering(Math.max(0, none.voters() - none.silent().size()))
+                    .addAllSilentMembers(none.silent())
+                    .build();
+            return status(Code.UNAVAILABLE, text, detail);
+        }
+        return status(
+                Code.FAILED_PRECONDITION, text, failure instanceof RefusedException refused ? detail(refused) : null);
+    }
+
+    private Refusal detail(RefusedException refused) {
+        Refusal.Builder detail = Refusal.newBuilder()
+                .setInstead(refused.instead())
+                .setMayBeForced(refused.mayBeForced())
+                .setClusterId(clusterId.get());
+        refused.change().ifPresent(change -> detail.setQuorum(Quorums.message(change)));
+        return detail.build();
+    }
+
+    private static StatusRuntimeException status(Code code, String text, @Nullable Message detail) {
+        com.google.rpc.Status.Builder status =
+                com.google.rpc.Status.newBuilder().setCode(code.getNumber()).setMessage(text);
+        if (detail != null) {
+            status.addDetails(Any.pack(detail));
+        }
+        return StatusProto.toStatusRuntimeException(status.build());
+    }
+}

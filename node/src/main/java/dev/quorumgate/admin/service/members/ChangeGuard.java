@@ -1,0 +1,214 @@
+package dev.quorumgate.admin.service.members;
+
+import dev.quorumgate.admin.service.base.CallDeadline;
+import dev.quorumgate.admin.service.base.Errors;
+import dev.quorumgate.admin.service.base.Round;
+import dev.quorumgate.cluster.model.ClusterAdmin;
+import dev.quorumgate.cluster.model.ClusterView;
+import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.NodeReport;
+import dev.quorumgate.cluster.model.QuorumChange;
+import dev.quorumgate.cluster.model.RaftStatus;
+import dev.quorumgate.cluster.model.RefusedException;
+import dev.quorumgate.storage.folder.NodeId;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Checks on the leader whether a membership change is safe, by the current reports of all members. A change that would lose the quorum, or
+ * let the next failure lose it, is refused with an explanation. Operators can force it with the cluster id.
+ */
+final class ChangeGuard {
+    private static final Duration CONTACT_MAX = Duration.ofSeconds(2);
+    private static final long LAG_MAX = 1000;
+
+    private final ClusterAdmin admin;
+    private final ClusterView view;
+    private final boolean isForced;
+
+    private ChangeGuard(ClusterAdmin admin, ClusterView view, boolean isForced) {
+        this.admin = admin;
+        this.view = view;
+        this.isForced = isForced;
+    }
+
+    /**
+     * @param forceClusterId the id that the operator typed to force the change; empty for none
+     */
+    static ChangeGuard of(ClusterAdmin admin, String forceClusterId, CallDeadline deadline) {
+        if (!forceClusterId.isEmpty() && !forceClusterId.equals(admin.clusterId())) {
+            throw Errors.invalid("'" + forceClusterId + "' is not the id of this cluster");
+        }
+        return new ChangeGuard(admin, Round.ask(admin, deadline), !forceClusterId.isEmpty());
+    }
+
+    /**
+     * Checks the effect of a change on the quorum.
+     *
+     * @param action for the error message, such as {@code removing n2}
+     * @param added a new member that catches up before it counts
+     * @throws RefusedException if the change is not safe
+     */
+    QuorumChange judge(String action, Configuration from, Configuration to, Optional<NodeId> added)
+            throws RefusedException {
+        Predicate<NodeId> isSound = id -> added.filter(id::equals).isPresent() || isSound(id);
+        QuorumChange change = QuorumChange.of(from, to, isSound);
+        boolean passes = change.verdict() == QuorumChange.Verdict.SAFE || (isForced && change.mayBeForced());
+        if (!passes) {
+            throw new RefusedException(
+                    refusal(action, change), Optional.of(change), instead(from, change), change.mayBeForced());
+        }
+        return change;
+    }
+
+    private static String refusal(String action, QuorumChange change) {
+        return action + " leaves " + count(change.after().voters(), "voter")
+                + (change.votersAfter().isEmpty() ? "" : " (" + String.join(", ", change.votersAfter()) + ")")
+                + ", of which " + change.after().sound() + (change.after().sound() == 1 ? " is" : " are")
+                + " healthy; a majority is " + change.after().majority();
+    }
+
+    private static String count(int number, String what) {
+        return number + " " + what + (number == 1 ? "" : "s");
+    }
+
+    private String instead(Configuration from, QuorumChange change) {
+        Optional<Member> unsound =
+                from.voters().stream().filter(voter -> !isSound(voter.id())).findFirst();
+        if (unsound.isPresent() && from.voters().size() > 2) {
+            return "repair " + unsound.get().name() + " first, or put another node in its place: quorumgate member"
+                    + " replace " + unsound.get().name() + " NAME=HOST:RAFTPORT:ADMINPORT";
+        }
+        return change.after().voters() == 0
+                ? "add another member and promote it first"
+                : "add another member first, or put another node in its place: quorumgate member replace";
+    }
+
+    /** Whether a voter counts for the majority: its admin port says so, and its Raft port answers this leader. */
+    boolean isSound(NodeId id) {
+        return view.isSound(id)
+                && (id.equals(admin.self().id())
+                        || silence(id)
+                                .filter(each -> each.compareTo(CONTACT_MAX) <= 0)
+                                .isPresent());
+    }
+
+    /**
+     * Checks one step of a larger change. It may reduce the fault tolerance to zero, but must not lose the quorum: then the next steps would be
+     * impossible.
+     *
+     * @param added a new member, which counts as sound before it is in the configuration, because it catches up first
+     */
+    void requireMajority(Configuration from, Configuration to, Member added) throws RefusedException {
+        QuorumChange step =
+                QuorumChange.of(from, to, id -> isSound(id) || (id.equals(added.id()) && !from.has(added.id())));
+        if (step.verdict() == QuorumChange.Verdict.LOSES && !(isForced && step.mayBeForced())) {
+            throw new RefusedException(
+                    refusal("removing the old member first", step),
+                    Optional.of(step),
+                    "repair the other members first: quorumgate status; or start the new node with another --cluster.node-id, so"
+                            + " that it is added before the old one is removed",
+                    step.mayBeForced());
+        }
+    }
+
+    /** Checks, during a replacement, that the new member has completed the previous step. */
+    void requireSettled(Member added, Configuration now) throws RefusedException {
+        if (now.isVoter(added.id()) && !isSound(added.id())) {
+            throw new RefusedException(
+                    added.name() + " has got a vote but is not healthy, so the old member stays for now",
+                    Optional.empty(),
+                    "repair " + added.name() + ", then run the same command again to finish the replacement",
+                    false);
+        }
+        if (now.has(added.id()) && !now.isVoter(added.id())) {
+            requireCaughtUp(added);
+        }
+    }
+
+    /** Checks that all members without a vote answer. Ratis would wait for them before it adds another member. */
+    void requireNonVotersToAnswer(Member removed) throws RefusedException {
+        for (Member other : view.configuration().nonVoters()) {
+            if (!other.id().equals(removed.id()) && view.of(other.id()).isEmpty()) {
+                throw new RefusedException(
+                        other.name() + ", which has no vote, does not answer; no member can be added until it does",
+                        Optional.empty(),
+                        "start it, or: quorumgate member remove " + other.name(),
+                        false);
+            }
+        }
+    }
+
+    /** Checks that a member is caught up before it gets a vote. */
+    void requireCaughtUp(Member member) throws RefusedException {
+        Optional<NodeReport> report = view.of(member.id());
+        String why = "";
+        if (report.isEmpty()) {
+            why = "it does not answer";
+        } else if (report.get().role() != RaftStatus.Role.NON_VOTER) {
+            why = "it does not receive the log";
+        } else if (view.commitIndex() - report.get().appliedIndex() > LAG_MAX) {
+            why = "it is " + (view.commitIndex() - report.get().appliedIndex()) + " entries behind";
+        } else if (silence(member.id()).isEmpty()) {
+            why = "the leader sends nothing to it just now";
+        } else if (silence(member.id()).get().compareTo(CONTACT_MAX) > 0) {
+            why = "the leader has not heard from it for "
+                    + silence(member.id()).get().toSeconds() + " s";
+        }
+        if (!why.isEmpty()) {
+            throw new RefusedException(
+                    member.name() + " cannot be given a vote yet: " + why,
+                    Optional.empty(),
+                    "wait until it has caught up: quorumgate status",
+                    false);
+        }
+    }
+
+    /** The time since a follower last answered this leader; empty if the leader does not send to it. */
+    private Optional<Duration> silence(NodeId id) {
+        return view.of(admin.self().id()).map(NodeReport::followers).orElse(List.of()).stream()
+                .filter(follower -> follower.getPeerId().equals(id.toString()))
+                .map(follower -> Duration.ofMillis(follower.getSilenceMillis()))
+                .findFirst();
+    }
+
+    /** Checks that no voter is known by a loopback address, which a new member on another machine could not reach. */
+    void requireReachable(Member added) throws RefusedException {
+        if (isLoopback(added.raftAddress())) {
+            return;
+        }
+        for (Member voter : view.configuration().voters()) {
+            if (isLoopback(voter.raftAddress())) {
+                throw new RefusedException(
+                        voter.name() + " is known at " + voter.raftAddress() + ", which " + added.name() + " at "
+                                + added.raftAddress() + " could not reach",
+                        Optional.empty(),
+                        view.configuration().all().size() == 1
+                                ? "start it again with --cluster.advertise-address=HOST:RAFTPORT"
+                                : "have it move first: start it with --cluster.advertise-address=HOST:RAFTPORT and"
+                                        + " --cluster.join added to its flags, then: quorumgate member replace "
+                                        + voter.name(),
+                        false);
+            }
+        }
+    }
+
+    private static boolean isLoopback(String address) {
+        String host = address.substring(0, address.lastIndexOf(':')).replaceAll("[\\[\\]]", "");
+        try {
+            return InetAddress.getByName(host).isLoopbackAddress();
+        } catch (UnknownHostException e) {
+            return false;
+        }
+    }
+
+    /** The best voter to replace the leader. */
+    Optional<NodeId> nextLeader(Member removed) {
+        return view.candidates(removed.id()).stream().filter(this::isSound).findFirst();
+    }
+}

@@ -1,0 +1,137 @@
+package dev.quorumgate.admin.service.members;
+
+import dev.quorumgate.admin.service.base.CallDeadline;
+import dev.quorumgate.admin.service.base.Errors;
+import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.Membership;
+import dev.quorumgate.cluster.model.WaitingNode;
+import dev.quorumgate.proto.admin.MemberAddress;
+import dev.quorumgate.storage.folder.NodeId;
+import io.grpc.Context;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Finds the nodes that wait to be added, and provides the command that starts one. */
+final class NewNodes {
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
+    private static final Pattern ADDRESS = Pattern.compile("(?:\\[[^\\]]+\\]|[^:\\[\\]]+):\\d{1,5}");
+    private static final long LOOK_MILLIS = 100;
+    private static final int RANDOM = 4;
+
+    private final Membership membership;
+    private final List<String> flags;
+
+    /** @param flags TLS flags for the command */
+    NewNodes(Membership membership, List<String> flags) {
+        this.membership = membership;
+        this.flags = List.copyOf(flags);
+    }
+
+    /** @throws io.grpc.StatusRuntimeException if the name or an address is invalid */
+    static void check(MemberAddress wanted) {
+        if (!NAME.matcher(wanted.getName()).matches()) {
+            throw Errors.invalid("'" + wanted.getName() + "' is no name of a member");
+        }
+        for (String address : List.of(wanted.getRaftAddress(), wanted.getAdminAddress())) {
+            if (!ADDRESS.matcher(address).matches()) {
+                throw Errors.invalid("'" + address + "' is no address; expected HOST:PORT");
+            }
+        }
+    }
+
+    static boolean isAt(Member member, MemberAddress wanted) {
+        return member.name().equals(wanted.getName())
+                && member.raftAddress().equals(wanted.getRaftAddress())
+                && member.adminAddress().equals(wanted.getAdminAddress());
+    }
+
+    /** A member whose id is still unknown, because that depends on its data folder. */
+    static Member placeholder(MemberAddress wanted) {
+        return new Member(
+                new NodeId(wanted.getName(), Optional.of("00000000")),
+                wanted.getRaftAddress(),
+                wanted.getAdminAddress());
+    }
+
+    /**
+     * A note for the operator of a cluster that was created with one node: with this flag the first node does not create a new cluster if it
+     * loses its data. Empty for other clusters.
+     */
+    String noteOnTheFirst(String clusterId, Configuration members) {
+        // If several members create a cluster, its id is computed from their names and not random.
+        boolean beganAlone = UUID.fromString(clusterId).version() == RANDOM;
+        return members.all().stream()
+                .filter(member -> beganAlone && member.id().suffix().isEmpty())
+                .findFirst()
+                .map(first -> first.name()
+                        + " began alone. From now on, add this flag to those it is started with, or it begins an empty"
+                        + " cluster when its data is lost: "
+                        + joining(members.all().stream()
+                                .filter(member -> !member.equals(first))
+                                .toList()))
+                .orElse("");
+    }
+
+    private static String joining(List<Member> others) {
+        return "--cluster.join=" + others.stream().map(Member::adminAddress).collect(Collectors.joining(","));
+    }
+
+    /** The command that starts the node. */
+    String startCommand(MemberAddress wanted, List<Member> members) {
+        Member node = placeholder(wanted);
+        return "quorumgate serve --cluster.node-id=" + node.name() + " " + joining(members)
+                + " --cluster.listen-address=" + node.raftAddress()
+                + " --cluster.advertise-address=" + node.raftAddress()
+                + " --admin.listen-address=" + node.adminAddress()
+                + flags.stream().map(flag -> " " + flag).collect(Collectors.joining())
+                + " --storage.path=EMPTY_FOLDER";
+    }
+
+    /** The waiting node with this name and these addresses; empty if there is none that can be added yet. */
+    Optional<WaitingNode> find(MemberAddress wanted) {
+        return membership.waiting().stream()
+                .filter(each -> isAt(each.node(), wanted) && each.isReady())
+                .findFirst();
+    }
+
+    /**
+     * Waits for the node.
+     *
+     * @throws io.grpc.StatusRuntimeException if it does not appear in time
+     */
+    WaitingNode await(MemberAddress wanted, long waitMillis, CallDeadline deadline, List<Member> members)
+            throws InterruptedException {
+        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMillis);
+        while (true) {
+            if (Context.current().isCancelled()) {
+                // After Ctrl-C, an operator does not expect a membership change.
+                throw new CancellationException("the caller has gone, nothing was changed");
+            }
+            Optional<WaitingNode> found = find(wanted);
+            if (found.isPresent()) {
+                return found.get();
+            }
+            if (end - System.nanoTime() <= 0 || deadline.isOver()) {
+                throw Errors.notFound(notFound(wanted, members));
+            }
+            TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+        }
+    }
+
+    private String notFound(MemberAddress wanted, List<Member> members) {
+        Optional<Member> elsewhere = membership.waiting().stream()
+                .map(WaitingNode::node)
+                .filter(node -> node.name().equals(wanted.getName()))
+                .findFirst();
+        return elsewhere.isPresent()
+                ? "a node waits as " + elsewhere.get() + ", none at " + wanted.getRaftAddress() + " and "
+                        + wanted.getAdminAddress() + "; name it as it waits"
+                : wanted.getName() + " does not wait to be added; start it with: " + startCommand(wanted, members);
+    }
+}

@@ -1,0 +1,67 @@
+package dev.quorumgate.admin.service.members;
+
+import dev.quorumgate.admin.service.base.Quorums;
+import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.Membership.ChangeProgress;
+import dev.quorumgate.cluster.model.QuorumChange;
+import dev.quorumgate.proto.admin.MemberAddress;
+import dev.quorumgate.proto.admin.MemberProgress;
+
+/** Messages with the progress of a membership change. */
+final class Progress {
+    private Progress() {}
+
+    /** The node must be started first. */
+    static MemberProgress awaited(MemberAddress wanted, String startCommand, QuorumChange quorum) {
+        return MemberProgress.newBuilder()
+                .setPhase(MemberProgress.Phase.AWAITED)
+                .setMember(wanted)
+                .setLeaderIndex(-1)
+                .setMemberIndex(-1)
+                .setQuorum(Quorums.message(quorum))
+                .setStartCommand(startCommand)
+                .setNote(quorum.note().orElse(""))
+                .build();
+    }
+
+    static MemberProgress of(ChangeProgress progress, Member added) {
+        return MemberProgress.newBuilder()
+                .setPhase(
+                        progress.phase() == ChangeProgress.Phase.CATCHING_UP
+                                ? MemberProgress.Phase.CATCHING_UP
+                                : MemberProgress.Phase.COMMITTING)
+                .setMember(added.toMessage())
+                .setLeaderIndex(progress.leaderIndex())
+                .setMemberIndex(progress.memberIndex())
+                .build();
+    }
+
+    /** @param note for the operator; empty for none */
+    static MemberProgress done(Member added, long index, QuorumChange quorum, String note) {
+        return MemberProgress.newBuilder()
+                .setPhase(MemberProgress.Phase.DONE)
+                .setMember(added.toMessage())
+                .setLeaderIndex(index)
+                .setMemberIndex(-1)
+                .setQuorum(Quorums.message(quorum))
+                .setNote(note)
+                .build();
+    }
+
+    static MemberProgress nothingToDo(Member member, Configuration members, ChangeGuard guard) {
+        return MemberProgress.newBuilder()
+                .setPhase(MemberProgress.Phase.DONE)
+                .setMember(member.toMessage())
+                .setLeaderIndex(-1)
+                .setMemberIndex(-1)
+                .setNothingToDo(true)
+                .setQuorum(Quorums.message(QuorumChange.of(members, members, guard::isSound)))
+                .setNote(
+                        members.isVoter(member.id())
+                                ? ""
+                                : member.name() + " has no vote; to give it one: quorumgate member promote "
+                                        + member.name())
+                .build();
+    }
+}

@@ -1,8 +1,0 @@
-/**
- * The alarms of this node, and the watches that detect their causes. This package uses neither Raft nor a transport. Start
- * at {@link dev.quorumgate.alarms.AlarmBoard}; {@code DESIGN.md} lists which watch raises which alarm.
- */
-@NullMarked
-package dev.quorumgate.alarms;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,183 @@
+package dev.quorumgate.app.bootstrap;
+
+import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.Members;
+import dev.quorumgate.cluster.peer.BootstrapHandshake;
+import dev.quorumgate.cluster.peer.FirstStart;
+import dev.quorumgate.cluster.peer.JoinLoop;
+import dev.quorumgate.cluster.peer.PeerClient;
+import dev.quorumgate.cluster.raft.RaftNode;
+import dev.quorumgate.cluster.raft.base.NodeFaults;
+import dev.quorumgate.cluster.raft.base.RaftSettings;
+import dev.quorumgate.cluster.raft.logfile.RaftFolder;
+import dev.quorumgate.cluster.raft.logfile.StoredConfiguration;
+import dev.quorumgate.config.MemberListParser;
+import dev.quorumgate.config.NodeConfig;
+import dev.quorumgate.storage.folder.DataFolder;
+import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.folder.NodeIdentity;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes a node take part in its cluster, depending on its data folder and its flags: the node creates a cluster with others, returns to its
+ * cluster, or joins one. Also marks the data folder when the node is removed.
+ */
+public final class ClusterBootstrap {
+    private static final Logger logger = LoggerFactory.getLogger(ClusterBootstrap.class);
+
+    private final NodeConfig.Cluster flags;
+    private final NodeIdentity own;
+    private final PeerClient client;
+    private final BootstrapHandshake handshake;
+    private final JoinLoop joining;
+
+    public ClusterBootstrap(
+            NodeConfig.Cluster flags,
+            NodeIdentity own,
+            PeerClient client,
+            BootstrapHandshake handshake,
+            JoinLoop.Software software) {
+        this.flags = flags;
+        this.own = own;
+        this.client = client;
+        this.handshake = handshake;
+        this.joining = new JoinLoop(flags.join(), self(), software, own, client);
+    }
+
+    /** This node with the addresses that the others use or will use. */
+    public Member self() {
+        return new Member(
+                own.get().id(), flags.self().raftAddress(), flags.self().adminAddress());
+    }
+
+    /** The first members of the cluster; empty for a node that joined, or whose flags do not name them. */
+    public Optional<Members> founders() {
+        return isFounder() && flags.join().isEmpty() ? Optional.of(flags.initialMembers()) : Optional.empty();
+    }
+
+    public RaftSettings.JoinState joinState() {
+        DataFolder.Identity identity = own.get();
+        if (!identity.isJoining()) {
+            return RaftSettings.JoinState.MEMBER;
+        }
+        return identity.previousId().isPresent() ? RaftSettings.JoinState.MOVING : RaftSettings.JoinState.JOINING;
+    }
+
+    /** Marks the data folder when this node was removed, and passes all faults on. */
+    public NodeFaults markingRemoval(NodeFaults faults) {
+        return (fault, detail) -> {
+            if (fault == NodeFaults.Fault.REMOVED) {
+                try {
+                    own.become(identity -> identity.removed(detail));
+                } catch (IOException e) {
+                    logger.error("cannot record in the data folder that this member was removed", e);
+                }
+            }
+            faults.report(fault, detail);
+        };
+    }
+
+    /**
+     * Waits until this node may take part, and starts it.
+     *
+     * @param start starts it in the cluster with this id
+     * @param progress called with what it waits for
+     * @throws IOException if it must not; the message says why and what to do
+     */
+    public void begin(RaftNode node, Start start, Consumer<String> progress) throws IOException, InterruptedException {
+        if (own.get().isJoining()) {
+            joining.awaitCluster(progress);
+            startRaft(start);
+            joining.awaitAdmission(node::isMember, progress);
+            logger.info("this node is a member of cluster {} now", own.clusterId());
+            return;
+        }
+        if (!flags.join().isEmpty()) {
+            logger.info("--cluster.join is without effect: the data folder belongs to cluster {}", own.clusterId());
+            if (beganAlone()) {
+                joining.refuseIfForeign(); // it may have created its own cluster although it was meant to join another
+                // one
+            }
+        }
+        Configuration members =
+                StoredConfiguration.read(own.folder(), own.clusterId()).orElse(Configuration.NONE);
+        Optional<Members> founders = founders().or(() -> foundersIn(members));
+        if (founders.isEmpty()) {
+            startRaft(start);
+            return;
+        }
+        FirstStart firstStart = new FirstStart(founders.get(), handshake, client);
+        if (own.get().founded()) {
+            firstStart.requireKnown(name -> isFounder(name, members));
+        } else {
+            firstStart.await(progress);
+        }
+        startRaft(start);
+        keepGreeting(firstStart, node);
+    }
+
+    /** Reads the founders from the log, because with {@code --cluster.join} the flags do not name them. */
+    private Optional<Members> foundersIn(Configuration members) {
+        if (!isFounder() || !own.get().founded()) {
+            return Optional.empty();
+        }
+        String list = members.all().stream()
+                .filter(member -> member.id().suffix().isEmpty())
+                .map(Member::toString)
+                .collect(Collectors.joining(","));
+        return MemberListParser.parse(list, problem -> {});
+    }
+
+    /** Whether the cluster began with this member, by its Raft id. */
+    private boolean isFounder() {
+        DataFolder.Identity identity = own.get();
+        return identity.origin() != DataFolder.Identity.Origin.JOINED
+                && identity.id().suffix().isEmpty();
+    }
+
+    private boolean beganAlone() {
+        DataFolder.Identity identity = own.get();
+        return identity.origin() != DataFolder.Identity.Origin.JOINED
+                && identity.initialMembers().isEmpty();
+    }
+
+    /** Starts a node. */
+    public interface Start {
+        void start(UUID clusterId) throws IOException;
+    }
+
+    /** Marks the folder before Ratis starts. It has the term and the vote of Raft before that. */
+    private void startRaft(Start start) throws IOException {
+        if (!own.get().isUsed()) {
+            RaftFolder.of(own.folder(), own.clusterId()).prepare();
+            own.become(DataFolder.Identity::used);
+        }
+        start.start(UUID.fromString(own.clusterId()));
+    }
+
+    private static void keepGreeting(FirstStart firstStart, RaftNode node) {
+        Thread greeting = new Thread(
+                () -> {
+                    try {
+                        firstStart.greetTheRest(name -> isFounder(name, node.configuration()), logger::warn);
+                    } catch (InterruptedException e) {
+                        Thread.currentThread().interrupt();
+                    }
+                },
+                "greeting");
+        greeting.setDaemon(true);
+        greeting.start();
+    }
+
+    private static boolean isFounder(String name, Configuration members) {
+        return members.index() < 0
+                || members.all().stream().anyMatch(member -> member.id().equals(NodeId.of(name)));
+    }
+}

@@ -1,0 +1,183 @@
+package dev.quorumgate.app.bootstrap;
+
+import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.Rejoining;
+import dev.quorumgate.cluster.raft.logfile.RaftFolder;
+import dev.quorumgate.cluster.raft.logfile.StoredConfiguration;
+import dev.quorumgate.config.NodeConfig;
+import dev.quorumgate.storage.folder.DataFolder;
+import dev.quorumgate.storage.folder.FoundingId;
+import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.folder.StartLine;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.util.Optional;
+import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Checks that a data folder and the flags are for the same node, and marks a new folder. */
+public final class DataFolderCheck {
+    private static final Logger logger = LoggerFactory.getLogger(DataFolderCheck.class);
+
+    private static final String ALONE = "";
+
+    private DataFolderCheck() {}
+
+    /**
+     * The identity of the folder.
+     *
+     * @throws IOException if it belongs to another node; the message names it
+     * @throws RemovedException if its node was removed
+     */
+    public static DataFolder.Identity of(DataFolder folder, NodeConfig.Cluster flags) throws IOException {
+        Optional<DataFolder.Identity> known = folder.identity();
+        if (known.isPresent() && known.get().state() == DataFolder.Identity.State.REMOVED) {
+            throw new RemovedException(known.get().removedBecause().orElse("this node was removed from its cluster"));
+        }
+        if (known.isEmpty() || isUnused(known.get(), flags)) {
+            // the folder keeps its incarnation, because other members may know it from an abandoned first start
+            String incarnation = known.map(DataFolder.Identity::incarnation)
+                    .orElseGet(() -> UUID.randomUUID().toString());
+            DataFolder.Identity fresh = fresh(flags, incarnation);
+            folder.mark(fresh);
+            return fresh;
+        }
+        check(folder, known.get(), flags);
+        requireVoteAndLog(folder, known.get());
+        return moved(folder, known.get(), flags);
+    }
+
+    /** Whether the folder was marked by an abandoned first start with other flags; a restored folder has data. */
+    private static boolean isUnused(DataFolder.Identity known, NodeConfig.Cluster flags) {
+        if (known.origin() == DataFolder.Identity.Origin.JOINED) {
+            return known.clusterId().isEmpty()
+                    && (flags.join().isEmpty()
+                            || !known.node().equals(flags.self().name()));
+        }
+        return !known.founded()
+                && known.origin() == DataFolder.Identity.Origin.FOUNDED
+                && (!known.node().equals(flags.self().name())
+                        || !known.initialMembers().equals(listed(flags)));
+    }
+
+    private static DataFolder.Identity fresh(NodeConfig.Cluster flags, String incarnation) {
+        if (!flags.join().isEmpty()) {
+            String name = flags.self().name();
+            return DataFolder.Identity.joining(name, incarnation, freshId(flags), announced(flags));
+        }
+        // The id from the member list is only for greetings; the members derive the id of their cluster when they meet.
+        String clusterId = flags.isAlone() ? UUID.randomUUID().toString() : FoundingId.ofList(listed(flags));
+        DataFolder.Identity fresh =
+                DataFolder.Identity.fresh(flags.self().name(), clusterId, incarnation, listed(flags));
+        return flags.isAlone() ? fresh.founding() : fresh;
+    }
+
+    private static void check(DataFolder folder, DataFolder.Identity known, NodeConfig.Cluster flags)
+            throws IOException {
+        String owner = "data folder '" + folder.path() + "' belongs to node '" + known.node() + "' ";
+        if (!known.node().equals(flags.self().name())) {
+            throw new IOException(
+                    owner + "and this one is started as '" + flags.self().name() + "'; start it with --cluster.node-id="
+                            + known.node() + ", or give it its own --storage.path" + lastStart(folder));
+        }
+        if (known.isJoining() && flags.join().isEmpty()) {
+            throw new IOException(owner + "which waits to be added to cluster " + known.clusterId()
+                    + "; start it with --cluster.join, or give it an empty --storage.path" + lastStart(folder));
+        }
+        boolean isFounder = known.id().suffix().isEmpty();
+        if (!flags.join().isEmpty() || !isFounder) {
+            return; // its log has the members
+        }
+        boolean beganAlone = known.initialMembers().equals(ALONE);
+        if (beganAlone && !flags.isAlone()) {
+            throw new IOException(owner + "of a cluster of its own, not of '" + listed(flags)
+                    + "'; start it without --cluster.initial-members, give it another --storage.path, or empty the"
+                    + " folder if nothing in it is needed" + lastStart(folder));
+        }
+        if (!beganAlone && flags.isAlone()) {
+            throw new IOException(owner + "of a cluster; start it with --cluster.initial-members="
+                    + known.initialMembers() + lastStart(folder));
+        }
+        if (!known.initialMembers().equals(listed(flags))) {
+            if (!known.founded()) {
+                throw new IOException(
+                        owner + "of a cluster that begins with the members that the backup was restored for;"
+                                + " start it with --cluster.initial-members=" + known.initialMembers()
+                                + ", or restore the backup for other members to another folder");
+            }
+            logger.warn(
+                    "--cluster.initial-members differs from the members that the cluster started with ({}); the data folder has a"
+                            + " configuration, which is used instead",
+                    known.initialMembers());
+        }
+    }
+
+    private static String lastStart(DataFolder folder) throws IOException {
+        StartLine last = folder.lastStart();
+        return last.flags().isEmpty() ? "" : ". It was last started by: " + last;
+    }
+
+    /** Ratis would create the missing files again, and the node would vote twice or start without its data. */
+    private static void requireVoteAndLog(DataFolder folder, DataFolder.Identity known) throws IOException {
+        RaftFolder raft = RaftFolder.of(folder.path(), known.clusterId());
+        if (!known.isUsed() && !(known.founded() && raft.showsUse())) {
+            return;
+        }
+        Optional<String> missing = raft.missing(known.isUsed());
+        if (missing.isPresent()) {
+            String replacing = "replace this member: " + Rejoining.steps(known.node());
+            throw new IOException("data folder '" + folder.path() + "' of node '" + known.node() + "' has been used and"
+                    + " lacks " + missing.get() + ". If it was moved away, put it back. If it is lost"
+                    + (known.beganAlone()
+                            ? " and the cluster has other members, " + replacing
+                                    + ". If this was the only node, restore a backup to an empty folder (quorumgate backup"
+                                    + " restore), or begin without data in an empty --storage.path"
+                            : ", " + replacing));
+        }
+    }
+
+    /** A member that has moved needs another id, because Raft never forgets the address of an id. */
+    private static DataFolder.Identity moved(DataFolder folder, DataFolder.Identity known, NodeConfig.Cluster flags)
+            throws IOException {
+        Optional<Configuration> members = StoredConfiguration.read(folder.path(), known.clusterId());
+        Optional<Member> before = members.flatMap(all -> all.all().stream()
+                .filter(member -> member.id().equals(known.id()))
+                .findFirst());
+        Member now =
+                new Member(known.id(), flags.self().raftAddress(), flags.self().adminAddress());
+        if (before.isEmpty()
+                && known.announced().filter(at -> !at.equals(announced(flags))).isPresent()) {
+            DataFolder.Identity elsewhere = known.waitingElsewhere(freshId(flags), announced(flags));
+            folder.mark(elsewhere);
+            return elsewhere;
+        }
+        if (before.isEmpty() || before.get().equals(now) || members.get().all().size() == 1) {
+            return known;
+        }
+        if (flags.join().isEmpty()) {
+            throw new IOException("the other members know node '" + known.node() + "' at "
+                    + before.get()
+                    + ", and it is started at " + now + "; start it where it was, or move it: add"
+                    + " --cluster.join=HOST:ADMINPORT of another member to its flags, then run: quorumgate member replace "
+                    + known.node() + " " + now);
+        }
+        DataFolder.Identity moving = known.moving(freshId(flags), announced(flags));
+        folder.mark(moving);
+        logger.info("this node moves from {} to {}", before.get(), now);
+        return moving;
+    }
+
+    private static NodeId freshId(NodeConfig.Cluster flags) {
+        return NodeId.random(flags.self().name(), new SecureRandom());
+    }
+
+    private static String announced(NodeConfig.Cluster flags) {
+        return flags.self().raftAddress() + " " + flags.self().adminAddress();
+    }
+
+    private static String listed(NodeConfig.Cluster flags) {
+        return flags.isAlone() ? ALONE : flags.initialMembers().canonical();
+    }
+}

@@ -1,0 +1,5 @@
+/** Decides from the data folder and the flags whether a node creates a cluster, joins one or returns to one. */
+@NullMarked
+package dev.quorumgate.app.bootstrap;
+
+import org.jspecify.annotations.NullMarked;

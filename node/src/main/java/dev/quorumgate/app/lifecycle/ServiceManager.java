@@ -1,0 +1,48 @@
+package dev.quorumgate.app.lifecycle;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Notifies the service manager that may have started this node: systemd, with {@code Type=notify}. It expects a datagram on
+ * a Unix socket, which Java cannot send; the program {@code systemd-notify} is part of systemd.
+ */
+public final class ServiceManager {
+    private static final Logger logger = LoggerFactory.getLogger(ServiceManager.class);
+
+    /** The variable that systemd sets if it expects a notification. */
+    private static final String SOCKET = "NOTIFY_SOCKET";
+
+    private static final long PATIENCE_SECONDS = 10;
+
+    private ServiceManager() {}
+
+    /** Reports that this node is ready, if systemd has started it with a socket for that. */
+    public static void reportReady(String status) throws InterruptedException {
+        if (System.getenv().getOrDefault(SOCKET, "").isEmpty()) {
+            return;
+        }
+        try {
+            Process notify = new ProcessBuilder(List.of("systemd-notify", "--ready", "--status=" + status))
+                    .redirectErrorStream(true)
+                    .start();
+            if (!notify.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+                notify.destroyForcibly();
+                throw new IOException("systemd-notify has not ended after " + PATIENCE_SECONDS + " s");
+            }
+            if (notify.exitValue() != 0) {
+                String words = new String(notify.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+                throw new IOException("systemd-notify ended with " + notify.exitValue() + ": " + words);
+            }
+        } catch (IOException e) {
+            logger.warn(
+                    "cannot notify systemd that the node is ready, and systemd may stop it: {}; the unit needs Type=notify with"
+                            + " NotifyAccess=all, or Type=exec",
+                    e.getMessage());
+        }
+    }
+}

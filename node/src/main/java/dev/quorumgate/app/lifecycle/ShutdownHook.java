@@ -1,0 +1,57 @@
+package dev.quorumgate.app.lifecycle;
+
+import dev.quorumgate.app.NodeAssembly;
+import dev.quorumgate.app.logging.Logging;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Stops the node cleanly, whatever asks for it: SIGTERM, Ctrl-C, HTTP or a full disk. */
+public final class ShutdownHook {
+    private static final Logger logger = LoggerFactory.getLogger(ShutdownHook.class);
+
+    private final AtomicReference<@Nullable Request> asked = new AtomicReference<>();
+
+    private record Request(ExitCode code, String reason) {}
+
+    /** Stops {@code node} before the process ends, for whatever reason. */
+    public void stops(NodeAssembly node) {
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node), "stop"));
+    }
+
+    /** Starts to stop the process and returns at once. Further calls do nothing. */
+    public void ask() {
+        ask(new Request(ExitCode.STOPPED, ""));
+    }
+
+    /** Like {@link #ask()}, for a disk that is nearly full. */
+    public void askForLackOfSpace(String reason) {
+        logger.error("this node stops: {}", reason);
+        ask(new Request(ExitCode.NO_SPACE, reason));
+    }
+
+    private void ask(Request request) {
+        if (asked.compareAndSet(null, request)) {
+            Thread exit = new Thread(() -> System.exit(request.code.number()), "quit");
+            exit.setDaemon(true);
+            exit.start();
+        }
+    }
+
+    private void stop(NodeAssembly node) {
+        Request request = asked.get();
+        if (request == null) {
+            logger.info("received SIGINT/SIGTERM; exiting gracefully...");
+            node.close();
+        } else if (request.code == ExitCode.STOPPED) {
+            logger.warn("received termination request via web service, exiting gracefully...");
+            node.close();
+        } else {
+            node.closeAtOnce();
+            Logging.endWith(logger, "stopped: " + request.reason);
+        }
+        // Exits with 0 after a signal, as the Pushgateway does. The JVM would use a code for the signal.
+        Runtime.getRuntime().halt((request == null ? ExitCode.STOPPED : request.code).number());
+    }
+}

@@ -1,0 +1,80 @@
+package dev.quorumgate.app.lifecycle;
+
+import dev.quorumgate.app.logging.Logging;
+import dev.quorumgate.cluster.raft.base.NodeFaults;
+import dev.quorumgate.gateway.telemetry.Readiness;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Ends the process after its Raft part has stopped, because the rest would look alive and serve old data. It waits a moment
+ * first, because Ratis may report the real reason second.
+ */
+public final class Supervisor implements NodeFaults {
+    private static final Logger logger = LoggerFactory.getLogger(Supervisor.class);
+
+    private static final long GRACE_MILLIS = 300;
+
+    private static final long CLOSING_MILLIS = 3000;
+
+    private final Readiness readiness = new Readiness();
+    private final AtomicReference<@Nullable Reason> worst = new AtomicReference<>();
+
+    /** Called before the process ends, whatever has failed; empty while there is nothing to do. */
+    private volatile Runnable lastAct = () -> {};
+
+    private record Reason(Fault fault, String detail) {}
+
+    public Readiness readiness() {
+        return readiness;
+    }
+
+    /** Calls {@code closeStore} before the process ends, because it must not end while native code is running. */
+    public void closeAtEnd(Runnable closeStore) {
+        lastAct = closeStore;
+    }
+
+    @Override
+    public void report(Fault fault, String detail) {
+        readiness.unhealthy(detail);
+        Reason reason = new Reason(fault, detail);
+        boolean isFirst = worst.compareAndSet(null, reason);
+        // all other faults are more specific than the end of Raft
+        worst.updateAndGet(
+                known -> known == null || (known.fault == Fault.RAFT_STOPPED && fault != known.fault) ? reason : known);
+        if (isFirst || fault != Fault.RAFT_STOPPED) {
+            logger.error("this node stops: {}", detail);
+        }
+        if (isFirst) {
+            Thread end = new Thread(this::end, "supervisor");
+            end.setDaemon(true);
+            end.start();
+        }
+    }
+
+    private void end() {
+        try {
+            TimeUnit.MILLISECONDS.sleep(GRACE_MILLIS);
+            // The JVM exits through the C library, which destroys RocksDB's locks while its threads use them. That
+            // would abort the process with another exit code.
+            Thread closing = new Thread(lastAct, "closing");
+            closing.setDaemon(true);
+            closing.start();
+            closing.join(CLOSING_MILLIS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        Reason reason = Objects.requireNonNull(worst.get());
+        try {
+            Logging.endWith(logger, "stopped: " + reason.detail);
+        } finally {
+            // The process must end even if the heap has no room for the last line. Unlike exit, halt runs no hooks,
+            // which would try to stop the broken parts cleanly.
+            Runtime.getRuntime().halt(ExitCode.of(reason.fault).number());
+        }
+    }
+}

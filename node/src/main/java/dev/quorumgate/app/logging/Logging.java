@@ -1,0 +1,100 @@
+package dev.quorumgate.app.logging;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.LoggingEvent;
+import ch.qos.logback.core.ConsoleAppender;
+import dev.quorumgate.config.NodeConfig;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.bridge.SLF4JBridgeHandler;
+
+/** Configures logging. */
+public final class Logging {
+    /** Libraries with many messages at INFO that do not help operators. */
+    private static final List<String> CHATTY =
+            List.of("org.apache.ratis", "org.eclipse.jetty", "io.javalin", "io.grpc", "io.prometheus");
+
+    /** Libraries that warn about mistakes of clients, who see them in the answer. */
+    private static final List<String> ABOUT_CLIENTS =
+            List.of("org.eclipse.jetty.http.HttpParser", "org.eclipse.jetty.util.HostPort");
+
+    /** Libraries that warn at each attempt to connect, with a stack trace. The node reports unreachable members itself. */
+    private static final List<String> ABOUT_UNREACHABLE_MEMBERS = List.of(
+            "io.grpc.internal.ManagedChannelImpl", "org.apache.ratis.thirdparty.io.grpc.internal.ManagedChannelImpl");
+
+    /** Logs each request at INFO. */
+    private static final String ACCESS = "dev.quorumgate.http.server.AccessLog";
+
+    private static final String CONSOLE = "console";
+
+    private Logging() {}
+
+    /** Ends the log, so that other threads cannot write after the last words of a process. */
+    public static void end() {
+        console().ifPresent(ConsoleAppender::stop);
+    }
+
+    /** Ends the log with an error. Operators and service managers show the last line as the reason for a stop. */
+    public static void endWith(Logger caller, String error) {
+        end();
+        console().ifPresent(console -> {
+            LoggingEvent event = new LoggingEvent(
+                    Logging.class.getName(), (ch.qos.logback.classic.Logger) caller, Level.ERROR, error, null, null);
+            System.err.writeBytes(console.getEncoder().encode(event));
+            System.err.flush();
+        });
+    }
+
+    private static Optional<ConsoleAppender<ILoggingEvent>> console() {
+        LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
+        return context.getLogger(Logger.ROOT_LOGGER_NAME).getAppender(CONSOLE)
+                        instanceof ConsoleAppender<ILoggingEvent> console
+                ? Optional.of(console)
+                : Optional.empty();
+    }
+
+    /**
+     * Turns logging off for commands that work on files. They report errors themselves, and messages of libraries would not help.
+     */
+    public static void silence() {
+        LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
+        context.reset();
+        context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.OFF);
+        SLF4JBridgeHandler.removeHandlersForRootLogger();
+    }
+
+    public static void configure(NodeConfig.Log log) {
+        LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
+        context.reset();
+        LineEncoder encoder = log.format() == NodeConfig.Log.Format.JSON
+                ? new LineEncoder(new JsonLine())
+                : new LineEncoder(new LogfmtLine());
+        encoder.setContext(context);
+        encoder.start();
+        ConsoleAppender<ILoggingEvent> appender = new ConsoleAppender<>();
+        appender.setContext(context);
+        appender.setName(CONSOLE);
+        appender.setTarget("System.err");
+        appender.setEncoder(encoder);
+        appender.start();
+        ch.qos.logback.classic.Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
+        root.addAppender(appender);
+        Level level = Level.toLevel(log.level().name());
+        root.setLevel(level);
+        for (String name : CHATTY) {
+            // This holds for the level debug as well. Thousands of lines for a single request would hide those of the
+            // node.
+            context.getLogger(name).setLevel(level.isGreaterOrEqual(Level.WARN) ? level : Level.WARN);
+        }
+        ABOUT_CLIENTS.forEach(name -> context.getLogger(name).setLevel(Level.ERROR));
+        ABOUT_UNREACHABLE_MEMBERS.forEach(name -> context.getLogger(name).setLevel(Level.ERROR));
+        // This logger has a flag of its own, and does not follow --log.level.
+        context.getLogger(ACCESS).setLevel(log.access() ? Level.INFO : Level.OFF);
+        SLF4JBridgeHandler.removeHandlersForRootLogger();
+        SLF4JBridgeHandler.install();
+    }
+}

@@ -1,0 +1,27 @@
+package dev.quorumgate.app.wiring;
+
+import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.config.ListenAddress;
+import java.io.IOException;
+
+/** Checks whether an address is free. */
+public final class FreeAddress {
+    private FreeAddress() {}
+
+    /** Fails if the address is not free. The message says what to do. */
+    public static void require(String flag, ListenAddress address) throws IOException {
+        try {
+            address.tryToListen();
+        } catch (IOException | RuntimeException e) {
+            throw refusal(flag, address, e);
+        }
+    }
+
+    /** The error for an address that is not free. */
+    public static IOException refusal(String flag, ListenAddress address, Exception cause) {
+        String reason = address.toSocketAddress().isUnresolved()
+                ? "no host of this name is known; correct it, or the DNS or hosts file of this machine"
+                : ListenAddress.refusal(String.valueOf(Futures.root(cause).getMessage()));
+        return new IOException(flag + ": cannot listen on '" + address + "': " + reason, cause);
+    }
+}

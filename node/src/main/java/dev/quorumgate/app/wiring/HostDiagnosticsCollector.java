@@ -1,0 +1,97 @@
+package dev.quorumgate.app.wiring;
+
+import com.sun.management.UnixOperatingSystemMXBean;
+import dev.quorumgate.admin.service.HostDiagnostics;
+import dev.quorumgate.common.tls.InvalidPemException;
+import dev.quorumgate.common.tls.Pem;
+import dev.quorumgate.config.NodeConfig;
+import dev.quorumgate.http.webconfig.TlsMaterial;
+import dev.quorumgate.http.webconfig.WebConfigFile;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Collects data about the machine of this node. Calls may overlap. */
+public final class HostDiagnosticsCollector implements Supplier<HostDiagnostics> {
+    private static final Logger logger = LoggerFactory.getLogger(HostDiagnosticsCollector.class);
+
+    private final NodeConfig config;
+    private final WebConfigFile webConfig;
+
+    public HostDiagnosticsCollector(NodeConfig config, WebConfigFile webConfig) {
+        this.config = config;
+        this.webConfig = webConfig;
+    }
+
+    @Override
+    public HostDiagnostics get() {
+        Optional<UnixOperatingSystemMXBean> system =
+                ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+                        ? Optional.of(unix)
+                        : Optional.empty();
+        Path storage = config.storage().toAbsolutePath().normalize();
+        return new HostDiagnostics(
+                system.map(UnixOperatingSystemMXBean::getMaxFileDescriptorCount).orElse(0L),
+                system.map(UnixOperatingSystemMXBean::getOpenFileDescriptorCount)
+                        .orElse(0L),
+                System.getProperty("java.version", ""),
+                storage,
+                kind(storage),
+                certificates());
+    }
+
+    private static String kind(Path storage) {
+        try {
+            return Files.getFileStore(storage).type();
+        } catch (IOException e) {
+            logger.debug("the kind of the file system of '{}' is not known: {}", storage, e.getMessage());
+            return "";
+        }
+    }
+
+    /**
+     * The certificates in use for clients, and those in the files for nodes and operators, which are loaded when they
+     * change.
+     */
+    private List<HostDiagnostics.Certificate> certificates() {
+        List<HostDiagnostics.Certificate> certificates = new ArrayList<>();
+        Optional<TlsMaterial> web = webConfig.state().tls();
+        web.ifPresent(material -> certificates.add(certificate(
+                "clients",
+                config.web().configFile().map(Path::toString).orElse(""),
+                material.credentials().chain())));
+        config.cluster().tls().ifPresent(files -> read("nodes", files.certificate(), certificates));
+        if (!config.cluster().adminTls().equals(config.cluster().tls())) {
+            config.cluster().adminTls().ifPresent(files -> read("operators", files.certificate(), certificates));
+        }
+        return certificates;
+    }
+
+    private static void read(String use, Path file, List<HostDiagnostics.Certificate> certificates) {
+        try {
+            certificates.add(certificate(use, file.toString(), Pem.certificates(Files.readString(file))));
+        } catch (IOException | InvalidPemException e) {
+            logger.warn("cannot read the certificate in '{}': {}", file, e.getMessage());
+        }
+    }
+
+    /** The certificate of a chain that expires first, because the others are useless without it. */
+    private static HostDiagnostics.Certificate certificate(String use, String file, List<X509Certificate> chain) {
+        X509Certificate first = Collections.min(chain, Comparator.comparing(X509Certificate::getNotAfter));
+        return new HostDiagnostics.Certificate(
+                use,
+                file,
+                first.getSubjectX500Principal().getName(),
+                first.getNotAfter().toInstant());
+    }
+}

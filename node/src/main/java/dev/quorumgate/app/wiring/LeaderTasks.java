@@ -1,0 +1,52 @@
+package dev.quorumgate.app.wiring;
+
+import dev.quorumgate.cluster.log.BacklogWatch;
+import dev.quorumgate.cluster.log.CommandLog;
+import dev.quorumgate.cluster.model.RaftStatus;
+import dev.quorumgate.cluster.raft.RaftNode;
+import dev.quorumgate.common.concurrent.OwnerThread;
+import dev.quorumgate.gateway.audit.Actor;
+import dev.quorumgate.gateway.audit.AuditLog;
+import dev.quorumgate.gateway.rules.Expirer;
+import dev.quorumgate.gateway.telemetry.RuleMetrics;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Outcome;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ForkJoinPool;
+import java.util.function.Function;
+
+/** Starts the threads that propose commands while this node leads. */
+public final class LeaderTasks {
+    private LeaderTasks() {}
+
+    /** Runs the {@link Expirer}, and logs and counts the results of its steps. */
+    public static OwnerThread startExpiry(RaftNode node, CommandLog log, RuleMetrics metrics) {
+        Actor leader = new Actor("(leader)", node.id().name());
+        Function<Command, CompletableFuture<Outcome>> appendStep =
+                step -> log.append(step).whenComplete((outcome, failure) -> {
+                    if (outcome != null && Outcome.Unfinished.effectOf(outcome) instanceof Outcome.Accepted accepted) {
+                        metrics.countExpired(accepted.deletedGroups());
+                    }
+                });
+        Expirer expirer = new Expirer(
+                node::latest,
+                command -> AuditLog.run(leader, command, appendStep, appendStep, ForkJoinPool.commonPool()),
+                () -> leads(node),
+                System::nanoTime);
+        OwnerThread thread = new OwnerThread("expiry");
+        thread.every(Expirer.PAUSE_MILLIS, expirer::run);
+        return thread;
+    }
+
+    public static OwnerThread startBacklogWatch(RaftNode node, CommandLog log) {
+        OwnerThread thread = new OwnerThread("backlog");
+        thread.every(BacklogWatch.PAUSE_MILLIS, new BacklogWatch(node::latest, log::append, () -> leads(node))::run);
+        return thread;
+    }
+
+    private static boolean leads(RaftNode node) {
+        return node.status()
+                .filter(status -> status.role() == RaftStatus.Role.LEADER)
+                .isPresent();
+    }
+}

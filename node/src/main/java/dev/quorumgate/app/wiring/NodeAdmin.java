@@ -1,0 +1,245 @@
+package dev.quorumgate.app.wiring;
+
+import dev.quorumgate.cluster.model.Alarm;
+import dev.quorumgate.cluster.model.ClusterAdmin;
+import dev.quorumgate.cluster.model.ClusterView;
+import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.GroupDigest;
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.MemberSurvey;
+import dev.quorumgate.cluster.model.NoQuorumException;
+import dev.quorumgate.cluster.model.NodeException;
+import dev.quorumgate.cluster.model.NodeReport;
+import dev.quorumgate.cluster.model.SilentMemberException;
+import dev.quorumgate.cluster.peer.PeerClient;
+import dev.quorumgate.cluster.raft.RaftNode;
+import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.common.concurrent.OwnerThread;
+import dev.quorumgate.storage.folder.NodeId;
+import io.grpc.Status;
+import java.io.Closeable;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Implements operators' commands with the Raft part of this node and with requests to other nodes. */
+public final class NodeAdmin implements ClusterAdmin, Closeable {
+    private static final Logger logger = LoggerFactory.getLogger(NodeAdmin.class);
+
+    private static final Duration COMPARISON_TIMEOUT = Duration.ofSeconds(2);
+
+    /** Extra time after which a request counts as hanging. */
+    private static final Duration GRACE = Duration.ofSeconds(1);
+
+    private static final String OLDER_VERSION = "runs an older version, which cannot be asked that";
+
+    private final Supplier<String> clusterId;
+    private final NodeReporter reporter;
+    private final RaftNode node;
+    private final PeerClient peers;
+    private final UnaryOperator<Boolean> drain;
+    private final NodeAlarms alarms;
+    private final MemberSurvey survey = new MemberSurvey(this::reportWithRefusedPushes);
+
+    /** Creates reports. Futures complete on threads of the network or on the thread that applies log entries, which must not wait. */
+    private final OwnerThread thread = new OwnerThread("node-admin");
+
+    /** Appends marks. That may block for the log, and reports must not wait for it. */
+    private final OwnerThread marking = new OwnerThread("node-marks");
+
+    /** @param drain drains this node or ends that, and returns whether it was drained before */
+    public NodeAdmin(
+            Supplier<String> clusterId,
+            NodeReporter reporter,
+            RaftNode node,
+            PeerClient peers,
+            UnaryOperator<Boolean> drain,
+            NodeAlarms alarms) {
+        this.clusterId = clusterId;
+        this.reporter = reporter;
+        this.node = node;
+        this.peers = peers;
+        this.drain = drain;
+        this.alarms = alarms;
+    }
+
+    @Override
+    public String clusterId() {
+        return clusterId.get();
+    }
+
+    @Override
+    public Member self() {
+        return reporter.self();
+    }
+
+    @Override
+    public Optional<Member> leader() {
+        return node.leader();
+    }
+
+    /** The members that this node knows. A node that is alone may have a new address, which the log gets with the next change. */
+    @Override
+    public Configuration configuration() {
+        Configuration now = node.configuration();
+        boolean isAlone = now.all().size() == 1 && now.isVoter(self().id());
+        return isAlone ? new Configuration(now.index(), List.of(self()), List.of()) : now;
+    }
+
+    @Override
+    public NodeReport report() {
+        return reporter.report();
+    }
+
+    /** The report of this node, when it has applied a log index or the time is up. */
+    public CompletableFuture<NodeReport> reportAt(long appliedIndex, boolean withRefusedPushes, Duration patience) {
+        CompletableFuture<Boolean> reached =
+                appliedIndex <= 0 ? CompletableFuture.completedFuture(true) : node.reached(appliedIndex, patience);
+        return reached.thenApplyAsync(
+                        any -> withRefusedPushes ? reporter.reportWithRefusedPushes() : reporter.report(), thread::run)
+                .orTimeout(patience.plus(GRACE).toMillis(), TimeUnit.MILLISECONDS)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        new NodeException("it hangs while it creates its report; check its disk")));
+    }
+
+    @Override
+    public CompletableFuture<NodeReport> reportOf(Member member, long appliedIndex, Duration patience) {
+        if (isSelf(member)) {
+            return reportAt(appliedIndex, false, patience);
+        }
+        return peers.report(member, appliedIndex, patience)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(silent(member, failure)));
+    }
+
+    @Override
+    public CompletableFuture<ClusterView> survey() {
+        return survey.of(configuration());
+    }
+
+    private CompletableFuture<NodeReport> reportWithRefusedPushes(Member member, Duration patience) {
+        return isSelf(member)
+                ? reportAt(0, true, patience)
+                : peers.reportWithRefusedPushes(member, patience)
+                        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(silent(member, failure)));
+    }
+
+    @Override
+    public CompletableFuture<Member> confirmedLeader(Duration patience) {
+        return node.confirmedLeader(patience).orTimeout(patience.plus(GRACE).toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public CompletableFuture<Long> mark(Duration patience) {
+        return confirmedLeader(patience)
+                .thenComposeAsync(
+                        leader -> {
+                            CompletableFuture<Long> mark = isSelf(leader) ? node.mark() : peers.mark(leader, patience);
+                            return mark.orTimeout(patience.toMillis(), TimeUnit.MILLISECONDS)
+                                    .exceptionallyCompose(failure ->
+                                            CompletableFuture.failedFuture(notMarked(leader, Futures.cause(failure))));
+                        },
+                        marking::run);
+    }
+
+    private NodeException notMarked(Member leader, Throwable failure) {
+        return isOfOlderVersion(failure)
+                ? new NodeException("the leader, " + leader.name() + ", " + OLDER_VERSION)
+                : new NoQuorumException(
+                        "nothing could be committed by way of the leader, " + leader.name() + ": " + words(failure),
+                        configuration().voters().size(),
+                        List.of());
+    }
+
+    @Override
+    public Iterator<GroupDigest> digestsOf(Member member, long index, Duration patience) throws IOException {
+        return isSelf(member)
+                ? node.digests(index)
+                        .orElseThrow(() -> new IOException("this node does not keep what it had at log index " + index))
+                : peers.digests(member, index, patience);
+    }
+
+    @Override
+    public CompletableFuture<Member> transferLeadership(NodeId to, Duration patience) {
+        return node.transferLeadership(to, patience);
+    }
+
+    @Override
+    public CompletableFuture<Member> stepDown(Duration patience) {
+        return node.stepDown(patience);
+    }
+
+    @Override
+    public boolean setDrained(boolean drained) {
+        return drain.apply(drained);
+    }
+
+    @Override
+    public void sendComparison(Member member, boolean isSame, long index) {
+        if (isSelf(member)) {
+            alarms.compared(isSame, index);
+        } else {
+            Futures.whenDone(peers.sendComparison(member, isSame, index, COMPARISON_TIMEOUT), (report, failure) -> {
+                if (failure != null) {
+                    logger.warn(
+                            "cannot send the result of the comparison to {}", member.name(), Futures.cause(failure));
+                }
+            });
+        }
+    }
+
+    @Override
+    public boolean recheck(Alarm alarm, boolean dryRun) {
+        return alarms.recheck(alarm, dryRun);
+    }
+
+    @Override
+    public CompletableFuture<Long> snapshot(Duration patience) {
+        return node.takeSnapshot(patience)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        new NodeException("could not take a snapshot: " + words(Futures.cause(failure)))));
+    }
+
+    @Override
+    public void close() {
+        marking.close();
+        thread.close();
+    }
+
+    private boolean isSelf(Member member) {
+        return member.id().equals(self().id());
+    }
+
+    private static SilentMemberException silent(Member member, @Nullable Throwable failure) {
+        Throwable cause = Futures.cause(failure == null ? new IOException() : failure);
+        return new SilentMemberException(
+                member.name(),
+                member.adminAddress(),
+                isOfOlderVersion(cause)
+                        ? "it " + OLDER_VERSION
+                        : "no answer from " + member.adminAddress() + ": " + words(cause));
+    }
+
+    private static boolean isOfOlderVersion(Throwable failure) {
+        return Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED;
+    }
+
+    /** The error message of a failed call. */
+    private static String words(Throwable failure) {
+        Status status = Status.fromThrowable(failure);
+        if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
+            return "it took too long";
+        }
+        // Netty writes the system call and its number before the message
+        return String.valueOf(Futures.root(failure).getMessage())
+                .replaceFirst("^\\w+\\(\\.\\.\\) failed with error\\(-?\\d+\\): ", "");
+    }
+}

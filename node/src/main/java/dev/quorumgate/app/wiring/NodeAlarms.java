@@ -1,0 +1,314 @@
+package dev.quorumgate.app.wiring;
+
+import dev.quorumgate.app.lifecycle.Closer;
+import dev.quorumgate.app.lifecycle.ShutdownHook;
+import dev.quorumgate.cluster.alarms.AlarmBoard;
+import dev.quorumgate.cluster.alarms.Claim;
+import dev.quorumgate.cluster.alarms.DiskWatch;
+import dev.quorumgate.cluster.alarms.HeapWatch;
+import dev.quorumgate.cluster.alarms.LeaderRound;
+import dev.quorumgate.cluster.alarms.LeaderWatch;
+import dev.quorumgate.cluster.alarms.Leaderless;
+import dev.quorumgate.cluster.alarms.PushAdmission;
+import dev.quorumgate.cluster.alarms.SyncWatch;
+import dev.quorumgate.cluster.model.Alarm;
+import dev.quorumgate.cluster.model.NodeReport;
+import dev.quorumgate.cluster.model.RaftStatus;
+import dev.quorumgate.cluster.peer.PeerClient;
+import dev.quorumgate.cluster.peer.PeerNotifications;
+import dev.quorumgate.cluster.raft.RaftNode;
+import dev.quorumgate.cluster.raft.base.NodeFaults;
+import dev.quorumgate.cluster.raft.base.WriteAdmission;
+import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.common.concurrent.OwnerThread;
+import dev.quorumgate.config.NodeConfig;
+import dev.quorumgate.gateway.telemetry.Readiness;
+import dev.quorumgate.http.server.ReadMemory;
+import dev.quorumgate.storage.folder.NodeId;
+import java.io.Closeable;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Creates the alarms of this node and the watches for their causes. */
+public final class NodeAlarms implements PeerNotifications, Closeable {
+    private static final int TRASH_PART_OF_HEAP = 16;
+
+    private static final Logger logger = LoggerFactory.getLogger(NodeAlarms.class);
+
+    private static final long FILES_MILLIS = 1000;
+    private static final Duration SNAPSHOT_PATIENCE = Duration.ofSeconds(30);
+
+    private final NodeConfig config;
+    private final Clock clock;
+    private final ShutdownHook termination;
+    private final AlarmBoard board;
+    private final PushAdmission admission = new PushAdmission();
+    private final Leaderless leaderless = new Leaderless();
+    private final Closer watches = new Closer();
+    private final ReadMemory readMemory = new ReadMemory(Runtime.getRuntime().maxMemory());
+    private volatile BooleanSupplier snapshotCheck = () -> false;
+    private volatile Optional<DiskWatch> disk = Optional.empty();
+    private volatile Optional<HeapWatch> heap = Optional.empty();
+    private volatile Optional<SyncWatch> syncs = Optional.empty();
+    private volatile Optional<LeaderWatch> leaders = Optional.empty();
+    private volatile Supplier<Optional<String>> fileProblem = Optional::empty;
+    private volatile String self = "";
+    private volatile Optional<LeaderRound> round = Optional.empty();
+    private volatile Optional<Claim> claim = Optional.empty();
+
+    public NodeAlarms(NodeConfig config, Clock clock, ShutdownHook termination) {
+        this.config = config;
+        this.clock = clock;
+        this.termination = termination;
+        // A leader decides at once: a second of further pushes could fill the rest of its heap or disk.
+        this.board = new AlarmBoard(clock, this::askMembers);
+    }
+
+    public ReadMemory readMemory() {
+        return readMemory;
+    }
+
+    private HeapWatch.Reads reads(RaftNode node) {
+        return new HeapWatch.Reads() {
+            @Override
+            public void limitGrowth(long room) {
+                readMemory.cache().limitGrowth(room);
+            }
+
+            @Override
+            public long giveWay() {
+                return readMemory.giveWay(
+                        node.latest(),
+                        node.marked().map(view -> new ReadMemory.HeldView(view, node::forgetMarked)).stream()
+                                .toList());
+            }
+        };
+    }
+
+    public AlarmBoard board() {
+        return board;
+    }
+
+    public PushAdmission admission() {
+        return admission;
+    }
+
+    /** The checks that the leader makes before it appends an entry to the log. */
+    public WriteAdmission space() {
+        long trashBytes = Math.min(config.trashBytes(), Runtime.getRuntime().maxMemory() / TRASH_PART_OF_HEAP);
+        return new WriteAdmission() {
+            @Override
+            public Optional<String> refusesPushesBecause() {
+                return admission.refusesPushesBecause();
+            }
+
+            @Override
+            public boolean knowsEntryLimits() {
+                return admission.knowsEntryLimits();
+            }
+
+            @Override
+            public int commonFormat() {
+                return admission.commonFormat();
+            }
+
+            /** People delete groups to make room, so the trash is given up when pushes need it. */
+            @Override
+            public long trashBytesMax() {
+                return refusesPushesBecause().isPresent() ? 0 : trashBytes;
+            }
+
+            @Override
+            public void askOthers() {
+                round.ifPresent(LeaderRound::lookNow);
+            }
+
+            @Override
+            public Optional<String> refusesEntryBecause(int bytes) {
+                return admission.refusesEntryBecause(bytes);
+            }
+        };
+    }
+
+    /** Why this node refuses pushes that it could store; empty if it does not, or if another node leads. */
+    Optional<String> refusesPushesBecause() {
+        return admission.refusesPushesBecause().or(() -> claim.flatMap(Claim::refusal));
+    }
+
+    /** The disk space at the last check; empty before the first one. */
+    public Optional<NodeReport.Disk> disk() {
+        return disk.map(DiskWatch::latest);
+    }
+
+    /** Starts to watch the disk, and the other members while this node leads. */
+    public void watch(NodeId self, RaftNode node, PeerClient peers, Readiness readiness, NodeFaults faults)
+            throws IOException {
+        this.self = self.name();
+        DiskWatch watch = watches.opened(
+                "disk watch",
+                DiskWatch.start(
+                        self.name(), config.storage(), config.storageReserveBytes(), board, ownerOf(node, faults)));
+        disk = Optional.of(watch);
+        HeapWatch.Reads reads = reads(node);
+        node.afterUnloading(reads::giveWay);
+        heap = Optional.of(watches.opened(
+                "heap watch", HeapWatch.start(() -> node.latest().seriesCount(), reads, self.name(), board)));
+        syncs = Optional.of(watches.opened("sync watch", SyncWatch.start(node::figures, self.name(), board)));
+        LeaderWatch leaderWatch = new LeaderWatch(self, board, config.raft().electionTimeout(), System::nanoTime);
+        leaders = Optional.of(leaderWatch);
+        readiness.askAboutHealth(leaderWatch::unhealthyBecause);
+        round = Optional.of(watches.opened(
+                "leader's round",
+                new LeaderRound(
+                                self,
+                                new RaftClusterPeers(node, peers, readiness),
+                                leaderless,
+                                watch,
+                                leaderWatch,
+                                board,
+                                admission,
+                                clock)
+                        .start()));
+    }
+
+    /**
+     * Watches the certificates and the web configuration on disk. The node continues with the content that it has loaded
+     * before, so without an alarm a mistake would appear only when its next start fails.
+     *
+     * @param problem the problem of the files; empty for none
+     */
+    public void watchFiles(Supplier<Optional<String>> problem) {
+        fileProblem = problem;
+        watches.opened("config watch", new OwnerThread("config-watch"))
+                .every(
+                        FILES_MILLIS,
+                        () -> problem.get()
+                                .ifPresentOrElse(
+                                        found -> board.raise(
+                                                Alarm.Kind.BAD_CONFIG,
+                                                self,
+                                                "the node could not start again: " + found),
+                                        () -> board.clear(Alarm.Kind.BAD_CONFIG, self)));
+    }
+
+    /** Sends requests from other clusters to {@code found}. */
+    public void watchClaims(Claim found) {
+        claim = Optional.of(found);
+    }
+
+    /** Asks the other members now instead of within a second. */
+    public void askMembers() {
+        round.ifPresent(LeaderRound::lookNow);
+    }
+
+    @Override
+    public void pushesRefused(boolean refused, long term) {
+        admission.receive(refused, term);
+        leaders.ifPresent(LeaderWatch::heardAnotherLeader);
+    }
+
+    @Override
+    public void leaderless(NodeId id) {
+        leaderless.add(id);
+    }
+
+    /** The members that have just asked this node because they have no leader. */
+    List<NodeId> leaderless() {
+        return leaderless.all();
+    }
+
+    @Override
+    public void askedByAnotherCluster(String clusterId, String peerId) {
+        claim.ifPresent(each -> each.record(clusterId, peerId));
+    }
+
+    @Override
+    public void compared(boolean isSame, long index) {
+        if (isSame) {
+            board.clear(Alarm.Kind.DIVERGED, self);
+        } else {
+            board.raise(
+                    Alarm.Kind.DIVERGED,
+                    self,
+                    "at log index " + index
+                            + " it holds something else than the majority of the members; take it out of"
+                            + " the load balancer, keep its data for a look, and have it replaced: quorumgate member"
+                            + " replace");
+        }
+    }
+
+    /** A snapshot has damaged files, so the next start would fail. */
+    public void damaged(String detail) {
+        board.raise(
+                Alarm.Kind.CORRUPT,
+                self,
+                detail + "; check the disk. If a new snapshot is damaged, too (quorumgate snapshot create), have this"
+                        + " member replaced: quorumgate member replace");
+    }
+
+    /** Checks whether the cause of an alarm is gone, and then clears the alarm. */
+    boolean recheck(Alarm alarm, boolean dryRun) {
+        boolean isGone = switch (alarm.kind()) {
+            case NOSPACE -> disk.map(DiskWatch::hasRoom).orElse(false);
+            case CLOCK_SKEW ->
+                round.map(each -> each.isClockRight(alarm.member())).orElse(false);
+            case CORRUPT -> snapshotCheck.getAsBoolean();
+            case DIVERGED -> false; // the next comparison decides
+            case SLOW_DISK -> syncs.map(SyncWatch::isFine).orElse(false);
+            case NOMEMORY -> heap.map(HeapWatch::hasRoom).orElse(false);
+            case BAD_CONFIG -> fileProblem.get().isEmpty();
+            case NO_LEADER, TWO_LEADERS -> false; // the next round decides
+        };
+        if (isGone && !dryRun) {
+            board.clear(alarm.kind(), alarm.member());
+        }
+        return isGone;
+    }
+
+    /** Sets the check of whether the newest snapshot is readable. */
+    public void checkSnapshotsBy(BooleanSupplier check) {
+        snapshotCheck = check;
+    }
+
+    @Override
+    public void close() {
+        watches.close();
+    }
+
+    private DiskWatch.Owner ownerOf(RaftNode node, NodeFaults faults) {
+        return new DiskWatch.Owner() {
+            @Override
+            public void shortenLog() {
+                Futures.whenDone(node.shortenLog(SNAPSHOT_PATIENCE), (index, failure) -> {
+                    if (failure == null) {
+                        logger.atInfo().addKeyValue("index", index).log("deleted the log before the newest snapshot");
+                    } else {
+                        logger.warn("cannot truncate the log", Futures.cause(failure));
+                    }
+                });
+            }
+
+            @Override
+            public boolean takesPushes() {
+                return node.status().flatMap(RaftStatus::leader).isPresent() && !admission.refusesPushes();
+            }
+
+            @Override
+            public void stop(String reason) {
+                termination.askForLackOfSpace(reason);
+            }
+
+            @Override
+            public void end(String reason) {
+                faults.report(NodeFaults.Fault.LOG_FAILED, reason);
+            }
+        };
+    }
+}

@@ -1,0 +1,124 @@
+package dev.quorumgate.app.wiring;
+
+import dev.quorumgate.cluster.model.Alarm;
+import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.NodeReport;
+import dev.quorumgate.cluster.model.RaftStatus;
+import dev.quorumgate.cluster.model.ReplicationFigures;
+import dev.quorumgate.cluster.model.WaitingNode;
+import dev.quorumgate.cluster.raft.RaftNode;
+import dev.quorumgate.gateway.telemetry.Readiness;
+import dev.quorumgate.gateway.telemetry.RefusalLog;
+import dev.quorumgate.proto.admin.MemberAddress;
+import dev.quorumgate.proto.admin.Role;
+import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.storage.folder.NodeId;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** Creates the report of this node. Calls may overlap. */
+public final class NodeReporter {
+    private static final NodeReport.Disk UNKNOWN_DISK = new NodeReport.Disk(-1, -1, -1);
+
+    private final Supplier<Member> self;
+    private final String version;
+    private final RaftNode node;
+    private final Readiness readiness;
+    private final NodeAlarms alarms;
+    private final RefusalLog refusals;
+    private final Supplier<String> webUrl;
+    private final Clock clock;
+    private final Instant startedAt;
+
+    public NodeReporter(
+            Supplier<Member> self,
+            String version,
+            RaftNode node,
+            Readiness readiness,
+            NodeAlarms alarms,
+            RefusalLog refusals,
+            Supplier<String> webUrl,
+            Clock clock,
+            Instant startedAt) {
+        this.self = self;
+        this.version = version;
+        this.node = node;
+        this.readiness = readiness;
+        this.alarms = alarms;
+        this.refusals = refusals;
+        this.webUrl = webUrl;
+        this.clock = clock;
+        this.startedAt = startedAt;
+    }
+
+    Member self() {
+        return self.get();
+    }
+
+    NodeReport reportWithRefusedPushes() {
+        return report().withRefusedPushes(refusals.entries());
+    }
+
+    NodeReport report() {
+        Optional<RaftStatus> status = node.status();
+        Optional<ReplicationFigures> figures = node.figures();
+        Groups view = node.latest();
+        Instant now = clock.instant();
+        NodeReport.Disk disk = alarms.disk().orElse(UNKNOWN_DISK);
+        Configuration configuration = node.configuration();
+        dev.quorumgate.proto.admin.NodeReport.Builder report = dev.quorumgate.proto.admin.NodeReport.newBuilder()
+                .setMember(self.get().toMessage())
+                .setWebUrl(webUrl.get())
+                .setVersion(version)
+                .setRole(status.map(known -> role(known.role())).orElse(Role.SILENT))
+                .setLeader(node.leader().map(leader -> leader.id().toString()).orElse(""))
+                .setTerm(status.map(RaftStatus::term).orElse(0L))
+                .setCommitIndex(status.map(RaftStatus::commitIndex).orElse(-1L))
+                .setAppliedIndex(view.position().appliedIndex())
+                .setSnapshotIndex(status.map(RaftStatus::snapshotIndex).orElse(-1L))
+                .setConfigurationIndex(configuration.index())
+                .addAllVoters(messages(configuration.voters()))
+                .addAllNonVoters(messages(configuration.nonVoters()))
+                .setGroups(view.byKey().size())
+                .setSeries(view.pushedSeriesCount())
+                .setStoreBytes(figures.map(ReplicationFigures::storeBytes).orElse(0L))
+                .setLogBytes(node.logBytes())
+                .setDiskFreeBytes(disk.freeBytes())
+                .setDiskTotalBytes(disk.totalBytes())
+                .setDiskReserveBytes(disk.reserveBytes())
+                .addAllAlarms(
+                        alarms.board().all().stream().map(Alarm::toMessage).toList())
+                .setDrained(readiness.isDrained())
+                .setUnreadyBecause(readiness.unreadyBecause().orElse(""))
+                .setUptimeSeconds(Duration.between(startedAt, now).toSeconds())
+                .setClockNanos(TimeUnit.SECONDS.toNanos(now.getEpochSecond()) + now.getNano())
+                .setLogFormatMax(RaftNode.LOG_FORMAT_MAX)
+                .setStoreFormatMax(RaftNode.STORE_FORMAT_MAX)
+                .setEntryBytesMax(node.entryBytesMax())
+                .addAllFollowers(figures.map(ReplicationFigures::followers).orElse(List.of()))
+                .addAllWaiting(
+                        messages(node.waiting().stream().map(WaitingNode::node).toList()))
+                .addAllLeaderless(
+                        alarms.leaderless().stream().map(NodeId::toString).toList())
+                .setPushesRefusedBecause(alarms.refusesPushesBecause().orElse(""));
+        node.marked()
+                .ifPresent(marked -> report.setMarkedIndex(marked.position().appliedIndex())
+                        .setMarkedHash(marked.position().comparableHash())
+                        .setMarkedGroups(marked.byKey().size()));
+        return new NodeReport(report.build());
+    }
+
+    private static Role role(RaftStatus.Role role) {
+        return role == RaftStatus.Role.NONE ? Role.SILENT : Role.valueOf(role.name());
+    }
+
+    private static List<MemberAddress> messages(List<Member> members) {
+        return members.stream().map(Member::toMessage).toList();
+    }
+}

@@ -1,0 +1,74 @@
+package dev.quorumgate.app.wiring;
+
+import dev.quorumgate.cluster.alarms.ClusterPeers;
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.NodeReport;
+import dev.quorumgate.cluster.model.RaftStatus;
+import dev.quorumgate.cluster.peer.PeerClient;
+import dev.quorumgate.cluster.raft.RaftNode;
+import dev.quorumgate.gateway.telemetry.Readiness;
+import dev.quorumgate.storage.folder.NodeId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** The cluster, by the state of Raft and the reports of the members. */
+final class RaftClusterPeers implements ClusterPeers {
+    private final RaftNode node;
+    private final PeerClient peers;
+    private final Readiness readiness;
+
+    RaftClusterPeers(RaftNode node, PeerClient peers, Readiness readiness) {
+        this.node = node;
+        this.peers = peers;
+        this.readiness = readiness;
+    }
+
+    @Override
+    public boolean leads() {
+        return node.status()
+                .map(status -> status.role() == RaftStatus.Role.LEADER)
+                .orElse(false);
+    }
+
+    @Override
+    public Optional<Member> leader() {
+        return node.leader();
+    }
+
+    @Override
+    public boolean isDrained() {
+        return readiness.isDrained();
+    }
+
+    @Override
+    public long term() {
+        return node.status().map(RaftStatus::term).orElse(0L);
+    }
+
+    @Override
+    public List<Member> voters() {
+        return node.configuration().voters();
+    }
+
+    @Override
+    public List<Member> members() {
+        return node.configuration().all();
+    }
+
+    @Override
+    public CompletableFuture<?> transferLeadership(NodeId next, Duration patience) {
+        return node.transferLeadership(next, patience);
+    }
+
+    @Override
+    public CompletableFuture<NodeReport> ask(Member member, boolean pushesRefused, long term, Duration patience) {
+        return peers.reportToLeader(
+                member,
+                pushesRefused,
+                term,
+                node.leader().isPresent() ? Optional.empty() : Optional.of(node.id()),
+                patience);
+    }
+}

@@ -1,5 +1,0 @@
-/** Logs deletions, backups and changes to the cluster, with the user and address of each. */
-@NullMarked
-package dev.quorumgate.audit;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,89 @@
+package dev.quorumgate.cluster.alarms;
+
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.Rejoining;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Detects that another cluster has this node as a member. That happens to the first node of a cluster that was created with one node: when
+ * it loses its disk and is started with its first flags, it creates a new, empty cluster. Pushes to that one would be missing in the old
+ * cluster, so they are refused. Calls may overlap.
+ *
+ * <p>A wrong address in the configuration of another cluster must not stop a healthy node. So the other cluster must ask for this node by
+ * name, this node must have created its cluster alone and still be the only member, and the refusal ends when the requests end.
+ */
+public final class Claim {
+    private static final Logger logger = LoggerFactory.getLogger(Claim.class);
+
+    /** The other members send a request each second. */
+    private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private final Member self;
+    private final BooleanSupplier isAlone;
+    private final LongSupplier nanoTime;
+    private final AtomicReference<@Nullable Request> latest = new AtomicReference<>();
+    private final CountDownLatch first = new CountDownLatch(1);
+
+    private record Request(String clusterId, long atNanos) {}
+
+    /**
+     * @param isAlone whether this node began alone and is the only member of its cluster
+     */
+    public Claim(Member self, BooleanSupplier isAlone, LongSupplier nanoTime) {
+        this.self = self;
+        this.isAlone = isAlone;
+        this.nanoTime = nanoTime;
+    }
+
+    /** Records a request from a member of another cluster. */
+    public void record(String clusterId, String peerId) {
+        boolean isMeant = peerId.equals(self.name()) || peerId.startsWith(self.name() + "~");
+        if (!isMeant || clusterId.isEmpty() || !isAlone.getAsBoolean()) {
+            return;
+        }
+        boolean isNew = refusal().isEmpty();
+        latest.set(new Request(clusterId, nanoTime.getAsLong()));
+        first.countDown();
+        if (isNew) {
+            logger.error("this node takes no pushes: {}", words(clusterId));
+        }
+    }
+
+    /** Waits until another cluster has asked for this node, but at most {@code patience}. */
+    @SuppressWarnings("ResultOfMethodCallIgnored") // refusal() has the result, also later
+    public void await(Duration patience) throws InterruptedException {
+        first.await(patience.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /** Why this node must not store anything; empty if it may. */
+    public Optional<String> refusal() {
+        Request request = latest.get();
+        if (request == null) {
+            return Optional.empty();
+        }
+        if (nanoTime.getAsLong() - request.atNanos < SILENCE_NANOS && isAlone.getAsBoolean()) {
+            return Optional.of(words(request.clusterId));
+        }
+        if (latest.compareAndSet(request, null)) {
+            logger.info("this node takes pushes again: cluster {} does not ask for it any more", request.clusterId);
+        }
+        return Optional.empty();
+    }
+
+    private String words(String clusterId) {
+        return "cluster " + clusterId + " has this node, " + self.name()
+                + ", as a member, but its data folder belongs to"
+                + " a new cluster of its own. Start it with its old data folder. If that is lost, "
+                + Rejoining.steps(self.name() + " " + self) + ". If cluster " + clusterId
+                + " is given up, stop its other members";
+    }
+}

@@ -1,0 +1,184 @@
+package dev.quorumgate.cluster.alarms;
+
+import dev.quorumgate.cluster.model.Alarm;
+import dev.quorumgate.common.concurrent.OwnerThread;
+import dev.quorumgate.common.text.ByteCount;
+import java.io.Closeable;
+import java.util.function.LongSupplier;
+
+/**
+ * Checks the heap, several times a second if it is scarce, and raises {@link Alarm.Kind#NOMEMORY} before this node would run out of memory
+ * because of too many groups. All members hold all groups in memory.
+ *
+ * <p>An ordinary garbage collection leaves old garbage, and requests need much memory for a moment. So there are two full
+ * collections of a nearly full heap before the alarm is raised, and further ones while it lasts. Full collections stop the
+ * process, so they are rare unless the store grows or the heap is about to overflow.
+ *
+ * <p>Reads must not cause the alarm. So they give way before the second collection, and what they still hold does not count.
+ */
+public final class HeapWatch implements Closeable {
+    private static final long LOOK_MILLIS = 250;
+
+    /** The period while the heap is at least {@link #PLENTY_BYTES} below the alarm threshold. */
+    private static final long RELAXED_MILLIS = 1000;
+
+    /** The period between the collections before an alarm, during which pushes go on. */
+    private static final long URGENT_MILLIS = 50;
+
+    private static final long PLENTY_BYTES = 256L << 20;
+    /** The rest of the heap is for requests, and for log entries that are being replicated. */
+    private static final double FULL = 0.8;
+
+    private static final double ROOMY = 0.75;
+    private static final double NEARLY_OVERFLOWING = 0.9;
+
+    /** The store grows if it has this many times the series that it had at the last full collection. */
+    private static final double GROWN = 1.01;
+
+    private static final int COLLECTIONS_IN_VAIN = 2;
+    /** The usual number of checks between two full collections: half a minute. */
+    private static final int CALM = 120;
+
+    /** The number of checks if the heap is about to overflow, and right after the alarm was raised: a second. */
+    private static final int HURRY = 4;
+
+    /** The maximum number of checks between two full collections during an alarm: a minute. The pause doubles each time. */
+    private static final int PAUSE_MAX = 240;
+
+    /** The memory that reads use beyond the groups. */
+    public interface Reads {
+        /** Lets caches grow by at most this number of bytes. */
+        void limitGrowth(long room);
+
+        /** Frees what it can. Returns the number of bytes that the next collection may still find. */
+        long giveWay();
+    }
+
+    private final LongSupplier usedBytes;
+    private final LongSupplier series;
+    private final long maxBytes;
+    private final Runnable collect;
+    private final Reads reads;
+    private final String self;
+    private final AlarmBoard board;
+    private final OwnerThread thread = new OwnerThread("heap-watch");
+    private int looksSinceCollection = CALM;
+    private int pause = CALM;
+    private int inVain;
+    private boolean hasGrown;
+    private long seriesAtCollection;
+    private long lastUsed = -1;
+
+    /** What reads held at the collection after the previous check. */
+    private long heldByReads;
+
+    /**
+     * Created by {@link #start}.
+     *
+     * @param usedBytes size in use after the latest garbage collection
+     * @param series number of stored series
+     * @param collect runs a full collection
+     */
+    HeapWatch(
+            LongSupplier usedBytes,
+            LongSupplier series,
+            long maxBytes,
+            Runnable collect,
+            Reads reads,
+            String self,
+            AlarmBoard board) {
+        this.usedBytes = usedBytes;
+        this.series = series;
+        this.maxBytes = maxBytes;
+        this.collect = collect;
+        this.reads = reads;
+        this.self = self;
+        this.board = board;
+    }
+
+    /** Starts to watch the heap of this process. */
+    public static HeapWatch start(LongSupplier series, Reads reads, String self, AlarmBoard board) {
+        HeapGauge heap = HeapGauge.ofThisProcess();
+        HeapWatch watch = new HeapWatch(heap::usedBytes, series, heap.maxBytes(), heap::collect, reads, self, board);
+        watch.thread.every(watch::periodMillis, watch::look);
+        return watch;
+    }
+
+    /** Whether there is currently enough memory. Any thread may call it. */
+    public boolean hasRoom() {
+        return usedBytes.getAsLong() < FULL * maxBytes;
+    }
+
+    @Override
+    public void close() {
+        thread.close();
+    }
+
+    /** The time until the next check. */
+    long periodMillis() {
+        if (inVain > 0 && hasGrown) {
+            return URGENT_MILLIS;
+        }
+        return FULL * maxBytes - usedBytes.getAsLong() >= PLENTY_BYTES ? RELAXED_MILLIS : LOOK_MILLIS;
+    }
+
+    void look() {
+        looksSinceCollection = Math.min(PAUSE_MAX, looksSinceCollection + (int) (periodMillis() / LOOK_MILLIS));
+        long measured = usedBytes.getAsLong();
+        if (measured != lastUsed) { // the same room must not be offered twice
+            reads.limitGrowth(Math.max(0, (long) (ROOMY * maxBytes) - measured));
+            lastUsed = measured;
+        }
+        long used = measured - heldByReads;
+        heldByReads = 0;
+        if (board.has(Alarm.Kind.NOMEMORY, self)) {
+            lookForRoom(used);
+        } else if (used < FULL * maxBytes) {
+            inVain = 0;
+        } else if (inVain == COLLECTIONS_IN_VAIN) {
+            inVain = 0;
+            pause = HURRY;
+            raise(used);
+        } else if (inVain > 0) {
+            inVain++;
+            heldByReads = reads.giveWay();
+            collectAll();
+        } else {
+            hasGrown = series.getAsLong() > GROWN * seriesAtCollection;
+            if (hasGrown || looksSinceCollection >= (used < NEARLY_OVERFLOWING * maxBytes ? CALM : HURRY)) {
+                inVain++;
+                collectAll();
+            }
+        }
+    }
+
+    private void lookForRoom(long used) {
+        if (used < ROOMY * maxBytes) {
+            board.clear(Alarm.Kind.NOMEMORY, self);
+        } else if (looksSinceCollection >= pause) {
+            pause = Math.min(2 * pause, PAUSE_MAX);
+            heldByReads = reads.giveWay();
+            collectAll();
+            long left = usedBytes.getAsLong() - heldByReads;
+            if (left >= ROOMY * maxBytes) {
+                raise(left); // with the new figure, which shows an operator how much more to delete
+            }
+        }
+    }
+
+    private void collectAll() {
+        looksSinceCollection = 0;
+        seriesAtCollection = series.getAsLong();
+        collect.run();
+    }
+
+    private void raise(long used) {
+        board.raise(
+                Alarm.Kind.NOMEMORY,
+                self,
+                ByteCount.text(used) + " of " + ByteCount.text(maxBytes)
+                        + " of its heap are in use, and pushes are refused until that is below "
+                        + ByteCount.text((long) (ROOMY * maxBytes))
+                        + "; delete groups, or give all members more memory (-Xmx in QUORUMGATE_JAVA_OPTS)");
+    }
+}

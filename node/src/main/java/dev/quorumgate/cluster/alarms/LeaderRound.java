@@ -1,0 +1,262 @@
+package dev.quorumgate.cluster.alarms;
+
+import dev.quorumgate.cluster.model.Alarm;
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.NodeReport;
+import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.common.concurrent.OwnerThread;
+import dev.quorumgate.storage.folder.NodeId;
+import java.io.Closeable;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs once a second. If this node leads, it asks the other voters for their reports, decides whether pushes can be stored, tells the voters
+ * the result, compares their clocks, and transfers leadership if another node should lead. Every node also asks members for reports, so that
+ * one which lost its disk learns that it belongs to a cluster; see {@link Claim}. All state belongs to the thread {@code leader-round}.
+ */
+public final class LeaderRound implements Closeable {
+    private static final long PAUSE_MILLIS = 1000;
+    private static final Duration PATIENCE = Duration.ofMillis(900);
+
+    /** After this time a voter counts as silent. A single late answer does not matter. */
+    private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private final NodeId self;
+    private final ClusterPeers peers;
+    private final DiskWatch disk;
+    private final LeaderWatch leaders;
+    private final AlarmBoard board;
+    private final PushAdmission admission;
+    private final ClockWatch clocks;
+    private final Clock clock;
+    private final OwnerThread thread = new OwnerThread("leader-round");
+    private final DrainedLeaderTransfer transfer;
+
+    private final Map<NodeId, Known> known = new HashMap<>();
+
+    /** The highest log format that each member without a vote reads. One that has never answered this leader holds no format back. */
+    private final Map<NodeId, Integer> formatsOfNonVoters = new HashMap<>();
+
+    private boolean leads;
+    private long leadsSinceNanos;
+
+    private record Known(NodeReport report, long atNanos) {}
+
+    /** Creates the rounds. {@link #start} begins them. */
+    public LeaderRound(
+            NodeId self,
+            ClusterPeers peers,
+            Leaderless leaderless,
+            DiskWatch disk,
+            LeaderWatch leaders,
+            AlarmBoard board,
+            PushAdmission admission,
+            Clock clock) {
+        this.self = self;
+        this.peers = peers;
+        this.disk = disk;
+        this.leaders = leaders;
+        this.board = board;
+        this.admission = admission;
+        this.clocks = new ClockWatch(self.name(), board);
+        this.clock = clock;
+        this.transfer = new DrainedLeaderTransfer(peers, leaderless, thread);
+    }
+
+    /** Begins the rounds. */
+    public LeaderRound start() {
+        thread.every(PAUSE_MILLIS, this::round);
+        return this;
+    }
+
+    @Override
+    public void close() {
+        thread.close();
+    }
+
+    private void round() {
+        if (peers.leads() != leads) {
+            leads = !leads;
+            leadsSinceNanos = System.nanoTime();
+            transfer.begin();
+            known.clear();
+            formatsOfNonVoters.clear();
+        }
+        clocks.keepOnly(answering().map(Known::report).map(LeaderRound::name).collect(Collectors.toSet()));
+        leaders.look(peers.leader().map(Member::id), peers.voters());
+        decide();
+        if (leads) {
+            askAll();
+            transferIfNeeded();
+        }
+        askOtherMembers();
+    }
+
+    /** Asks members so that they receive a request, and to see which of them run. Followers ask the leader, and without a leader every node asks all others. So each member is asked as long as another one is running. */
+    private void askOtherMembers() {
+        Optional<Member> leader = peers.leader();
+        List<Member> alreadyAsked = leads ? peers.voters() : List.of();
+        for (Member member : leads || leader.isEmpty() ? peers.members() : List.of(leader.get())) {
+            if (!alreadyAsked.contains(member) && !member.id().equals(self)) {
+                Futures.whenDone(peers.ask(member, false, 0, PATIENCE), (report, failure) -> {
+                    if (report != null) {
+                        leaders.answered(member.id(), report.role());
+                    }
+                    thread.run(() -> takeFormat(member, report));
+                });
+            }
+        }
+    }
+
+    private void takeFormat(Member member, @Nullable NodeReport report) {
+        if (report == null) {
+            formatsOfNonVoters.putIfAbsent(member.id(), Integer.MAX_VALUE);
+        } else {
+            formatsOfNonVoters.put(member.id(), report.logFormatMax());
+        }
+        limitEntries();
+    }
+
+    /** Runs a round now instead of within a second. */
+    public void lookNow() {
+        thread.run(this::round);
+    }
+
+    /** Whether the clock of another node was right at the latest comparison. Also true without a recent one. */
+    public boolean isClockRight(String member) {
+        return clocks.isRight(member);
+    }
+
+    private void transferIfNeeded() {
+        transfer.look(answering().map(Known::report).toList());
+    }
+
+    /** The last reports of the other voters that answered recently. */
+    private Stream<Known> answering() {
+        long now = System.nanoTime();
+        return peers.voters().stream()
+                .filter(voter -> !voter.id().equals(self))
+                .flatMap(voter -> Optional.ofNullable(known.get(voter.id())).stream())
+                .filter(each -> now - each.atNanos <= SILENT_NANOS);
+    }
+
+    private static String name(NodeReport report) {
+        return report.self().name();
+    }
+
+    private void askAll() {
+        for (Member member : peers.voters()) {
+            if (!member.id().equals(self)) {
+                ask(member);
+            }
+        }
+    }
+
+    private void ask(Member member) {
+        Instant sent = clock.instant();
+        long sentNanos = System.nanoTime();
+        Futures.whenDone(
+                peers.ask(member, admission.refusesPushesBecause().isPresent(), peers.term(), PATIENCE),
+                (report, failure) -> {
+                    if (report != null) {
+                        Duration way = Duration.ofNanos(System.nanoTime() - sentNanos);
+                        thread.run(() -> take(member, report, sent, way));
+                    }
+                });
+    }
+
+    private void take(Member member, NodeReport report, Instant sent, Duration way) {
+        if (!leads) {
+            return;
+        }
+        leaders.answered(member.id(), report.role());
+        known.put(member.id(), new Known(report, System.nanoTime()));
+        clocks.compare(member.name(), sent, report.clock(), way);
+        boolean refusedBefore = admission.refusesPushesBecause().isPresent();
+        decide();
+        transferIfNeeded();
+        if (admission.refusesPushesBecause().isPresent() != refusedBefore) {
+            askAll(); // tells them now: a node with a full disk stops unless it knows that pushes are refused
+        }
+    }
+
+    private void decide() {
+        admission.decide(leads ? DiskSpacePolicy.refusal(voters()) : Optional.empty());
+        limitEntries();
+    }
+
+    /** Limits the size and the format of log entries to what all members support. This waits until all members that are not silent have answered. Versions that do not report their limits all have the same ones. */
+    private void limitEntries() {
+        if (!leads
+                || !nonVoters().allMatch(member -> formatsOfNonVoters.containsKey(member.id()))
+                || voters().stream()
+                        .anyMatch(voter -> !voter.silent() && voter.disk().isEmpty())) {
+            admission.forgetEntryLimits();
+            return;
+        }
+        Optional<NodeReport> smallest = known.values().stream()
+                .map(Known::report)
+                .filter(report -> report.entryBytesMax() > 0)
+                .min(Comparator.comparing(NodeReport::entryBytesMax));
+        List<NodeReport> answers = answering().map(Known::report).toList();
+        boolean isComplete = answers.size() == peers.voters().size() - 1;
+        admission.limitEntries(new PushAdmission.EntryLimit(
+                smallest.map(NodeReport::entryBytesMax).orElse(Integer.MAX_VALUE),
+                smallest.map(LeaderRound::name).orElse(self.name()),
+                isComplete ? commonFormat(answers) : 0));
+    }
+
+    /** A member without a vote takes pushes too, and would stop at an entry that it cannot read. */
+    private int commonFormat(List<NodeReport> ofVoters) {
+        return IntStream.concat(
+                        ofVoters.stream().mapToInt(NodeReport::logFormatMax),
+                        nonVoters().mapToInt(member -> formatsOfNonVoters.getOrDefault(member.id(), 0)))
+                .min()
+                .orElse(Integer.MAX_VALUE);
+    }
+
+    private Stream<Member> nonVoters() {
+        List<Member> voters = peers.voters();
+        return peers.members().stream()
+                .filter(member -> !voters.contains(member) && !member.id().equals(self));
+    }
+
+    private List<DiskSpacePolicy.Voter> voters() {
+        long now = System.nanoTime();
+        return peers.voters().stream()
+                .map(voter -> voter.id().equals(self) ? own() : voter(voter, now))
+                .toList();
+    }
+
+    private DiskSpacePolicy.Voter own() {
+        return new DiskSpacePolicy.Voter(
+                self.name(),
+                board.has(Alarm.Kind.NOSPACE, self.name()),
+                board.has(Alarm.Kind.NOMEMORY, self.name()),
+                false,
+                Optional.of(disk.latest()));
+    }
+
+    private DiskSpacePolicy.Voter voter(Member voter, long now) {
+        Known latest = known.get(voter.id());
+        long heardNanos = latest == null ? leadsSinceNanos : latest.atNanos;
+        return new DiskSpacePolicy.Voter(
+                voter.name(),
+                latest != null && latest.report.has(Alarm.Kind.NOSPACE),
+                latest != null && latest.report.has(Alarm.Kind.NOMEMORY),
+                now - heardNanos > SILENT_NANOS,
+                Optional.ofNullable(latest).map(each -> each.report.disk()));
+    }
+}

@@ -1,0 +1,124 @@
+package dev.quorumgate.cluster.alarms;
+
+import dev.quorumgate.cluster.model.Alarm;
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.QuorumSafety;
+import dev.quorumgate.cluster.model.RaftStatus;
+import dev.quorumgate.storage.folder.NodeId;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * Raises an alarm if this node has no leader, or leads next to another leader, for much longer than an election takes. Calls
+ * may overlap.
+ */
+public final class LeaderWatch {
+    private static final Duration PATIENCE_MIN = Duration.ofSeconds(10);
+    private static final int PATIENCE_ELECTIONS = 5;
+
+    /** Members ask each other once a second, and a single lost request does not matter. */
+    private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private static final String TWO_LEADERS = "this node leads, and so does another member, so they may store different"
+            + " pushes; stop the leader that has lost the list of members, and replace it: quorumgate member replace";
+
+    private final NodeId self;
+    private final AlarmBoard board;
+    private final long patienceNanos;
+    private final LongSupplier nanos;
+
+    private final Map<NodeId, Long> answeredNanos = new HashMap<>();
+    private OptionalLong otherLeaderNanos = OptionalLong.empty();
+    private State state = State.FINE;
+    private long stateSinceNanos;
+    private volatile Optional<String> unhealthyBecause = Optional.empty();
+
+    private enum State {
+        FINE,
+        NO_LEADER,
+        TWO_LEADERS
+    }
+
+    /** @param nanos a monotonic clock */
+    public LeaderWatch(NodeId self, AlarmBoard board, Duration electionTimeout, LongSupplier nanos) {
+        this.self = self;
+        this.board = board;
+        this.patienceNanos = Math.max(PATIENCE_MIN.toNanos(), PATIENCE_ELECTIONS * electionTimeout.toNanos());
+        this.nanos = nanos;
+    }
+
+    /** Records a request of another member that leads. A node that has lost the list of members asks nobody itself. */
+    public synchronized void heardAnotherLeader() {
+        otherLeaderNanos = OptionalLong.of(nanos.getAsLong());
+    }
+
+    /** Records the answer of another member. */
+    synchronized void answered(NodeId member, RaftStatus.Role role) {
+        if (role != RaftStatus.Role.NONE) {
+            answeredNanos.put(member, nanos.getAsLong());
+        }
+        if (role == RaftStatus.Role.LEADER) {
+            heardAnotherLeader();
+        }
+    }
+
+    /**
+     * Why this node is not healthy; empty if it is. A node that only lacks a majority is healthy: the fault is with the
+     * missing members, and an orchestrator must not restart the remaining ones.
+     */
+    public Optional<String> unhealthyBecause() {
+        return unhealthyBecause;
+    }
+
+    /**
+     * Raises or clears the alarms. For about once a second.
+     *
+     * @param voters empty while this node does not take part in a cluster
+     */
+    synchronized void look(Optional<NodeId> leader, List<Member> voters) {
+        long now = nanos.getAsLong();
+        State current = state(leader, voters, now);
+        if (current != state) {
+            state = current;
+            stateSinceNanos = now;
+            board.clear(Alarm.Kind.NO_LEADER, self.name());
+            board.clear(Alarm.Kind.TWO_LEADERS, self.name());
+        }
+        answeredNanos.values().removeIf(at -> now - at > RECENT_NANOS);
+        if (state == State.FINE || now - stateSinceNanos < patienceNanos) {
+            unhealthyBecause = Optional.empty();
+        } else if (state == State.TWO_LEADERS) {
+            board.raise(Alarm.Kind.TWO_LEADERS, self.name(), TWO_LEADERS);
+            unhealthyBecause = Optional.of(TWO_LEADERS);
+        } else {
+            raiseNoLeader(voters);
+        }
+    }
+
+    private State state(Optional<NodeId> leader, List<Member> voters, long now) {
+        if (leader.isEmpty()) {
+            return voters.isEmpty() ? State.FINE : State.NO_LEADER;
+        }
+        boolean isAnotherHeard = otherLeaderNanos.isPresent() && now - otherLeaderNanos.getAsLong() <= RECENT_NANOS;
+        return leader.get().equals(self) && isAnotherHeard ? State.TWO_LEADERS : State.FINE;
+    }
+
+    private void raiseNoLeader(List<Member> voters) {
+        boolean isMajorityRunning = QuorumSafety.of(voters, id -> id.equals(self) || answeredNanos.containsKey(id))
+                        .tolerance()
+                >= 0;
+        String detail = isMajorityRunning
+                ? "this node has no leader, although a majority of the voters is running; check the free disk space, the"
+                        + " logs, and the network between the nodes"
+                : "this node has no leader, and reaches no majority of the voters; start the missing members, or check the"
+                        + " network between the nodes";
+        board.raise(Alarm.Kind.NO_LEADER, self.name(), detail);
+        unhealthyBecause = isMajorityRunning ? Optional.of(detail) : Optional.empty();
+    }
+}

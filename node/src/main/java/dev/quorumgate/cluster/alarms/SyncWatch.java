@@ -1,0 +1,68 @@
+package dev.quorumgate.cluster.alarms;
+
+import dev.quorumgate.cluster.model.Alarm;
+import dev.quorumgate.cluster.model.ReplicationFigures;
+import dev.quorumgate.common.concurrent.OwnerThread;
+import java.io.Closeable;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Checks every second how long the disk needs to confirm a write of the log, and raises {@link Alarm.Kind#SLOW_DISK}. */
+public final class SyncWatch implements Closeable {
+    private static final long LOOK_MILLIS = 1000;
+    private static final Duration SLOW = Duration.ofMillis(100);
+    private static final Duration FINE = SLOW.dividedBy(2);
+    /** The minimum number of writes for a meaningful median. */
+    private static final int SYNCS_MIN = 20;
+
+    private final Supplier<Optional<ReplicationFigures>> figures;
+    private final String self;
+    private final AlarmBoard board;
+    private final OwnerThread thread = new OwnerThread("sync-watch");
+
+    /** Created by {@link #start}. */
+    SyncWatch(Supplier<Optional<ReplicationFigures>> figures, String self, AlarmBoard board) {
+        this.figures = figures;
+        this.self = self;
+        this.board = board;
+    }
+
+    /** Starts the watch. */
+    public static SyncWatch start(Supplier<Optional<ReplicationFigures>> figures, String self, AlarmBoard board) {
+        SyncWatch watch = new SyncWatch(figures, self, board);
+        watch.thread.every(LOOK_MILLIS, watch::look);
+        return watch;
+    }
+
+    @Override
+    public void close() {
+        thread.close();
+    }
+
+    /** Whether the disk is currently fast enough. Any thread may call it. */
+    public boolean isFine() {
+        return median().compareTo(SLOW) < 0;
+    }
+
+    void look() {
+        Duration median = median();
+        if (median.compareTo(SLOW) >= 0) {
+            board.raise(
+                    Alarm.Kind.SLOW_DISK,
+                    self,
+                    "its disk takes " + median.toMillis()
+                            + " ms to confirm half of the writes of the log; see what else"
+                            + " uses it, or give this node a faster one. Pushes wait for it only if most disks are slow");
+        } else if (median.compareTo(FINE) < 0) {
+            board.clear(Alarm.Kind.SLOW_DISK, self);
+        }
+    }
+
+    private Duration median() {
+        return figures.get()
+                .filter(known -> known.logSyncs() >= SYNCS_MIN)
+                .map(ReplicationFigures::logSyncMedian)
+                .orElse(Duration.ZERO);
+    }
+}

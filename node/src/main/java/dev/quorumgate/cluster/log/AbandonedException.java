@@ -1,0 +1,10 @@
+package dev.quorumgate.cluster.log;
+
+/** The command is not in the log and will not be, because its client has stopped waiting. */
+public final class AbandonedException extends NotAppendedException {
+    private static final long serialVersionUID = 1L;
+
+    public AbandonedException() {
+        super("the client closed its connection before the request could be put into the log");
+    }
+}

@@ -1,0 +1,47 @@
+package dev.quorumgate.cluster.log;
+
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.view.Backlog;
+import dev.quorumgate.state.view.Groups;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * On the leader: works off the {@link Backlog} if no other node does. The node that received a command usually resumes it, but that node may have
+ * stopped. For one thread.
+ */
+public final class BacklogWatch {
+    public static final long PAUSE_MILLIS = 500;
+
+    private final Supplier<Groups> latest;
+    private final Function<Command, CompletableFuture<Outcome>> append;
+    private final BooleanSupplier leads;
+
+    private long seenHash;
+
+    public BacklogWatch(
+            Supplier<Groups> latest, Function<Command, CompletableFuture<Outcome>> append, BooleanSupplier leads) {
+        this.latest = latest;
+        this.append = append;
+        this.leads = leads;
+    }
+
+    /** Is to be called after each pause. It waits for its commands, and leaves a failed one to the next call. */
+    public void run() {
+        long hash = latest.get().backlog().hash();
+        boolean isStalled = hash == seenHash;
+        seenHash = hash;
+        while (isStalled && !latest.get().backlog().isEmpty() && leads.getAsBoolean()) {
+            for (Command step : latest.get().backlog().nextSteps()) {
+                if (append.apply(step)
+                        .handle((outcome, failure) -> failure != null)
+                        .join()) {
+                    return;
+                }
+            }
+        }
+    }
+}

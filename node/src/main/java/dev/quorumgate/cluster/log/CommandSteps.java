@@ -1,0 +1,121 @@
+package dev.quorumgate.cluster.log;
+
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Hint;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.view.Backlog;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+
+/**
+ * Carries out a command that may take several log entries, and waits until it is complete. Pushes are applied between the steps. A command with
+ * grouping keys is sent in parts. Any other command leaves its work in the {@link Backlog}, and is resumed. For one use.
+ */
+public final class CommandSteps {
+    private static final int KEYS_MAX = 500;
+    private static final int KEY_BYTES_MAX = 32 << 10;
+
+    private final Command command;
+    private final List<GroupingKey> keys;
+    private final Function<Command, CompletableFuture<Outcome>> appendLater;
+
+    // The steps follow each other, so one thread at a time uses these.
+    private OptionalLong id = OptionalLong.empty();
+    private int keysDone;
+    private int keysSent;
+    private Outcome soFar;
+
+    private CommandSteps(Command command, Function<Command, CompletableFuture<Outcome>> appendLater) {
+        this.command = command;
+        this.keys = command instanceof Command.ForKeys many ? many.keys() : List.of();
+        this.appendLater = appendLater;
+        this.soFar = command instanceof Command.Restore ? Outcome.Restored.NOTHING : Outcome.ACCEPTED;
+    }
+
+    /**
+     * Returns the outcome of the whole command, or an exception of {@link CommandLog#append}.
+     *
+     * @param appendFirst appends the first step, before which the command has no effect
+     * @param appendLater appends the other steps, which are needed even if the client has left
+     */
+    public static CompletableFuture<Outcome> run(
+            Command command,
+            Function<Command, CompletableFuture<Outcome>> appendFirst,
+            Function<Command, CompletableFuture<Outcome>> appendLater) {
+        if (command instanceof Command.Restore restore && restore.keys().isEmpty()) {
+            return CompletableFuture.completedFuture(Outcome.Restored.NOTHING);
+        }
+        CommandSteps steps = new CommandSteps(command, appendLater);
+        return appendFirst.apply(steps.nextPart()).thenCompose(steps::continueAfter);
+    }
+
+    private Command nextPart() {
+        if (!(command instanceof Command.ForKeys many)) {
+            return id.isPresent() ? new Command.Resume(id.getAsLong()) : command;
+        }
+        int end = keysDone;
+        for (int bytes = 0; end < keys.size() && end - keysDone < KEYS_MAX && bytes < KEY_BYTES_MAX; end++) {
+            bytes += keys.get(end).encoded().length;
+        }
+        keysSent = end - keysDone;
+        return many.part(keys.subList(keysDone, end), id, end < keys.size());
+    }
+
+    private CompletableFuture<Outcome> continueAfter(Outcome outcome) {
+        if (outcome instanceof Outcome.Unfinished unfinished) {
+            id = OptionalLong.of(id.orElse(unfinished.id()));
+            keysDone += unfinished.keysDone();
+            soFar = sum(soFar, unfinished.soFar());
+        } else if (outcome instanceof Outcome.Accepted || outcome instanceof Outcome.Restored) {
+            keysDone += keysSent;
+            soFar = sum(soFar, outcome);
+            if (keysDone == keys.size()) {
+                return CompletableFuture.completedFuture(soFar);
+            }
+        } else if (outcome instanceof Outcome.Rejected rejected && keysDone > 0) {
+            return CompletableFuture.completedFuture(new Outcome.Rejected(
+                    rejected.cause(),
+                    rejected.reason() + "; before that, it was carried out for " + keysDone + " of " + keys.size()
+                            + " groups",
+                    rejected.position()));
+        } else {
+            return CompletableFuture.completedFuture(outcome);
+        }
+        return appendLater
+                .apply(nextPart())
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(interrupted(failure)))
+                .thenCompose(this::continueAfter);
+    }
+
+    private static Outcome sum(Outcome earlier, Outcome later) {
+        if (earlier instanceof Outcome.Restored first && later instanceof Outcome.Restored second) {
+            return first.plus(second);
+        }
+        if (earlier instanceof Outcome.Accepted first
+                && later instanceof Outcome.Accepted second
+                && first.deletedGroups() > 0) {
+            return Outcome.Accepted.deleted(
+                    first.deletedGroups() + second.deletedGroups(),
+                    Hint.NotRestorable.in(first) + Hint.NotRestorable.in(second));
+        }
+        return later;
+    }
+
+    /** A command that has begun must not be reported as one without an effect. A restore can simply be repeated. */
+    private Throwable interrupted(Throwable failure) {
+        Throwable cause =
+                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        if (command instanceof Command.Restore) {
+            return cause;
+        }
+        return new OutcomeUnknownException((keys.isEmpty()
+                        ? "it has begun, and the cluster completes it by itself as soon as it can: "
+                        : "it was carried out for at least " + keysDone + " of " + keys.size()
+                                + " groups; send it again for the others: ")
+                + cause.getMessage());
+    }
+}

@@ -1,0 +1,22 @@
+package dev.quorumgate.cluster.log;
+
+import dev.quorumgate.state.view.Groups;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Provides views. Calls may overlap. */
+public interface GroupsReader {
+    /**
+     * Returns a view with every write that any node acknowledged before this call.
+     *
+     * @return the view, or a {@link ReadUnavailableException} if that could not be confirmed in time. Any thread may complete it
+     */
+    CompletableFuture<Groups> linearizable();
+
+    /** Returns the time since the latest confirmed read began; empty if there was none. */
+    Optional<Duration> sinceConfirmed();
+
+    /** Returns the latest view of this node, however old it is. */
+    Groups latest();
+}

@@ -1,0 +1,250 @@
+package dev.quorumgate.cluster.model;
+
+import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.proto.admin.Role;
+import dev.quorumgate.proto.admin.StatusReply;
+import dev.quorumgate.storage.folder.NodeId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+
+/**
+ * The reports of all members, and the reasons why some are missing. The members are those of the newest configuration that any of
+ * them knows.
+ *
+ * @param silent for each member without a report, the reason
+ */
+public record ClusterView(Configuration configuration, Map<NodeId, NodeReport> reports, Map<NodeId, String> silent) {
+    /** The number of log entries that a sound member may be behind. */
+    private static final long LAG_MAX = 1000;
+
+    private static final long UNKNOWN = -1;
+
+    /** Asks a member for its report. */
+    public interface Asking {
+        CompletableFuture<NodeReport> ask(Member member, Duration patience);
+    }
+
+    /** A report, or the reason why there is none. */
+    private record Answer(NodeId id, Optional<NodeReport> report, String silentBecause) {}
+
+    /**
+     * Asks all members at the same time. They answer once they have applied a log index, or shortly before the timeout.
+     *
+     * @return does not fail; any thread may complete it
+     */
+    public static CompletableFuture<ClusterView> gather(ClusterAdmin admin, long appliedIndex, Duration time) {
+        return gather(admin.configuration(), (member, left) -> admin.reportOf(member, appliedIndex, left), time);
+    }
+
+    /** Like {@link #gather(ClusterAdmin, long, Duration)}, with another way to ask a member. */
+    static CompletableFuture<ClusterView> gather(Configuration known, Asking asking, Duration time) {
+        long begun = System.nanoTime();
+        return ask(asking, known.all(), time).thenCompose(first -> {
+            Configuration newest = newest(known, first);
+            List<Member> unasked = newest.all().stream()
+                    .filter(member -> first.stream().noneMatch(answer -> answer.id.equals(member.id())))
+                    .toList();
+            Duration left = time.minusNanos(System.nanoTime() - begun);
+            return ask(asking, unasked, left.isNegative() ? Duration.ZERO : left)
+                    .thenApply(second -> of(newest, first, second));
+        });
+    }
+
+    private static CompletableFuture<List<Answer>> ask(Asking asking, List<Member> members, Duration time) {
+        List<CompletableFuture<Answer>> answers = members.stream()
+                .map(member -> asking.ask(member, time)
+                        .handle((report, failure) -> new Answer(
+                                member.id(),
+                                Optional.ofNullable(report),
+                                failure == null
+                                        ? "it does not answer"
+                                        : String.valueOf(Futures.cause(failure).getMessage()))))
+                .toList();
+        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+                .thenApply(done -> answers.stream().map(CompletableFuture::join).toList());
+    }
+
+    private static Configuration newest(Configuration known, List<Answer> answers) {
+        return answers.stream()
+                .flatMap(answer -> answer.report.stream())
+                .map(NodeReport::configuration)
+                .filter(each -> each.index() > known.index())
+                .max(Comparator.comparingLong(Configuration::index))
+                .orElse(known);
+    }
+
+    private static ClusterView of(Configuration configuration, List<Answer> first, List<Answer> second) {
+        Map<NodeId, NodeReport> reports = new TreeMap<>();
+        Map<NodeId, String> silent = new TreeMap<>();
+        for (List<Answer> answers : List.of(first, second)) {
+            for (Answer answer : answers) {
+                answer.report.ifPresentOrElse(
+                        report -> reports.put(answer.id, report), () -> silent.put(answer.id, answer.silentBecause));
+            }
+        }
+        return new ClusterView(configuration, reports, silent);
+    }
+
+    public Optional<NodeReport> of(NodeId id) {
+        return Optional.ofNullable(reports.get(id));
+    }
+
+    /** Whether a member counts for the majority: it answers, takes part, does not lag far, and has free disk space. */
+    public boolean isSound(NodeId id) {
+        return of(id).filter(report -> report.role() != RaftStatus.Role.NONE
+                        && report.appliedIndex() + LAG_MAX >= commitIndex()
+                        && !report.has(Alarm.Kind.NOSPACE))
+                .isPresent();
+    }
+
+    /** The voters that can replace the leader, best first: healthy ones that are not drained. */
+    public List<NodeId> candidates(NodeId leader) {
+        return configuration.voters().stream()
+                .map(Member::id)
+                .filter(id -> !id.equals(leader) && isSound(id))
+                .flatMap(id -> of(id).stream())
+                .filter(report -> !report.drained())
+                .sorted(Comparator.comparingLong(NodeReport::appliedIndex).reversed())
+                .map(report -> report.self().id())
+                .toList();
+    }
+
+    /** The refused pushes in all reports, the latest first. */
+    public List<RefusedPush> refusedPushes() {
+        return reports.values().stream()
+                .flatMap(report -> report.refusedPushes().stream())
+                .sorted(Comparator.comparing(RefusedPush::time).reversed())
+                .toList();
+    }
+
+    /** The refused pushes of a job; all of them for an empty name. */
+    public List<RefusedPush> refusedPushes(String job) {
+        return refusedPushes().stream()
+                .filter(push -> job.isEmpty() || push.job().equals(job))
+                .toList();
+    }
+
+    /** The names of the members that did not answer. */
+    public List<String> silentNames() {
+        return silent.keySet().stream().map(NodeId::name).sorted().toList();
+    }
+
+    public QuorumSafety safety() {
+        return QuorumSafety.of(configuration.voters(), this::isSound);
+    }
+
+    /** Like {@link #safety}, but voters that have had no leader or a second one for long do not count either. */
+    public QuorumSafety safetyInService() {
+        return QuorumSafety.of(
+                configuration.voters(),
+                id -> isSound(id)
+                        && of(id).filter(report ->
+                                        report.has(Alarm.Kind.NO_LEADER) || report.has(Alarm.Kind.TWO_LEADERS))
+                                .isEmpty());
+    }
+
+    /** Whether several members report that they lead. */
+    public boolean hasSeveralLeaders() {
+        return reports.values().stream()
+                        .filter(report -> report.role() == RaftStatus.Role.LEADER)
+                        .count()
+                > 1;
+    }
+
+    /** The highest that any member knows. */
+    public long commitIndex() {
+        return reports.values().stream()
+                .mapToLong(NodeReport::commitIndex)
+                .max()
+                .orElse(-1);
+    }
+
+    /** The highest that any member knows; 0 for none. */
+    public long term() {
+        return reports.values().stream().mapToLong(NodeReport::term).max().orElse(0);
+    }
+
+    /** The report of the leader. If several members report that they lead, that is the one with the highest term. */
+    public Optional<NodeReport> leader() {
+        return reports.values().stream()
+                .filter(report -> report.role() == RaftStatus.Role.LEADER)
+                .max(Comparator.comparingLong(NodeReport::term));
+    }
+
+    /**
+     * Why pushes are refused; empty if they are accepted, or if that is unknown.
+     *
+     * @param isLeaderConfirmed whether a majority has just confirmed the leader
+     */
+    public Optional<String> pushesRefusedBecause(boolean isLeaderConfirmed) {
+        return !isLeaderConfirmed && !configuration.voters().isEmpty()
+                ? Optional.of("no majority confirms a leader")
+                : leader().flatMap(NodeReport::pushesRefusedBecause);
+    }
+
+    /**
+     * The members by name, then the asking node if it is not a member, then the nodes that the leader knows to be waiting.
+     *
+     * @param own the report of this node
+     */
+    public List<StatusReply.Row> rows(NodeReport own) {
+        List<StatusReply.Row> rows = new ArrayList<>();
+        configuration.all().stream()
+                .sorted(Comparator.comparing(Member::name))
+                .forEach(member -> rows.add(row(member)));
+        if (!configuration.has(own.self().id())) {
+            rows.add(waiting(own.message()));
+        }
+        leader().map(NodeReport::waiting)
+                .orElse(List.of())
+                .forEach(node -> rows.add(waiting(dev.quorumgate.proto.admin.NodeReport.newBuilder()
+                        .setMember(node.toMessage())
+                        .build())));
+        return rows;
+    }
+
+    private static StatusReply.Row waiting(dev.quorumgate.proto.admin.NodeReport report) {
+        return StatusReply.Row.newBuilder()
+                .setReport(report.toBuilder().setRole(Role.WAITING))
+                .setLagEntries(UNKNOWN)
+                .setLastContactMillis(UNKNOWN)
+                .build();
+    }
+
+    private StatusReply.Row row(Member member) {
+        Optional<NodeReport> report = of(member.id());
+        StatusReply.Row.Builder row = StatusReply.Row.newBuilder()
+                .setReport(report.map(NodeReport::message)
+                        .orElseGet(() -> dev.quorumgate.proto.admin.NodeReport.newBuilder()
+                                .setMember(member.toMessage())
+                                .setRole(Role.SILENT)
+                                .build()))
+                .setSilentBecause(silent.getOrDefault(member.id(), ""))
+                .setLagEntries(report.map(each -> Math.max(0, commitIndex() - each.appliedIndex()))
+                        .orElse(UNKNOWN))
+                .setLastContactMillis(UNKNOWN);
+        // The leader knows better.
+        leader().map(NodeReport::followers).orElse(List.of()).stream()
+                .filter(follower -> follower.getPeerId().equals(member.id().toString()))
+                .findFirst()
+                .ifPresent(follower ->
+                        row.setLagEntries(follower.getLagEntries()).setLastContactMillis(follower.getSilenceMillis()));
+        return row.build();
+    }
+
+    /** Returns the same reports with only some of the refused pushes. */
+    public ClusterView withRefusedPushes(Predicate<RefusedPush> isKept) {
+        Map<NodeId, NodeReport> narrowed = new LinkedHashMap<>(reports);
+        narrowed.replaceAll((id, report) -> report.withRefusedPushes(
+                report.refusedPushes().stream().filter(isKept).toList()));
+        return new ClusterView(configuration, narrowed, silent);
+    }
+}

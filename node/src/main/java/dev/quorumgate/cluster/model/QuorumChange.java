@@ -1,0 +1,58 @@
+package dev.quorumgate.cluster.model;
+
+import dev.quorumgate.storage.folder.NodeId;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * The effect of a membership change on the quorum.
+ *
+ * @param votersAfter names of the voters after the change
+ */
+public record QuorumChange(QuorumSafety before, QuorumSafety after, List<String> votersAfter) {
+    public QuorumChange {
+        votersAfter = List.copyOf(votersAfter);
+    }
+
+    /** Compares two configurations. */
+    public static QuorumChange of(Configuration before, Configuration after, Predicate<NodeId> isSound) {
+        return new QuorumChange(
+                QuorumSafety.of(before.voters(), isSound),
+                QuorumSafety.of(after.voters(), isSound),
+                after.voters().stream().map(Member::name).toList());
+    }
+
+    /** Whether a change is safe. */
+    public enum Verdict {
+        SAFE,
+        /** After the change, the next failure would stop the cluster. Before, it would not. */
+        ENDANGERS,
+        /** The cluster would have no quorum. */
+        LOSES
+    }
+
+    public Verdict verdict() {
+        if (after.voters() == 0 || after.tolerance() < 0) {
+            return Verdict.LOSES;
+        }
+        return after.tolerance() < before.tolerance() && after.tolerance() < 1 ? Verdict.ENDANGERS : Verdict.SAFE;
+    }
+
+    /** Whether an operator may force it; a cluster without voters is impossible. */
+    public boolean mayBeForced() {
+        return after.voters() > 0;
+    }
+
+    /** A hint for the operator about a safe change. */
+    public Optional<String> note() {
+        if (before.voters() == 1 && after.voters() == 2) {
+            return Optional.of("from now on losing either voter stops the cluster; go on to three");
+        }
+        if (after.voters() > before.voters() && after.voters() % 2 == 0) {
+            return Optional.of(after.voters() + " voters tolerate no more failures than " + before.voters()
+                    + "; go on to " + (after.voters() + 1));
+        }
+        return Optional.empty();
+    }
+}

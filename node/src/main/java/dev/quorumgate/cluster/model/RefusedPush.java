@@ -1,0 +1,86 @@
+package dev.quorumgate.cluster.model;
+
+import dev.quorumgate.common.text.Utf16;
+import dev.quorumgate.metrics.model.GroupingKey;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The latest push to a group that a node has refused with a certain status. Long texts are cut.
+ *
+ * @param node name of that node
+ * @param source address of the client
+ * @param request method and path
+ * @param key empty if it is invalid or very long
+ * @param reason the answer to the client, which includes the offending line of a malformed text
+ * @param count number of such pushes
+ */
+public record RefusedPush(
+        Instant time,
+        String node,
+        String source,
+        String request,
+        Optional<GroupingKey> key,
+        int status,
+        String reason,
+        long count) {
+    private static final int REQUEST_LENGTH_MAX = 300;
+    private static final int REASON_LENGTH_MAX = 1000;
+    private static final int KEY_BYTES_MAX = 1000;
+
+    public RefusedPush {
+        request = Utf16.cut(request, REQUEST_LENGTH_MAX);
+        reason = Utf16.cut(reason, REASON_LENGTH_MAX);
+        key = key.filter(each -> each.encoded().length <= KEY_BYTES_MAX);
+    }
+
+    /** Returns the grouping key with these labels; empty if they are invalid. */
+    public static Optional<GroupingKey> keyOf(Map<String, String> labels) {
+        try {
+            return Optional.of(GroupingKey.of(labels));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the job; an empty text if it is unknown. */
+    public String job() {
+        return key.map(GroupingKey::job).orElse("");
+    }
+
+    /** Returns false if the push may have been stored after all, or a load balancer may have sent it to another node. */
+    public boolean isFinal() {
+        return status != 503 && status != 504;
+    }
+
+    public RefusedPush withCount(long total) {
+        return new RefusedPush(time, node, source, request, key, status, reason, total);
+    }
+
+    static RefusedPush of(dev.quorumgate.proto.admin.RefusedPush message) {
+        return new RefusedPush(
+                Instant.ofEpochSecond(0, message.getTimeNanos()),
+                message.getNode(),
+                message.getSource(),
+                message.getRequest(),
+                keyOf(message.getLabelsMap()),
+                message.getStatus(),
+                message.getReason(),
+                message.getCount());
+    }
+
+    public dev.quorumgate.proto.admin.RefusedPush toMessage() {
+        return dev.quorumgate.proto.admin.RefusedPush.newBuilder()
+                .setTimeNanos(ChronoUnit.NANOS.between(Instant.EPOCH, time))
+                .setNode(node)
+                .setSource(source)
+                .setRequest(request)
+                .putAllLabels(key.isPresent() ? key.get().asMap() : Map.of())
+                .setStatus(status)
+                .setReason(reason)
+                .setCount(count)
+                .build();
+    }
+}

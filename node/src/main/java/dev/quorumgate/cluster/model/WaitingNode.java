@@ -1,0 +1,14 @@
+package dev.quorumgate.cluster.model;
+
+import dev.quorumgate.storage.folder.NodeId;
+import java.util.Optional;
+
+/**
+ * A node that was started with {@code --cluster.join} and waits to be added to the cluster.
+ *
+ * @param node its id and addresses
+ * @param previousId its id before it moved to another address; empty for a node that was not a member before
+ * @param isReady whether its Raft server is running, so that it can receive the log
+ * @param heardNanos when it last asked to be added, by {@link System#nanoTime}
+ */
+public record WaitingNode(Member node, Optional<NodeId> previousId, boolean isReady, long heardNanos) {}

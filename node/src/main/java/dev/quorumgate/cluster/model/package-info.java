@@ -1,0 +1,8 @@
+/**
+ * The types for operators: members, the state of nodes, and the failures of operations on the cluster. Start at
+ * {@link dev.quorumgate.cluster.model.Members}.
+ */
+@NullMarked
+package dev.quorumgate.cluster.model;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,97 @@
+package dev.quorumgate.cluster.peer;
+
+import dev.quorumgate.proto.peer.GreetReply;
+import dev.quorumgate.proto.peer.GreetRequest;
+import dev.quorumgate.storage.folder.DataFolder;
+import dev.quorumgate.storage.folder.NodeIdentity;
+import java.io.IOException;
+
+/** Answers greetings of starting members, and remembers the data folder of each. Calls may overlap. @see FirstStart */
+public final class BootstrapHandshake {
+    private final NodeIdentity own;
+    private volatile boolean isConfirmed;
+
+    public BootstrapHandshake(NodeIdentity own) {
+        this.own = own;
+    }
+
+    /** Records that this node takes part in a cluster from now on. */
+    void begin(String clusterId) throws IOException {
+        own.become(identity -> identity.in(clusterId).founding());
+    }
+
+    /** Records that a majority has confirmed that this node is current. */
+    public void confirmed() {
+        isConfirmed = true;
+    }
+
+    DataFolder.Identity identity() {
+        return own.get();
+    }
+
+    synchronized GreetReply greet(GreetRequest caller) throws IOException {
+        DataFolder.Identity identity = own.get();
+        GreetReply.Builder reply = GreetReply.newBuilder()
+                .setNodeId(identity.node())
+                .setInitialMembers(identity.initialMembers())
+                .setIncarnation(identity.incarnation())
+                .setClusterId(identity.clusterId())
+                .setStage(stage(identity));
+        // Later members have not met the first ones, and none of these starts a new cluster.
+        boolean cameLater = identity.id().suffix().isPresent();
+        boolean hasJoined = identity.origin() == DataFolder.Identity.Origin.JOINED && identity.founded();
+        if (!isOfTheSame(caller.getClusterId(), identity) && !hasJoined) {
+            return reply.setVerdict(GreetReply.Verdict.OTHER_MEMBERS).build();
+        }
+        if (caller.getNodeId().equals(identity.node())) {
+            return reply.setVerdict(GreetReply.Verdict.OTHER_NODE).build();
+        }
+        String known = own.knownMembers().get(caller.getNodeId());
+        if (known == null ? cameLater : !known.equals(caller.getIncarnation())) {
+            return reply.setVerdict(GreetReply.Verdict.OTHER_INCARNATION)
+                    .setIncarnation(known == null ? "" : known)
+                    .build();
+        }
+        own.rememberMember(caller.getNodeId(), caller.getIncarnation());
+        return reply.setVerdict(GreetReply.Verdict.WELCOME).build();
+    }
+
+    private GreetReply.Stage stage(DataFolder.Identity identity) {
+        if (!identity.founded()) {
+            return GreetReply.Stage.BEGINNING;
+        }
+        return isConfirmed ? GreetReply.Stage.CONFIRMED : GreetReply.Stage.MEMBER;
+    }
+
+    /** an older version on this data folder greets with the id of the cluster */
+    private static boolean isOfTheSame(String greeting, DataFolder.Identity identity) {
+        return greeting.equals(identity.greetingId()) || greeting.equals(identity.clusterId());
+    }
+
+    /**
+     * Remembers the data folder of a member that answered our greeting.
+     *
+     * @throws IOException if it had another data folder before: it has lost that one, and must not be mistaken for the old
+     *     member
+     */
+    synchronized void remember(GreetReply answer) throws IOException {
+        String known = own.knownMembers().get(answer.getNodeId());
+        if (known != null && !known.equals(answer.getIncarnation())) {
+            throw new IOException("member '" + answer.getNodeId() + "' has another data folder ("
+                    + answer.getIncarnation() + ") than this node knows it by (" + known
+                    + "): it has lost its data. Put its old data folder back, or replace it: quorumgate member replace "
+                    + answer.getNodeId());
+        }
+        own.rememberMember(answer.getNodeId(), answer.getIncarnation());
+    }
+
+    GreetRequest request() {
+        DataFolder.Identity identity = own.get();
+        return GreetRequest.newBuilder()
+                .setClusterId(identity.greetingId())
+                .setNodeId(identity.node())
+                .setIncarnation(identity.incarnation())
+                .setInitialMembers(identity.initialMembers())
+                .build();
+    }
+}

@@ -1,0 +1,218 @@
+package dev.quorumgate.cluster.peer;
+
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.Members;
+import dev.quorumgate.cluster.model.Rejoining;
+import dev.quorumgate.proto.peer.GreetReply;
+import dev.quorumgate.storage.folder.DataFolder;
+import dev.quorumgate.storage.folder.FoundingId;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * The start of a node with a new data folder. Such a node may be new. Or it has lost its disk, and with it its votes and its
+ * data; then it must not vote again. It cannot distinguish these cases by itself. So it asks the other first members, and
+ * continues when all have answered and none knows it by another data folder.
+ *
+ * <p>Two members that greet each other first store the id of the other one's data folder. So all members know the same data
+ * folders, from which they derive the id of their cluster. A data folder from an earlier cluster of the same members can
+ * then not take part. The greetings also reveal differing member lists.
+ */
+public final class FirstStart {
+    private static final Duration ASK_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration PAUSE = Duration.ofMillis(200);
+
+    private final Members members;
+    private final BootstrapHandshake handshake;
+    private final PeerClient client;
+
+    public FirstStart(Members members, BootstrapHandshake handshake, PeerClient client) {
+        this.members = members;
+        this.handshake = handshake;
+        this.client = client;
+    }
+
+    /**
+     * Waits until this node may take part, and records that it does.
+     *
+     * @param progress called with what it waits for, each time that changes
+     * @throws IOException if it must not take part; the message says why and what to do
+     */
+    public void await(Consumer<String> progress) throws IOException, InterruptedException {
+        String reported = "";
+        while (!handshake.identity().founded()) {
+            Map<String, GreetReply> answers = askAll(others());
+            if (answers.size() == others().size()) {
+                handshake.begin(clusterId(answers));
+                return;
+            }
+            List<String> missing = others().stream()
+                    .map(Member::name)
+                    .filter(name -> !answers.containsKey(name))
+                    .toList();
+            String waiting = "the first start waits for " + String.join(", ", missing) + " to answer";
+            if (!waiting.equals(reported)) {
+                progress.accept(waiting);
+                reported = waiting;
+            }
+            Thread.sleep(PAUSE.toMillis());
+        }
+    }
+
+    /**
+     * Greets the members that have not answered yet, until all have; for a node that takes part.
+     *
+     * @param isFounder whether the member with this name is still the one that the cluster began with
+     * @param trouble called with problems of another member, which detects the same at its start and stops
+     */
+    public void greetTheRest(Predicate<String> isFounder, Consumer<String> trouble) throws InterruptedException {
+        Set<String> answered = new TreeSet<>();
+        String reported = "";
+        while (!answered.containsAll(
+                founders(isFounder).stream().map(Member::name).toList())) {
+            try {
+                answered.addAll(askAll(founders(isFounder)).keySet());
+            } catch (IOException e) {
+                if (!reported.equals(e.getMessage())) {
+                    reported = String.valueOf(e.getMessage());
+                    trouble.accept(reported);
+                }
+            }
+            Thread.sleep(PAUSE.toMillis() * 10);
+        }
+    }
+
+    /**
+     * For a member that has taken part before: asks the others once whether they know it by this data folder. Absent members
+     * do not delay it.
+     *
+     * @param isFounder as in {@link #greetTheRest}
+     * @throws IOException if it must not start; the message says why and what to do
+     */
+    public void requireKnown(Predicate<String> isFounder) throws IOException, InterruptedException {
+        returnCheck().run(founders(isFounder));
+    }
+
+    private ReturnCheck returnCheck() {
+        return new ReturnCheck(
+                handshake.identity(),
+                member -> client.greet(member.adminAddress(), handshake.request(), ReturnCheck.FIRST_ANSWER));
+    }
+
+    private String clusterId(Map<String, GreetReply> answers) {
+        DataFolder.Identity self = handshake.identity();
+        if (self.origin() == DataFolder.Identity.Origin.RESTORED) {
+            return self.clusterId(); // it is in the snapshot, and 'backup restore' printed it
+        }
+        Optional<GreetReply> member = answers.values().stream()
+                .filter(answer ->
+                        answer.getStage() == GreetReply.Stage.MEMBER || answer.getStage() == GreetReply.Stage.CONFIRMED)
+                .findFirst();
+        if (member.isPresent()) {
+            return member.get().getClusterId(); // the cluster is running already
+        }
+        if (answers.values().stream().anyMatch(answer -> answer.getStage() == GreetReply.Stage.STAGE_UNSPECIFIED)) {
+            return self.greetingId(); // one of the members has an older version, which knows no other id
+        }
+        SortedMap<String, String> folders = new TreeMap<>(Map.of(self.node(), self.incarnation()));
+        answers.forEach((name, answer) -> folders.put(name, answer.getIncarnation()));
+        return FoundingId.ofFolders(self.initialMembers(), folders);
+    }
+
+    private Map<String, GreetReply> askAll(List<Member> members) throws IOException, InterruptedException {
+        Map<Member, CompletableFuture<GreetReply>> asked = new LinkedHashMap<>();
+        for (Member member : members) {
+            asked.put(member, client.greet(member.adminAddress(), handshake.request(), ASK_TIMEOUT));
+        }
+        Map<String, GreetReply> answers = new TreeMap<>();
+        for (Map.Entry<Member, CompletableFuture<GreetReply>> each : asked.entrySet()) {
+            try {
+                GreetReply answer = each.getValue().get();
+                if (handshake.identity().founded()) {
+                    returnCheck().refuseIfContradicted(each.getKey(), answer);
+                }
+                if (isOlderVersionInThisCluster(answer)) {
+                    continue; // it is asked again, and answers after its upgrade
+                }
+                refuseIfUnwelcome(each.getKey(), answer);
+                handshake.remember(answer);
+                answers.put(each.getKey().name(), answer);
+            } catch (ExecutionException e) {
+                // no answer, so it is asked again
+            }
+        }
+        return answers;
+    }
+
+    /** After a downgrade, a node expects the id of the cluster in a greeting. */
+    private boolean isOlderVersionInThisCluster(GreetReply answer) {
+        return handshake.identity().founded()
+                && answer.getStage() == GreetReply.Stage.STAGE_UNSPECIFIED
+                && answer.getVerdict() == GreetReply.Verdict.OTHER_MEMBERS
+                && answer.getInitialMembers().equals(members.canonical());
+    }
+
+    private void refuseIfUnwelcome(Member asked, GreetReply answer) throws IOException {
+        String self = handshake.identity().node();
+        switch (answer.getVerdict()) {
+            case WELCOME -> {
+                if (!answer.getNodeId().equals(asked.name())) {
+                    throw new IOException("member '" + asked.name() + "' is said to be at " + asked.adminAddress()
+                            + ", but '" + answer.getNodeId() + "' answers there; correct --cluster.initial-members");
+                }
+            }
+            case OTHER_MEMBERS -> throw new IOException(otherCluster(asked, answer));
+            case OTHER_NODE ->
+                throw new IOException("the node at " + asked.adminAddress() + " calls itself '" + self
+                        + "' as well; each member needs its own --cluster.node-id and address");
+            case OTHER_INCARNATION ->
+                throw new IOException((answer.getIncarnation().isEmpty()
+                                ? "'" + asked.name() + "' at " + asked.adminAddress()
+                                        + " belongs to a cluster that began without this data folder"
+                                : "member '" + self + "' is known to '" + asked.name() + "' by another data folder ("
+                                        + answer.getIncarnation() + ")")
+                        + ". A member that lost its data must not vote again under its old name. Put the old data folder back,"
+                        + " or have it replaced: " + Rejoining.steps(self, asked.adminAddress())
+                        + ". If that is the address of another cluster, correct --cluster.initial-members. If this cluster has"
+                        + " never worked, empty the data folders of all members");
+            case VERDICT_UNSPECIFIED, UNRECOGNIZED ->
+                throw new IOException("'" + asked.name() + "' at " + asked.adminAddress()
+                        + " answers in a way that this node does not know; do all members run the same version?");
+        }
+    }
+
+    private List<Member> founders(Predicate<String> isFounder) {
+        return others().stream().filter(member -> isFounder.test(member.name())).toList();
+    }
+
+    /** The lists distinguish clusters, unless one was restored from a backup of the other. */
+    private String otherCluster(Member asked, GreetReply answer) {
+        String there = "'" + answer.getNodeId() + "' at " + asked.adminAddress();
+        if (answer.getInitialMembers().equals(members.canonical())) {
+            return there
+                    + " belongs to another cluster of the same members: the data folder of one of the two nodes was made"
+                    + " from a backup, or by 'recover apply', and that of the other one was not, or from another file. Restore"
+                    + " the same file for all members";
+        }
+        return "member lists differ: this node has '" + members.canonical() + "', " + there + " has '"
+                + answer.getInitialMembers()
+                + "'; start all members with the same --cluster.initial-members. If that node is in a running cluster that"
+                + " this one is to join, add --cluster.join=" + asked.adminAddress() + " to the flags of this node";
+    }
+
+    private List<Member> others() {
+        return members.except(handshake.identity().node());
+    }
+}

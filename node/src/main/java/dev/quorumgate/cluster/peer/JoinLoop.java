@@ -1,0 +1,148 @@
+package dev.quorumgate.cluster.peer;
+
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.proto.peer.JoinReply;
+import dev.quorumgate.proto.peer.JoinRequest;
+import dev.quorumgate.storage.folder.DataFolder;
+import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.folder.NodeIdentity;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/** Makes a node join a running cluster. It asks a member every second to be added, until an operator adds it. Used by one thread. */
+public final class JoinLoop {
+    private static final Duration ASK_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration BETWEEN_QUESTIONS = Duration.ofSeconds(1);
+    private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(10);
+    private static final long LOOK_MILLIS = 100;
+
+    private final List<String> addresses;
+    private final Member self;
+    private final Software software;
+    private final NodeIdentity own;
+    private final PeerClient client;
+    private final Set<String> learned = new LinkedHashSet<>();
+    private String reported = "";
+
+    /** The version of this node, and the highest formats that it can read. */
+    public record Software(String version, int logFormatMax, int storeFormatMax) {}
+
+    /** @param addresses admin addresses of some members, {@code host:port} */
+    public JoinLoop(List<String> addresses, Member self, Software software, NodeIdentity own, PeerClient client) {
+        this.addresses = List.copyOf(addresses);
+        this.self = self;
+        this.software = software;
+        this.own = own;
+        this.client = client;
+    }
+
+    /**
+     * Waits until a member tells the id of the cluster, and stores it.
+     *
+     * @param progress called with what it waits for, each time that changes
+     * @throws IOException if the cluster does not accept this node in its current state; the message says why and what to do
+     */
+    public void awaitCluster(Consumer<String> progress) throws IOException, InterruptedException {
+        while (own.clusterId().isEmpty()) {
+            ask(false, progress);
+            if (own.clusterId().isEmpty()) {
+                Thread.sleep(BETWEEN_QUESTIONS.toMillis());
+            }
+        }
+    }
+
+    /**
+     * Keeps asking until this node is a member, and records that.
+     *
+     * @param isMember whether this node is a member, by the log that it receives
+     */
+    public void awaitAdmission(BooleanSupplier isMember, Consumer<String> progress)
+            throws IOException, InterruptedException {
+        long nextQuestion = System.nanoTime();
+        while (!isMember.getAsBoolean()) {
+            if (nextQuestion - System.nanoTime() <= 0) {
+                ask(true, progress);
+                nextQuestion = System.nanoTime() + BETWEEN_QUESTIONS.toNanos();
+            }
+            Thread.sleep(LOOK_MILLIS);
+        }
+        own.become(DataFolder.Identity::founding);
+    }
+
+    /**
+     * Checks that a node which already belongs to a cluster is to join that cluster and no other one. Continues if no member answers for
+     * a while.
+     *
+     * @throws IOException if it is another cluster
+     */
+    public void refuseIfForeign() throws IOException, InterruptedException {
+        long end = System.nanoTime() + CHECK_TIMEOUT.toNanos();
+        while (askAll(false).isEmpty() && end - System.nanoTime() > 0) {
+            Thread.sleep(LOOK_MILLIS);
+        }
+    }
+
+    private void ask(boolean ready, Consumer<String> progress) throws IOException, InterruptedException {
+        Optional<JoinReply> reply = askAll(ready);
+        String state = "waits for a member of the cluster to answer at " + String.join(", ", addresses);
+        if (reply.isPresent() && reply.get().hasWaiting()) {
+            JoinReply.Waiting waiting = reply.get().getWaiting();
+            if (own.clusterId().isEmpty()) {
+                own.become(identity -> identity.in(waiting.getClusterId()));
+            }
+            learned.clear();
+            waiting.getMembersList().forEach(member -> learned.add(member.getAdminAddress()));
+            state = "waits to be added: " + waiting.getNextStep();
+        } else if (reply.isPresent()) {
+            state = "is being added, and catches up";
+        }
+        if (!state.equals(reported)) {
+            reported = state;
+            progress.accept("this node " + state);
+        }
+    }
+
+    /** The first answer of any member. */
+    private Optional<JoinReply> askAll(boolean ready) throws IOException, InterruptedException {
+        List<String> all = new ArrayList<>(addresses);
+        learned.stream().filter(address -> !addresses.contains(address)).forEach(all::add);
+        for (String address : all) {
+            try {
+                JoinReply reply =
+                        client.join(address, request(ready), ASK_TIMEOUT).get();
+                if (reply.hasRefused()) {
+                    throw new IOException(
+                            "this node cannot join the cluster at " + address + ": " + reply.getRefused());
+                }
+                if (reply.hasWaiting() || reply.hasMemberSince()) {
+                    return Optional.of(reply);
+                }
+            } catch (ExecutionException e) {
+                // This member does not answer or knows no leader. Another one may.
+            }
+        }
+        return Optional.empty();
+    }
+
+    private JoinRequest request(boolean ready) {
+        DataFolder.Identity identity = own.get();
+        return JoinRequest.newBuilder()
+                .setClusterId(identity.clusterId())
+                .setNode(self.toMessage())
+                .setIncarnation(identity.incarnation())
+                .setFormerly(identity.previousId().map(NodeId::toString).orElse(""))
+                .setVersion(software.version())
+                .setLogFormatMax(software.logFormatMax())
+                .setStoreFormatMax(software.storeFormatMax())
+                .setReady(ready)
+                .build();
+    }
+}

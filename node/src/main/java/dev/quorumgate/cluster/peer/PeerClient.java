@@ -1,0 +1,316 @@
+package dev.quorumgate.cluster.peer;
+
+import com.google.protobuf.UnsafeByteOperations;
+import dev.quorumgate.cluster.model.GroupDigest;
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.NodeReport;
+import dev.quorumgate.cluster.raft.base.PeerLink;
+import dev.quorumgate.cluster.raft.base.ProposeResult;
+import dev.quorumgate.cluster.raft.base.ReadIndexResult;
+import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.common.grpc.PortCheck;
+import dev.quorumgate.common.grpc.RpcChannels;
+import dev.quorumgate.proto.peer.CurrentTermReply;
+import dev.quorumgate.proto.peer.CurrentTermRequest;
+import dev.quorumgate.proto.peer.DigestsRequest;
+import dev.quorumgate.proto.peer.GreetReply;
+import dev.quorumgate.proto.peer.GreetRequest;
+import dev.quorumgate.proto.peer.IsMemberReply;
+import dev.quorumgate.proto.peer.IsMemberRequest;
+import dev.quorumgate.proto.peer.JoinReply;
+import dev.quorumgate.proto.peer.JoinRequest;
+import dev.quorumgate.proto.peer.MarkReply;
+import dev.quorumgate.proto.peer.MarkRequest;
+import dev.quorumgate.proto.peer.PeerServiceGrpc;
+import dev.quorumgate.proto.peer.ProposeReply;
+import dev.quorumgate.proto.peer.ProposeRequest;
+import dev.quorumgate.proto.peer.ReadIndexReply;
+import dev.quorumgate.proto.peer.ReadIndexRequest;
+import dev.quorumgate.proto.peer.ReportRequest;
+import dev.quorumgate.proto.peer.TellRemovedRequest;
+import dev.quorumgate.storage.codec.Proposal;
+import dev.quorumgate.storage.folder.NodeId;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.Context;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.StreamObserver;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Sends requests to other nodes. Calls may overlap. */
+public final class PeerClient implements PeerLink {
+    private static final Duration SIGN_OF_A_DEAD_LINK = Duration.ofSeconds(2);
+
+    private final Supplier<String> clusterId;
+    private final RpcChannels channels;
+
+    /** @param clusterId id of the cluster of this node; empty while it is unknown */
+    public PeerClient(Supplier<String> clusterId, RpcChannels channels) {
+        this.clusterId = clusterId;
+        this.channels = channels;
+    }
+
+    @Override
+    public CompletableFuture<ProposeResult> propose(
+            Member member, Proposal proposal, boolean mayHandOn, Duration timeout) {
+        ProposeRequest request = ProposeRequest.newBuilder()
+                .setClusterId(clusterId.get())
+                .setClientId(proposal.id().clientId())
+                .setCallId(proposal.id().callId())
+                .setEntry(UnsafeByteOperations.unsafeWrap(proposal.entry()))
+                .setMayHandOn(mayHandOn)
+                .build();
+        CompletableFuture<ProposeReply> reply = new CompletableFuture<>();
+        call(
+                channels.forWrites(member.adminAddress()),
+                PeerServiceGrpc.getProposeMethod(),
+                request,
+                CallOptions.DEFAULT.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS),
+                reply);
+        CompletableFuture<ProposeResult> result =
+                reply.handle((answer, failure) -> answer == null ? failed(member, failure) : result(answer));
+        Futures.whenDone(result, (answer, failure) -> {
+            // In any case, the batch must not arrive later.
+            if (reply.cancel(false) || reply.isCompletedExceptionally()) {
+                channels.dropWrites(member.adminAddress());
+            }
+        });
+        return result;
+    }
+
+    @Override
+    public CompletableFuture<ReadIndexResult> readIndex(Member leader, Duration timeout) {
+        ReadIndexRequest request =
+                ReadIndexRequest.newBuilder().setClusterId(clusterId.get()).build();
+        return call(leader.adminAddress(), PeerServiceGrpc.getReadIndexMethod(), request, timeout)
+                .thenApply(PeerClient::result);
+    }
+
+    @Override
+    public CompletableFuture<Long> currentTerm(Member voter, Duration timeout) {
+        CurrentTermRequest request = CurrentTermRequest.newBuilder()
+                .setClusterId(clusterId.get())
+                .setPeerId(voter.id().toString())
+                .build();
+        return call(voter.adminAddress(), PeerServiceGrpc.getCurrentTermMethod(), request, timeout)
+                .thenApply(CurrentTermReply::getTerm);
+    }
+
+    @Override
+    public CompletableFuture<JoinReply> join(Member leader, JoinRequest request, Duration timeout) {
+        return join(leader.adminAddress(), request, timeout);
+    }
+
+    /** Asks a member to add this node. */
+    CompletableFuture<JoinReply> join(String address, JoinRequest request, Duration timeout) {
+        return call(address, PeerServiceGrpc.getJoinMethod(), request, timeout);
+    }
+
+    @Override
+    public CompletableFuture<Void> notifyRemoved(Member removed, long configurationIndex, String by, Duration timeout) {
+        TellRemovedRequest request = TellRemovedRequest.newBuilder()
+                .setClusterId(clusterId.get())
+                .setPeerId(removed.id().toString())
+                .setConfigurationIndex(configurationIndex)
+                .setBy(by)
+                .build();
+        return call(removed.adminAddress(), PeerServiceGrpc.getTellRemovedMethod(), request, timeout)
+                .thenApply(reply -> null);
+    }
+
+    @Override
+    public CompletableFuture<IsMemberReply> isMember(Member asked, NodeId id, Duration timeout) {
+        IsMemberRequest request = IsMemberRequest.newBuilder()
+                .setClusterId(clusterId.get())
+                .setPeerId(id.toString())
+                .build();
+        return call(asked.adminAddress(), PeerServiceGrpc.getIsMemberMethod(), request, timeout);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> canConnect(String address, Duration timeout) {
+        return PortCheck.problem(address, timeout).thenApply(Optional::isEmpty);
+    }
+
+    /** Asks another first member whether this node may start. */
+    CompletableFuture<GreetReply> greet(String address, GreetRequest request, Duration timeout) {
+        return call(address, PeerServiceGrpc.getGreetMethod(), request, timeout);
+    }
+
+    /** Asks a node for its report. It answers once it has applied a log index, or shortly before the timeout. */
+    public CompletableFuture<NodeReport> report(Member asked, long appliedIndex, Duration timeout) {
+        return report(asked, ReportRequest.newBuilder().setAppliedIndex(appliedIndex), timeout);
+    }
+
+    /**
+     * Asks another member for its report, and tells it whether pushes are refused.
+     *
+     * @param term the term in which this node leads; 0 if it does not
+     * @param leaderless this node, if it knows no leader
+     */
+    public CompletableFuture<NodeReport> reportToLeader(
+            Member asked, boolean pushesRefused, long term, Optional<NodeId> leaderless, Duration timeout) {
+        ReportRequest.Builder request = ReportRequest.newBuilder()
+                .setPushesRefused(pushesRefused)
+                .setLeaderTerm(term)
+                .setLeaderless(leaderless.map(NodeId::toString).orElse(""));
+        // Without this, a call to a node that has just been restarted would fail at once with the old connection.
+        return report(asked, request, CallOptions.DEFAULT.withWaitForReady(), timeout);
+    }
+
+    /**
+     * Sends a node the result of a comparison: whether it has the same data as the majority. The node answers with its report. This call
+     * continues when the call that started the comparison is over.
+     */
+    public CompletableFuture<NodeReport> sendComparison(Member node, boolean isSame, long index, Duration timeout) {
+        ReportRequest.Builder request =
+                ReportRequest.newBuilder().setHoldsTheSame(isSame).setComparedIndex(index);
+        return reportDetached(node, request, timeout);
+    }
+
+    /** Asks a node for its report with the pushes that it has refused. This call outlives its caller, too. */
+    public CompletableFuture<NodeReport> reportWithRefusedPushes(Member node, Duration timeout) {
+        return reportDetached(node, ReportRequest.newBuilder().setWithRefusedPushes(true), timeout);
+    }
+
+    private CompletableFuture<NodeReport> reportDetached(Member node, ReportRequest.Builder request, Duration timeout) {
+        Context ofTheCall = Context.ROOT.attach();
+        try {
+            return report(node, request, timeout);
+        } finally {
+            Context.ROOT.detach(ofTheCall);
+        }
+    }
+
+    private CompletableFuture<NodeReport> report(Member asked, ReportRequest.Builder request, Duration timeout) {
+        return report(asked, request, CallOptions.DEFAULT, timeout);
+    }
+
+    private CompletableFuture<NodeReport> report(
+            Member asked, ReportRequest.Builder request, CallOptions options, Duration timeout) {
+        request.setClusterId(clusterId.get()).setPeerId(asked.id().toString());
+        return call(asked.adminAddress(), PeerServiceGrpc.getReportMethod(), request.build(), options, timeout)
+                .thenApply(NodeReport::new);
+    }
+
+    /** Asks the leader to append a mark. Returns its log index. */
+    public CompletableFuture<Long> mark(Member leader, Duration timeout) {
+        MarkRequest request =
+                MarkRequest.newBuilder().setClusterId(clusterId.get()).build();
+        return call(leader.adminAddress(), PeerServiceGrpc.getMarkMethod(), request, timeout)
+                .thenApply(MarkReply::getIndex);
+    }
+
+    /** Asks a node for the hash of each group as of a mark. Each step may block, and fails with {@link UncheckedIOException}. */
+    public Iterator<GroupDigest> digests(Member asked, long index, Duration timeout) {
+        DigestsRequest request = DigestsRequest.newBuilder()
+                .setClusterId(clusterId.get())
+                .setIndex(index)
+                .build();
+        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        return DigestStream.receive(ClientCalls.blockingServerStreamingCall(
+                channels.to(asked.adminAddress()), PeerServiceGrpc.getDigestsMethod(), options, request));
+    }
+
+    private <Q, A> CompletableFuture<A> call(
+            String address, MethodDescriptor<Q, A> method, Q request, Duration timeout) {
+        return call(address, method, request, CallOptions.DEFAULT, timeout);
+    }
+
+    private <Q, A> CompletableFuture<A> call(
+            String address, MethodDescriptor<Q, A> method, Q request, CallOptions more, Duration timeout) {
+        CompletableFuture<A> reply = new CompletableFuture<>();
+        CallOptions options = more.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        call(channels.to(address), method, request, options, reply);
+        Futures.whenDone(reply, (answer, failure) -> {
+            // on a slow network a short call may just take longer, and a new connection even more
+            if (failure != null
+                    && Status.fromThrowable(failure).getCode() == Status.Code.DEADLINE_EXCEEDED
+                    && timeout.compareTo(SIGN_OF_A_DEAD_LINK) >= 0) {
+                channels.reconnectSoon(address);
+            }
+        });
+        return reply;
+    }
+
+    /** Makes a call. Canceling {@code reply} cancels it. */
+    private static <Q, A> void call(
+            Channel channel,
+            MethodDescriptor<Q, A> method,
+            Q request,
+            CallOptions options,
+            CompletableFuture<A> reply) {
+        ClientCall<Q, A> call = channel.newCall(method, options);
+        ClientCalls.asyncUnaryCall(call, request, new StreamObserver<A>() {
+            @Override
+            public void onNext(A value) {
+                reply.complete(value);
+            }
+
+            @Override
+            public void onError(Throwable failure) {
+                reply.completeExceptionally(failure);
+            }
+
+            @Override
+            public void onCompleted() {
+                if (!reply.isDone()) {
+                    reply.completeExceptionally(
+                            Status.INTERNAL.withDescription("no reply").asRuntimeException());
+                }
+            }
+        });
+        Futures.whenDone(reply, (answer, failure) -> {
+            if (reply.isCancelled()) {
+                call.cancel("the caller has given up", failure);
+            }
+        });
+    }
+
+    /** After a refused connection, the leader certainly does not have the batch. After any other failure it may have it. */
+    private static ProposeResult failed(Member member, @Nullable Throwable failure) {
+        Status status = failure == null ? Status.UNKNOWN : Status.fromThrowable(failure);
+        String reason = member.name() + " did not answer: " + status.getCode()
+                + (status.getDescription() == null ? "" : " " + status.getDescription());
+        if (status.getCode() == Status.Code.RESOURCE_EXHAUSTED) {
+            return new ProposeResult.Unreadable(reason + "; give all nodes the same --push.max-body-size");
+        }
+        return RpcChannels.wasNeverSent(status)
+                ? new ProposeResult.NotAppended(reason)
+                : new ProposeResult.Unknown(reason);
+    }
+
+    private static ProposeResult result(ProposeReply reply) {
+        return switch (reply.getResultCase()) {
+            case OUTCOMES -> new ProposeResult.Applied(reply.getOutcomes());
+            case NOT_APPENDED -> new ProposeResult.NotAppended(reply.getNotAppended());
+            case UNKNOWN -> new ProposeResult.Unknown(reply.getUnknown());
+            case UNREADABLE -> new ProposeResult.Unreadable(reply.getUnreadable());
+            case NO_SPACE -> new ProposeResult.NoSpace(reply.getNoSpace());
+            case RESULT_NOT_SET -> new ProposeResult.Unknown("the leader's reply is of a kind this node does not know");
+        };
+    }
+
+    private static ReadIndexResult result(ReadIndexReply reply) {
+        return switch (reply.getResultCase()) {
+            case INDEX -> new ReadIndexResult.Confirmed(reply.getIndex());
+            case UNCONFIRMED ->
+                new ReadIndexResult.Unconfirmed(
+                        reply.getUnconfirmed().getReason(),
+                        List.copyOf(reply.getUnconfirmed().getSilentMembersList()));
+            case RESULT_NOT_SET ->
+                new ReadIndexResult.Unconfirmed("the leader's reply is of a kind this node does not know", List.of());
+        };
+    }
+}

@@ -1,0 +1,41 @@
+package dev.quorumgate.cluster.raft;
+
+import dev.quorumgate.cluster.model.GroupDigest;
+import dev.quorumgate.common.tree.Leaf;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.Groups;
+import java.util.Iterator;
+import java.util.NoSuchElementException;
+import org.jspecify.annotations.Nullable;
+
+/** The hashes of all groups of a view, in the order of their keys, computed one by one. */
+final class GroupDigests implements Iterator<GroupDigest> {
+    private final Groups view;
+    private final Iterator<Leaf<GroupingKey, Group>> leaves;
+    private @Nullable Leaf<GroupingKey, Group> leaf;
+    private int next;
+
+    GroupDigests(Groups view) {
+        this.view = view;
+        this.leaves = view.byKey().iterator();
+    }
+
+    @Override
+    public boolean hasNext() {
+        while ((leaf == null || next == leaf.size()) && leaves.hasNext()) {
+            leaf = leaves.next();
+            next = 0;
+        }
+        return leaf != null && next < leaf.size();
+    }
+
+    @Override
+    public GroupDigest next() {
+        if (!hasNext() || leaf == null) {
+            throw new NoSuchElementException();
+        }
+        GroupingKey key = leaf.key(next++);
+        return new GroupDigest(key.encoded(), view.digest(key));
+    }
+}

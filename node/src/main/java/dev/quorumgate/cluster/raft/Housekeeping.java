@@ -1,0 +1,145 @@
+package dev.quorumgate.cluster.raft;
+
+import dev.quorumgate.cluster.model.RaftStatus;
+import dev.quorumgate.cluster.raft.apply.GroupStateMachine;
+import dev.quorumgate.cluster.raft.base.NodeFaults;
+import dev.quorumgate.cluster.raft.base.RaftSettings;
+import dev.quorumgate.cluster.raft.members.RemovalWatch;
+import dev.quorumgate.cluster.raft.ratis.Division;
+import dev.quorumgate.cluster.raft.snapshot.SnapshotRequests;
+import dev.quorumgate.cluster.raft.workaround.StalledAppenderWatch;
+import dev.quorumgate.common.concurrent.Moment;
+import dev.quorumgate.common.concurrent.OwnerThread;
+import java.time.Duration;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Runs once a second, on the thread {@code raft-housekeeping}. Updates the store, repeats due snapshots that failed, logs changes of the role and the
+ * leader, and reports a fault if Ratis has stopped.
+ */
+final class Housekeeping implements AutoCloseable {
+    private static final Logger logger = LoggerFactory.getLogger(Housekeeping.class);
+
+    private static final int ROUNDS_OUTSIDE_MAX = 30;
+
+    /** Of the pushes to a group in this number of rounds, the store gets only the last one. */
+    private static final int ROUNDS_PER_WRITE = 5;
+
+    private final Division division;
+    private final GroupStateMachine stateMachine;
+    private final SnapshotRequests snapshots;
+    private final RaftSettings settings;
+    private final RemovalWatch removal;
+    private final StalledAppenderWatch senders;
+    private final OwnerThread thread = new OwnerThread("raft-housekeeping");
+
+    private long rounds;
+    private int roundsOutside;
+    private Optional<RaftStatus> logged = Optional.empty();
+    /** When this node lost its leader; null while it knows one. */
+    private volatile @Nullable Moment leaderlessSince;
+
+    Housekeeping(
+            Division division,
+            GroupStateMachine stateMachine,
+            SnapshotRequests snapshots,
+            RaftSettings settings,
+            RemovalWatch removal,
+            StalledAppenderWatch senders) {
+        this.division = division;
+        this.stateMachine = stateMachine;
+        this.snapshots = snapshots;
+        this.settings = settings;
+        this.removal = removal;
+        this.senders = senders;
+        thread.every(1000, this::round);
+    }
+
+    /** The time since this node lost its leader, to within a second; zero if it knows one. */
+    Duration leaderless() {
+        Moment since = leaderlessSince;
+        return since == null ? Duration.ZERO : since.until(Moment.now());
+    }
+
+    @Override
+    public void close() {
+        thread.close();
+    }
+
+    private void round() {
+        if (isWaiting()) {
+            return; // it waits to be added
+        }
+        if (division.isStarting()) {
+            checkWhyItWaits();
+            return;
+        }
+        roundsOutside = 0;
+        if (!division.isRunning()) {
+            if (!stateMachine.isClosing()) { // the last run may overlap an orderly stop
+                removal.report(
+                        NodeFaults.Fault.RAFT_STOPPED,
+                        "Ratis is not running any more; see the log above for the cause");
+            }
+            return;
+        }
+        logChanges();
+        senders.look();
+        removal.look();
+        snapshots.maintain();
+        if (++rounds % ROUNDS_PER_WRITE == 0) {
+            stateMachine.snapshotWriter().updateStore();
+        }
+        stateMachine.marked().forgetOld();
+        stateMachine.forgetBrokenTransfers();
+    }
+
+    private boolean isWaiting() {
+        return division.isStarting()
+                ? settings.joinState() != RaftSettings.JoinState.MEMBER
+                : division.isRunning() && division.members().index() < 0;
+    }
+
+    /**
+     * The log of this member may end with a change that removed it, or with an incomplete change that gave it a vote. Ratis then waits: in the
+     * first case forever, in the second case until there is another leader.
+     */
+    private void checkWhyItWaits() {
+        removal.look();
+        roundsOutside++;
+        if (roundsOutside > ROUNDS_OUTSIDE_MAX) {
+            removal.report(
+                    NodeFaults.Fault.RAFT_STOPPED,
+                    "the members changed while this node was away, and it could not find out the result; start it again");
+        }
+    }
+
+    private void logChanges() {
+        RaftStatus now = division.status(stateMachine.applied());
+        if (now.leader().isPresent()) {
+            leaderlessSince = null;
+        } else if (leaderlessSince == null) {
+            leaderlessSince = Moment.now();
+        }
+        boolean changed = logged.map(before ->
+                        before.role() != now.role() || !before.leader().equals(now.leader()))
+                .orElse(true);
+        if (changed) {
+            boolean isLed = now.leader().isPresent();
+            logger.atLevel(isLed ? Level.INFO : Level.WARN)
+                    .addKeyValue("role", now.role())
+                    .addKeyValue("leader", now.leader().orElse("none"))
+                    .addKeyValue("term", now.term())
+                    .addKeyValue("applied_index", now.appliedIndex())
+                    .log(
+                            isLed
+                                    ? "leader or role changed"
+                                    : "there is no leader: pushes are held, then refused, until a majority is there");
+            logged = Optional.of(now);
+        }
+    }
+}

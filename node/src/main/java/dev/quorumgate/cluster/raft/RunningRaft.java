@@ -1,0 +1,262 @@
+package dev.quorumgate.cluster.raft;
+
+import dev.quorumgate.cluster.model.ReplicationFigures;
+import dev.quorumgate.cluster.raft.apply.GroupStateMachine;
+import dev.quorumgate.cluster.raft.base.NodeFaults;
+import dev.quorumgate.cluster.raft.base.PeerLink;
+import dev.quorumgate.cluster.raft.base.RaftSettings;
+import dev.quorumgate.cluster.raft.base.WriteAdmission;
+import dev.quorumgate.cluster.raft.members.LeadershipTransfer;
+import dev.quorumgate.cluster.raft.members.RatisMembership;
+import dev.quorumgate.cluster.raft.members.RemovalWatch;
+import dev.quorumgate.cluster.raft.members.WaitingNodes;
+import dev.quorumgate.cluster.raft.ratis.Division;
+import dev.quorumgate.cluster.raft.ratis.LogSyncTimes;
+import dev.quorumgate.cluster.raft.ratis.RatisProperties;
+import dev.quorumgate.cluster.raft.read.LeaderSearch;
+import dev.quorumgate.cluster.raft.read.ReadBarrier;
+import dev.quorumgate.cluster.raft.read.ReadIndexRounds;
+import dev.quorumgate.cluster.raft.snapshot.PinnedSnapshot;
+import dev.quorumgate.cluster.raft.snapshot.SnapshotRequests;
+import dev.quorumgate.cluster.raft.workaround.ConnectionWatch;
+import dev.quorumgate.cluster.raft.workaround.StalledAppenderWatch;
+import dev.quorumgate.cluster.raft.write.EntryAppender;
+import dev.quorumgate.cluster.raft.write.LeaderPath;
+import dev.quorumgate.cluster.raft.write.LocalProposer;
+import dev.quorumgate.cluster.raft.write.Markers;
+import dev.quorumgate.common.concurrent.OwnerThread;
+import java.io.Closeable;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.UUID;
+import java.util.concurrent.ExecutionException;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.rpc.CallId;
+import org.apache.ratis.server.RaftServer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A running Ratis server and the objects that work with it. Calls may overlap. */
+final class RunningRaft implements Closeable {
+    /** How long a voter may take to return its term. */
+    private static final Duration TERM_TIMEOUT = Duration.ofSeconds(1);
+
+    /** How long a new connection may take; two thirds of a second on the slowest supported networks. */
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
+
+    /** Enough for several elections on ordinary networks. */
+    private static final long QUICK_START_MILLIS = 1500;
+
+    private static final Logger logger = LoggerFactory.getLogger(RunningRaft.class);
+
+    private final ClientId clientId = ClientId.randomId();
+    private final RaftServer server;
+    private final GroupStateMachine stateMachine;
+    private final Division division;
+    private final EntryAppender appender;
+    private final LocalProposer proposer;
+    private final LeaderPath leaderPath;
+    private final Markers markers;
+    private final ReadIndexRounds rounds;
+    private final LeaderSearch search;
+    private final ReadBarrier barrier;
+    private final LeadershipTransfer leadership;
+    private final RatisMembership membership;
+    private final WaitingNodes waitingNodes;
+    private final RemovalWatch removal;
+    private final SnapshotRequests snapshots;
+    private final Housekeeping housekeeping;
+    private final OwnerThread connections = new OwnerThread("connection-watch");
+
+    private RunningRaft(
+            RatisStart.Started started,
+            UUID clusterId,
+            RaftSettings settings,
+            PeerLink link,
+            WriteAdmission space,
+            RemovalWatch removal)
+            throws IOException {
+        this.removal = removal;
+        this.server = started.server();
+        this.stateMachine = started.stateMachine();
+        this.division = new Division(server, RaftGroupId.valueOf(clusterId));
+        this.appender = new EntryAppender(division, stateMachine.results(), stateMachine::areSharedEntriesRead);
+        this.proposer = new LocalProposer(division, stateMachine, space, settings.entryBytesMax(), appender);
+        this.leaderPath = new LeaderPath(division, link, proposer);
+        this.markers = new Markers(division);
+        this.rounds = new ReadIndexRounds(division, link, TERM_TIMEOUT);
+        this.search = new LeaderSearch(division, rounds, link);
+        this.barrier = new ReadBarrier(
+                search, stateMachine.applied(), stateMachine::view, this::askForCommitIndex, settings.scrapeTimeout());
+        this.leadership = new LeadershipTransfer(server, division);
+        this.membership = new RatisMembership(server, division, link, markers);
+        this.waitingNodes = new WaitingNodes(clusterId.toString(), division::members, System::nanoTime);
+        StalledAppenderWatch senders = new StalledAppenderWatch(division, membership, leadership);
+        this.snapshots =
+                new SnapshotRequests(division, stateMachine.snapshotWriter(), stateMachine.checkpoints(), settings);
+        stateMachine.afterEachEntry(snapshots::entryApplied);
+        this.housekeeping = new Housekeeping(division, stateMachine, snapshots, settings, removal, senders);
+        ConnectionWatch watch = new ConnectionWatch(
+                () -> division.othersWithSilence(settings.electionTimeout()),
+                member -> link.canConnect(member.raftAddress(), CONNECT_TIMEOUT),
+                division::reconnect,
+                System::nanoTime,
+                connections::run);
+        connections.every(watch::periodMillis, watch::look);
+        connections.later(QUICK_START_MILLIS, () -> RatisProperties.endQuickStart(server.getProperties(), settings));
+        removal.begin(division);
+    }
+
+    /** Starts to take part in a cluster. */
+    static RunningRaft start(
+            UUID clusterId, RaftSettings settings, PeerLink link, Clock clock, NodeFaults faults, WriteAdmission space)
+            throws IOException {
+        RemovalWatch removal = new RemovalWatch(clusterId.toString(), settings, link, faults);
+        RatisStart.Started started = RatisStart.start(clusterId, settings, clock, removal, space);
+        try {
+            return new RunningRaft(started, clusterId, settings, link, space, removal);
+        } catch (IOException | RuntimeException e) {
+            started.close();
+            throw e;
+        }
+    }
+
+    Division division() {
+        return division;
+    }
+
+    Markers markers() {
+        return markers;
+    }
+
+    GroupStateMachine stateMachine() {
+        return stateMachine;
+    }
+
+    LocalProposer proposer() {
+        return proposer;
+    }
+
+    LeaderPath leaderPath() {
+        return leaderPath;
+    }
+
+    /** How long this node has known no leader; zero if it knows one. */
+    Duration leaderless() {
+        return housekeeping.leaderless();
+    }
+
+    ReadIndexRounds rounds() {
+        return rounds;
+    }
+
+    LeaderSearch search() {
+        return search;
+    }
+
+    ReadBarrier barrier() {
+        return barrier;
+    }
+
+    ReplicationFigures figures() {
+        LogSyncTimes syncs = division.logSyncTimes();
+        return new ReplicationFigures(
+                stateMachine.elections(),
+                division.followers(),
+                appender.commits(),
+                appender.commitTime(),
+                stateMachine.longestApply(),
+                syncs.count(),
+                syncs.median(),
+                syncs.p99(),
+                stateMachine.checkpoints().newestMillis(),
+                stateMachine.snapshotWriter().storeBytes());
+    }
+
+    /** Like {@link RaftNode#pinSnapshot}. */
+    PinnedSnapshot pinSnapshot(Duration patience, boolean allowStale) throws IOException, InterruptedException {
+        try {
+            snapshots.take(patience).get();
+        } catch (ExecutionException e) {
+            Throwable cause = e.getCause() == null ? e : e.getCause();
+            if (!allowStale || stateMachine.getLatestSnapshot() == null) {
+                throw new IOException("cannot take a snapshot: " + cause.getMessage(), cause);
+            }
+            logger.warn("cannot take a snapshot; using the newest existing one: {}", cause.getMessage());
+        }
+        if (stateMachine.getLatestSnapshot() == null && stateMachine.applied().get() <= 0) {
+            throw new IOException("nothing has been stored in this cluster yet; there is nothing to back up");
+        }
+        return stateMachine.pins().pin();
+    }
+
+    SnapshotRequests snapshots() {
+        return snapshots;
+    }
+
+    LeadershipTransfer leadership() {
+        return leadership;
+    }
+
+    RatisMembership membership() {
+        return membership;
+    }
+
+    WaitingNodes waitingNodes() {
+        return waitingNodes;
+    }
+
+    RemovalWatch removal() {
+        return removal;
+    }
+
+    /** Whether the configuration in the log includes this node, and this node has applied everything up to it. */
+    boolean isMember() {
+        return division.isRunning()
+                && division.isMember()
+                && stateMachine.applied().get() >= division.members().index();
+    }
+
+    void closeStore() {
+        stateMachine.snapshotWriter().close();
+    }
+
+    @Override
+    public void close() throws IOException {
+        stateMachine.expectClose();
+        appender.close();
+        connections.close();
+        housekeeping.close();
+        snapshots.close();
+        membership.close();
+        leadership.close();
+        barrier.close();
+        search.close();
+        server.close();
+    }
+
+    /**
+     * The leader answers this request with a heartbeat, which carries the commit index. The answer itself is not used. The
+     * heartbeat does not help either, until the entry is on this node's disk.
+     *
+     * @param index that this node waits for
+     */
+    private void askForCommitIndex(long index) {
+        if (division.flushedIndex() < index || division.commitIndex() >= index) {
+            return;
+        }
+        division.submit(RaftClientRequest.newBuilder()
+                        .setClientId(clientId)
+                        .setServerId(division.id())
+                        .setGroupId(division.groupId())
+                        .setCallId(CallId.getAndIncrement())
+                        .setMessage(Message.EMPTY)
+                        .setType(RaftClientRequest.readRequestType(false, false, true))
+                        .build())
+                .exceptionally(failure -> null);
+    }
+}

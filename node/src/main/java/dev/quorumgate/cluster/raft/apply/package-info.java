@@ -1,0 +1,8 @@
+/**
+ * Applies committed log entries and publishes the views. Start at
+ * {@link dev.quorumgate.cluster.raft.apply.GroupStateMachine}.
+ */
+@NullMarked
+package dev.quorumgate.cluster.raft.apply;
+
+import org.jspecify.annotations.NullMarked;

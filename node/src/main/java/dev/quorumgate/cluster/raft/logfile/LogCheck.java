@@ -1,0 +1,86 @@
+package dev.quorumgate.cluster.raft.logfile;
+
+import dev.quorumgate.cluster.raft.ratis.LogSegmentFile;
+import dev.quorumgate.storage.folder.DataFolders;
+import dev.quorumgate.storage.folder.NodeId;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checks the log before Ratis opens it. Ratis 3.3.0 treats some damage as the end of the log: it drops all later entries,
+ * acknowledged or not, and truncates the file. On the other hand, it never starts with an entry that was half written at a
+ * power failure.
+ */
+public final class LogCheck {
+    private static final Logger logger = LoggerFactory.getLogger(LogCheck.class);
+
+    private LogCheck() {}
+
+    /**
+     * Removes an incomplete last entry, finishes a truncation that Ratis had begun, and changes nothing else.
+     *
+     * @return the size of the largest entry
+     * @throws IOException if the log is damaged; the message says where, and what to do
+     */
+    public static int run(Path storage, String clusterId, NodeId self) throws IOException {
+        OfflineRaft raft = OfflineRaft.in(storage, clusterId);
+        OfflineLog.End end = raft.log().check();
+        if (end.damage().isPresent()) {
+            throw damaged(storage, end.damage().get());
+        }
+        long snapshot = raft.snapshots().stream()
+                .mapToLong(each -> each.at().index())
+                .max()
+                .orElse(-1);
+        long stored = Math.max(end.last().index(), snapshot);
+        if (stored < raft.lastProven(self)) {
+            throw damaged(storage, OfflineRaft.endMissing(stored, raft.lastProven(self)));
+        }
+        if (end.torn().isPresent()) {
+            cutOff(end.torn().get());
+        }
+        if (end.misnamed().isPresent()) {
+            LogSegmentFile segment = end.misnamed().get();
+            Path renamed = segment.endingWith(end.last().index());
+            Files.move(segment.path(), renamed, StandardCopyOption.ATOMIC_MOVE);
+            logger.warn(
+                    "log segment '{}' ended with entry {}, as after a stop while Ratis dropped entries that were never"
+                            + " committed; it is called '{}' now",
+                    segment.path(),
+                    end.last().index(),
+                    renamed.getFileName());
+        }
+        if (snapshot > end.last().index()) {
+            // Ratis then deletes the whole log. An operator may have copied the snapshot from another member.
+            new AppliedMark(DataFolders.raft(storage).resolve(clusterId)).allowEmptyLog();
+        }
+        return end.largestBytes();
+    }
+
+    private static void cutOff(OfflineLog.Torn torn) throws IOException {
+        try (FileChannel file = FileChannel.open(torn.file(), StandardOpenOption.WRITE)) {
+            file.truncate(torn.position());
+            file.force(true);
+        }
+        logger.warn(
+                "entry {} was not completely written when this node stopped, and so was never acknowledged;"
+                        + " its {} bytes were cut off at byte {} of log segment '{}'",
+                torn.index(),
+                torn.bytes(),
+                torn.position(),
+                torn.file());
+    }
+
+    private static IOException damaged(Path storage, String what) {
+        return new IOException("the Raft log in '" + DataFolders.raft(storage) + "' is damaged: " + what
+                + ". Nothing was changed. To continue, put an intact copy of the data folder back, or replace this member by"
+                + " one with an empty data folder: quorumgate member replace. If there is neither a copy nor another"
+                + " member, 'quorumgate recover plan " + storage + "' says what can still be read");
+    }
+}

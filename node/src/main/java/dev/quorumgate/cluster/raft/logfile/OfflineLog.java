@@ -1,0 +1,242 @@
+package dev.quorumgate.cluster.raft.logfile;
+
+import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.LogPosition;
+import dev.quorumgate.cluster.raft.ratis.LogSegmentFile;
+import dev.quorumgate.common.text.FileFailure;
+import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.storage.codec.CommandCodec;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+
+/**
+ * Reads the log of a stopped node. Only this class decides what is damaged and what was never written completely. The start
+ * of a node and the recovery of a cluster both use it.
+ */
+public final class OfflineLog {
+    private final List<LogSegmentFile> segments;
+
+    private OfflineLog(List<LogSegmentFile> segments) {
+        this.segments = segments;
+    }
+
+    /** Receives each entry, in the order of the log. */
+    public interface Entries {
+        void batch(LogPosition at, Batch batch) throws IOException;
+
+        void configuration(LogPosition at, Configuration members) throws IOException;
+
+        /** An entry that Ratis wrote for itself. */
+        void other(LogPosition at) throws IOException;
+    }
+
+    /**
+     * The readable part of the log.
+     *
+     * @param last the last intact entry
+     * @param damage why it ends there, if it is damaged
+     * @param torn an entry after the last one that was never completely on disk
+     * @param misnamed the last segment, if it ends at {@code last} but its name says otherwise
+     * @param largestBytes size of the largest entry
+     */
+    record End(
+            LogPosition last,
+            Optional<String> damage,
+            Optional<Torn> torn,
+            Optional<LogSegmentFile> misnamed,
+            int largestBytes) {}
+
+    /** An entry that was never completely on disk. The file has {@code bytes} of it, from {@code position} on. */
+    record Torn(Path file, long index, int position, int bytes) {}
+
+    static OfflineLog in(Path current) throws IOException {
+        if (!Files.isDirectory(current)) {
+            return new OfflineLog(List.of());
+        }
+        return new OfflineLog(LogSegmentFile.in(current));
+    }
+
+    /** Reads the whole log. */
+    End check() throws IOException {
+        Run run = new Run(LogPosition.START, (segment, entry) -> {});
+        run.readAll(segments);
+        return run.end();
+    }
+
+    /** The last configuration with at most this index. */
+    Optional<LogEntryProto> lastConfiguration(long indexMax) throws IOException {
+        List<LogEntryProto> found = new ArrayList<>();
+        Run run = new Run(LogPosition.START, (segment, entry) -> {
+            LogEntryProto parsed = segment.parse(entry);
+            if (parsed.hasConfigurationEntry() && parsed.getIndex() <= indexMax) {
+                found.add(parsed);
+            }
+        });
+        run.readAll(segments);
+        return found.stream().reduce((earlier, later) -> later);
+    }
+
+    /** Whether no segment has any content. */
+    boolean isEmpty() {
+        return segments.stream().allMatch(segment -> segment.path().toFile().length() == 0);
+    }
+
+    /**
+     * Reads the entries after {@code after}, up to the end or the first problem. An entry with an earlier term than the
+     * entry before it does not count, because its leader's later entries never replaced it.
+     *
+     * @return damaged or missing parts that concern these entries
+     * @throws IOException if an entry has a newer format, {@code entries} throws one, or a file is unreadable
+     */
+    public Optional<String> read(LogPosition after, Entries entries) throws IOException {
+        List<LogSegmentFile> behind =
+                segments.stream().filter(each -> each.last() > after.index()).toList();
+        if (!behind.isEmpty() && behind.get(0).first() > after.index() + 1) {
+            return Optional.of(missing(after.index() + 1, behind.get(0)));
+        }
+        Run run = new Run(after, (segment, entry) -> pass(entry.place(), segment.parse(entry), entries));
+        run.readAll(behind);
+        return run.end().damage();
+    }
+
+    private static void pass(LogPosition at, LogEntryProto entry, Entries entries) throws IOException {
+        switch (entry.getLogEntryBodyCase()) {
+            case STATEMACHINELOGENTRY -> entries.batch(at, CommandCodec.decode(entry));
+            case CONFIGURATIONENTRY -> entries.configuration(at, OfflineRaft.configuration(entry));
+            case METADATAENTRY, LOGENTRYBODY_NOT_SET -> entries.other(at);
+        }
+    }
+
+    private static String missing(long index, LogSegmentFile next) {
+        return "entry " + index + " of the log is missing: the next log segment is '" + next.path() + "'";
+    }
+
+    private interface Taker {
+        void take(SegmentBytes segment, SegmentBytes.Entry entry) throws IOException;
+    }
+
+    /** A pass over the log that passes on the entries after an index. */
+    private static final class Run {
+        private final LogPosition after;
+        private final Taker taker;
+        private final SegmentBytes bytes = new SegmentBytes();
+        private LogPosition last = LogPosition.START;
+        private Optional<String> damage = Optional.empty();
+        private Optional<Torn> torn = Optional.empty();
+        private Optional<LogSegmentFile> misnamed = Optional.empty();
+        private int largestBytes;
+
+        Run(LogPosition after, Taker taker) {
+            this.after = after;
+            this.taker = taker;
+        }
+
+        End end() {
+            return new End(last, damage, torn, misnamed, largestBytes);
+        }
+
+        void readAll(List<LogSegmentFile> segments) throws IOException {
+            for (LogSegmentFile segment : segments) {
+                if (segment.equals(segments.get(0))) {
+                    last = new LogPosition(last.term(), segment.first() - 1);
+                }
+                if (torn.isPresent() || segment.first() > last.index() + 1) {
+                    damage = Optional.of(missing(last.index() + 1, segment));
+                } else if (segment.first() <= last.index()) {
+                    damage = Optional.of("log segment '" + segment.path() + "' begins with entry " + segment.first()
+                            + ", which another segment has as well");
+                } else {
+                    read(segment, segment.equals(segments.get(segments.size() - 1)));
+                }
+                if (damage.isPresent()) {
+                    return;
+                }
+            }
+        }
+
+        private void read(LogSegmentFile segment, boolean isLast) throws IOException {
+            load(segment);
+            if (segment.isOpen() && bytes.isUnused()) {
+                return; // the node stopped right after it had created the file
+            }
+            if (!bytes.hasHeader()) {
+                note(segment, 0, "its header is not that of a log segment");
+                return;
+            }
+            int at = SegmentBytes.headerBytes();
+            while (damage.isEmpty() && last.index() < segment.last() && !bytes.isZero(at, bytes.size())) {
+                Optional<SegmentBytes.Entry> entry = next(at);
+                if (entry.isPresent()) {
+                    take(segment, at, entry.get());
+                    at = entry.get().next();
+                } else if (segment.isOpen() && TornEntry.isAt(bytes, at)) {
+                    torn = Optional.of(new Torn(segment.path(), last.index() + 1, at, bytes.endOfWritten() - at));
+                    return;
+                } else {
+                    note(segment, at, "entry " + (last.index() + 1) + " does not match its length and checksum");
+                }
+            }
+            if (damage.isEmpty() && !segment.isOpen() && last.index() < segment.last()) {
+                if (isLast && at == bytes.size() && last.index() >= segment.first()) {
+                    // To drop uncommitted entries, Ratis deletes later segments, shortens this one, and then renames
+                    // it. The node was killed before the last step.
+                    misnamed = Optional.of(segment);
+                } else {
+                    note(segment, at, "it ends there, without entry " + (last.index() + 1));
+                }
+            }
+        }
+
+        /** Reads the next entry. Skips damaged entries up to {@code after}, because the snapshot contains them. */
+        private Optional<SegmentBytes.Entry> next(int at) {
+            Optional<SegmentBytes.Entry> entry = bytes.entryAt(at);
+            if (entry.isPresent() || last.index() >= after.index()) {
+                return entry;
+            }
+            Optional<SegmentBytes.Entry> later = bytes.entryBehind(at)
+                    .filter(each ->
+                            each.place().index() > last.index() && each.place().index() <= after.index() + 1);
+            later.ifPresent(
+                    each -> last = new LogPosition(last.term(), each.place().index() - 1));
+            return later;
+        }
+
+        private void load(LogSegmentFile segment) throws IOException {
+            try {
+                bytes.read(segment.path());
+            } catch (IOException e) {
+                throw new IOException("cannot read log segment '" + segment.path() + "': " + FileFailure.words(e), e);
+            }
+        }
+
+        private void take(LogSegmentFile segment, int at, SegmentBytes.Entry entry) throws IOException {
+            LogPosition place = entry.place();
+            boolean isWanted = place.index() > after.index();
+            long termBefore = isWanted ? Math.max(last.term(), after.term()) : last.term();
+            if (place.index() != last.index() + 1) {
+                note(segment, at, "entry " + place.index() + " is where entry " + (last.index() + 1) + " has to be");
+            } else if (place.term() < termBefore) {
+                note(
+                        segment,
+                        at,
+                        "entry " + place.index() + " is of term " + place.term() + ", the one before it of term "
+                                + termBefore);
+            } else {
+                last = place;
+                largestBytes = Math.max(largestBytes, entry.to() - entry.from());
+                if (isWanted) {
+                    taker.take(bytes, entry);
+                }
+            }
+        }
+
+        private void note(LogSegmentFile segment, int at, String what) {
+            damage = Optional.of("log segment '" + segment.path() + "' is damaged at byte " + at + ": " + what);
+        }
+    }
+}

@@ -1,0 +1,99 @@
+package dev.quorumgate.cluster.raft.logfile;
+
+import dev.quorumgate.cluster.raft.snapshot.Checkpoints;
+import dev.quorumgate.cluster.raft.snapshot.SnapshotSeed;
+import dev.quorumgate.cluster.raft.workaround.LostVote;
+import dev.quorumgate.storage.folder.DataFolders;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * Ratis's part of the data folder of a stopped node. Ratis creates missing files again. A member without its vote could then
+ * vote a second time in the same term, and one without its log could let others drop acknowledged entries. So the term and
+ * the vote are written before Ratis starts for the first time, and must exist at each later start.
+ */
+public final class RaftFolder {
+    private final Path storage;
+    private final String clusterId;
+    private final Path group;
+    private final OfflineRaft content;
+    private final AppliedMark applied;
+
+    private RaftFolder(Path storage, String clusterId) {
+        this.storage = storage;
+        this.clusterId = clusterId;
+        this.group = DataFolders.raft(storage).resolve(clusterId);
+        this.content = OfflineRaft.in(storage, clusterId);
+        this.applied = new AppliedMark(group);
+    }
+
+    /**
+     * Ratis's part of the data folder {@code storage}; it may not exist yet.
+     *
+     * @param clusterId of the cluster that the data folder belongs to
+     */
+    public static RaftFolder of(Path storage, String clusterId) {
+        return new RaftFolder(storage, clusterId);
+    }
+
+    /** Whether a node has run with the data folder. For folders of earlier versions, which do not record that. */
+    public boolean showsUse() throws IOException {
+        return Files.exists(DataFolders.live(storage))
+                || content.hasLog()
+                || !content.snapshots().isEmpty();
+    }
+
+    /**
+     * The missing part of a used folder, worded to follow "lacks".
+     *
+     * @param isMarked whether the version that used it records when the log may be empty
+     */
+    public Optional<String> missing(boolean isMarked) throws IOException {
+        String name = "'" + storage.relativize(group);
+        String log = name + "/current/log_*'";
+        if (!Files.isDirectory(group)) {
+            return Optional.of(name + "', the folder of its cluster");
+        }
+        if (content.term().isEmpty() && !LostVote.isIn(group)) {
+            return Optional.of(name + "/current/raft-meta' with the term and the vote");
+        }
+        if (content.hasLog()) {
+            return Optional.empty(); // whether it continues after the snapshot is checked once Ratis has read it
+        }
+        List<OfflineRaft.Snapshot> snapshots = content.snapshots();
+        if (snapshots.isEmpty() && hasConfiguration() && !isReceivingItsFirstSnapshot()) {
+            return Optional.of(log + " and the snapshots");
+        }
+        boolean mayBeEmpty = applied.allowsEmptyLog()
+                || (!snapshots.isEmpty()
+                        && Checkpoints.isReceived(snapshots.get(0).folder()));
+        return isMarked && !mayBeEmpty ? Optional.of(log + " with the log") : Optional.empty();
+    }
+
+    private boolean hasConfiguration() throws IOException {
+        return content.appliedConfiguration()
+                .filter(members -> members.index() >= 0)
+                .isPresent();
+    }
+
+    /**
+     * Ratis stores the configuration with the first part of a snapshot, long before the last part. The folder of all
+     * snapshots is missing only while Ratis replaces it with a received one; then the data is in a folder beside it.
+     */
+    private boolean isReceivingItsFirstSnapshot() {
+        return applied.allowsEmptyLog() && Files.isDirectory(group.resolve(SnapshotSeed.SNAPSHOTS));
+    }
+
+    /** Prepares the folder for the first start of this version. When it returns, the term and the vote are on disk. */
+    public void prepare() throws IOException {
+        if (content.term().isEmpty() && !(LostVote.isIn(group) && showsUse())) {
+            SnapshotSeed.writeEmpty(storage, UUID.fromString(clusterId));
+        } else if (!content.hasLog()) {
+            applied.allowEmptyLog();
+        }
+    }
+}

@@ -1,0 +1,113 @@
+package dev.quorumgate.cluster.raft.logfile;
+
+import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.Rejoining;
+import dev.quorumgate.cluster.raft.workaround.ConfigurationCopy;
+import dev.quorumgate.storage.folder.DataFolders;
+import dev.quorumgate.storage.folder.DurableFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The last applied configuration in the data folder of a stopped node: Ratis's file {@code raft-meta.conf}, or its {@link
+ * ConfigurationCopy}. If Ratis 3.3.0 cannot read its file, it silently uses the members that the cluster began with. A node
+ * that began alone would then lead a second cluster.
+ */
+public final class StoredConfiguration {
+    public static final String NAME = "raft-meta.conf";
+
+    private static final Logger logger = LoggerFactory.getLogger(StoredConfiguration.class);
+
+    private static final Comparator<LogEntryProto> BY_INDEX = Comparator.comparingLong(LogEntryProto::getIndex);
+
+    private StoredConfiguration() {}
+
+    /** The members; empty if no intact file has them. */
+    public static Optional<Configuration> read(Path storage, String clusterId) throws IOException {
+        return clusterId.isEmpty()
+                ? Optional.empty()
+                : read(DataFolders.raft(storage).resolve(clusterId));
+    }
+
+    /** The same for Ratis's folder of a cluster. */
+    static Optional<Configuration> read(Path group) throws IOException {
+        Path current = DataFolders.current(group);
+        return newest(entryIn(current.resolve(NAME)), entryIn(current.resolve(ConfigurationCopy.NAME)))
+                .map(OfflineRaft::configuration);
+    }
+
+    /**
+     * Gives both files the newest configuration before Ratis starts. The log must be intact.
+     *
+     * @throws IOException if the members are lost; the message says what to do
+     */
+    public static void restore(Path storage, String clusterId, Member self) throws IOException {
+        Path current = DataFolders.current(DataFolders.raft(storage).resolve(clusterId));
+        Path file = current.resolve(NAME);
+        Path copyFile = current.resolve(ConfigurationCopy.NAME);
+        OfflineRaft raft = OfflineRaft.in(storage, clusterId);
+        Optional<LogEntryProto> own = entryIn(file);
+        Optional<LogEntryProto> copy = entryIn(copyFile);
+        Optional<LogEntryProto> newest = newest(own, copy);
+        if (own.isEmpty() || copy.isEmpty()) { // earlier versions keep no copy, and do not update one
+            newest = newest(newest, raft.lastAppliedConfigurationInLog());
+        }
+        if (newest.isEmpty()) {
+            if (!raft.snapshots().isEmpty()) {
+                throw lost(storage, file, self);
+            }
+            Files.deleteIfExists(file); // without a snapshot, the log is complete
+            return;
+        }
+        if (!newest.equals(own)) {
+            DurableFile.replace(file, newest.get().toByteArray());
+            logger.warn(
+                    "file '{}' was empty, damaged or outdated, as after a full disk; it has the members of log entry {} now",
+                    file,
+                    newest.get().getIndex());
+        }
+        if (!newest.equals(copy)) {
+            DurableFile.replace(copyFile, newest.get().toByteArray());
+        }
+    }
+
+    /** Deletes both files. */
+    public static void delete(Path group) throws IOException {
+        Files.deleteIfExists(DataFolders.current(group).resolve(ConfigurationCopy.NAME));
+        Files.deleteIfExists(DataFolders.current(group).resolve(NAME));
+    }
+
+    private static Optional<LogEntryProto> newest(Optional<LogEntryProto> one, Optional<LogEntryProto> other) {
+        return Stream.concat(one.stream(), other.stream()).max(BY_INDEX);
+    }
+
+    /** Empty if the file is missing, empty or damaged. */
+    private static Optional<LogEntryProto> entryIn(Path file) throws IOException {
+        if (!Files.exists(file)) {
+            return Optional.empty();
+        }
+        try {
+            LogEntryProto entry = LogEntryProto.parseFrom(Files.readAllBytes(file));
+            return OfflineRaft.configuration(entry).all().isEmpty() ? Optional.empty() : Optional.of(entry);
+        } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static IOException lost(Path storage, Path file, Member self) {
+        return new IOException("file '" + file + "' with the members of the cluster is missing, empty or damaged, and"
+                + " the log does not have them any more. If the other members have a leader, copy that file from the"
+                + " leader, or replace this member: " + Rejoining.steps(self.name())
+                + ". If there are no other members, or none of them starts, begin a new cluster with the data: quorumgate"
+                + " recover apply " + storage + " --members=" + self);
+    }
+}

@@ -1,0 +1,5 @@
+/** Reads and checks the files of Ratis while it does not run. */
+@NullMarked
+package dev.quorumgate.cluster.raft.logfile;
+
+import org.jspecify.annotations.NullMarked;

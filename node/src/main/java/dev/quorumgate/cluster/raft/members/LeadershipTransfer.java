@@ -1,0 +1,187 @@
+package dev.quorumgate.cluster.raft.members;
+
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.NoQuorumException;
+import dev.quorumgate.cluster.model.NodeException;
+import dev.quorumgate.cluster.model.NotLeaderException;
+import dev.quorumgate.cluster.raft.ratis.Division;
+import dev.quorumgate.cluster.raft.ratis.RatisPeers;
+import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.common.concurrent.OwnerThread;
+import dev.quorumgate.proto.admin.NodeReport.Follower;
+import dev.quorumgate.storage.folder.NodeId;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
+import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
+import org.apache.ratis.rpc.CallId;
+import org.apache.ratis.server.RaftServer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Transfers leadership from this node to another voter. Calls may overlap. */
+public final class LeadershipTransfer implements AutoCloseable {
+    private static final Logger logger = LoggerFactory.getLogger(LeadershipTransfer.class);
+
+    private static final Duration AT_STOP = Duration.ofSeconds(2);
+
+    /** Ratis refuses every write until the other node leads or this time is over. */
+    private static final Duration WITHOUT_WRITES_MAX = Duration.ofSeconds(3);
+
+    private static final long LOOK_MILLIS = 20;
+
+    /** The results, in the messages of Ratis, of a transfer that fails as it begins. */
+    private static final Pattern FAILED_AT_ONCE =
+            Pattern.compile("COMPLETED_EXCEPTIONALLY|NULL_LOG_APPENDER|NULL_FOLLOWER");
+
+    private final RaftServer server;
+    private final Division division;
+    private final ClientId clientId = ClientId.randomId();
+    private final OwnerThread thread = new OwnerThread("leadership-transfer");
+
+    public LeadershipTransfer(RaftServer server, Division division) {
+        this.server = server;
+        this.division = division;
+    }
+
+    /** Transfers leadership to the voter that has most of the log; completes as {@link #transfer}. */
+    public CompletableFuture<Member> transferToNext(Duration patience) {
+        return candidates().stream()
+                .findFirst()
+                .map(next -> transfer(next, patience))
+                .orElseGet(() ->
+                        CompletableFuture.failedFuture(new NodeException("there is no other voter that could lead")));
+    }
+
+    /** Makes this node step down, so that the voters elect a leader; completes as {@link #transfer}. They may elect this node again. */
+    public CompletableFuture<Member> stepDown(Duration patience) {
+        return transfer(null, patience);
+    }
+
+    /** If this node leads, tries one voter after the other until one of them is the leader. Blocks. */
+    public void transferAtStop() {
+        for (NodeId next : candidates()) {
+            if (!division.isReadyLeader()) {
+                return;
+            }
+            try {
+                Member leader = transfer(next, AT_STOP).get(AT_STOP.toMillis() * 2, TimeUnit.MILLISECONDS);
+                logger.info("transferred leadership to {}", leader.name());
+            } catch (ExecutionException | TimeoutException e) {
+                logger.info("cannot transfer leadership to {}: {}", next.name(), e.getMessage());
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                return;
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.close();
+    }
+
+    /** The other voters. Those come first that have most of the log and answered last. */
+    private List<NodeId> candidates() {
+        List<NodeId> voters = division.voters().stream().map(Member::id).toList();
+        return division.followers().stream()
+                .sorted(Comparator.comparing(Follower::getLagEntries).thenComparing(Follower::getSilenceMillis))
+                .map(follower -> NodeId.of(follower.getPeerId()))
+                .filter(voters::contains)
+                .toList();
+    }
+
+    /**
+     * Transfers leadership to a voter.
+     *
+     * @param to the voter; null to step down
+     * @return the new leader; completes exceptionally with {@link NotLeaderException}, {@link NoQuorumException} or {@link
+     *     NodeException}
+     */
+    public CompletableFuture<Member> transfer(@Nullable NodeId to, Duration patience) {
+        if (!division.isReadyLeader()) {
+            return CompletableFuture.failedFuture(new NotLeaderException("this node does not lead"));
+        }
+        if (division.self().equals(to)) {
+            return CompletableFuture.completedFuture(division.leader().orElseThrow());
+        }
+        long deadline = System.nanoTime() + patience.toNanos();
+        TransferLeadershipRequest request = new TransferLeadershipRequest(
+                clientId,
+                division.id(),
+                division.groupId(),
+                CallId.getAndIncrement(),
+                to == null ? null : RatisPeers.ratis(to),
+                Math.min(patience.toMillis(), WITHOUT_WRITES_MAX.toMillis()));
+        CompletableFuture<Member> done = new CompletableFuture<>();
+        Futures.whenDone(submit(request), (reply, failure) -> {
+            Throwable cause = reply == null ? failure : reply.getException();
+            // Ratis sometimes reports a timeout long after the other node has begun to lead.
+            if (cause == null || (to != null && isLeader(to))) {
+                awaitLeader(to, deadline, done);
+            } else {
+                if (to != null
+                        && FAILED_AT_ONCE
+                                .matcher(String.valueOf(cause.getMessage()))
+                                .find()) {
+                    endFailedTransfer(to);
+                }
+                done.completeExceptionally(exception(Futures.cause(cause)));
+            }
+        });
+        return done;
+    }
+
+    /** Ratis 3.3.0 never ends a transfer that fails as it begins, and refuses all writes until the next election. */
+    private void endFailedTransfer(NodeId to) {
+        logger.warn(
+                "the transfer of leadership to {} failed; this node steps down, so that a leader is elected again",
+                to.name());
+        Futures.whenDone(stepDown(WITHOUT_WRITES_MAX), (leader, failure) -> {}); // Housekeeping logs the new leader
+    }
+
+    private CompletableFuture<RaftClientReply> submit(TransferLeadershipRequest request) {
+        try {
+            return server.transferLeadershipAsync(request);
+        } catch (IOException | RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /** Waits until this node knows the new leader. After a step-down that may be this node. */
+    private void awaitLeader(@Nullable NodeId wanted, long deadline, CompletableFuture<Member> done) {
+        Optional<Member> leader = division.leader();
+        if (leader.isPresent() && (wanted == null || isLeader(wanted))) {
+            done.complete(leader.get());
+        } else if (deadline - System.nanoTime() <= 0
+                || !thread.later(LOOK_MILLIS, () -> awaitLeader(wanted, deadline, done))) {
+            done.completeExceptionally(new NoQuorumException(
+                    "no leader was elected in time", division.voters().size(), List.of()));
+        }
+    }
+
+    private boolean isLeader(NodeId id) {
+        return division.leader().filter(leader -> leader.id().equals(id)).isPresent();
+    }
+
+    private static NodeException exception(Throwable cause) {
+        String reason = String.valueOf(cause.getMessage());
+        return cause instanceof org.apache.ratis.protocol.exceptions.NotLeaderException
+                        || cause instanceof LeaderNotReadyException
+                        || cause instanceof LeaderSteppingDownException
+                ? new NotLeaderException(reason)
+                : new NodeException(reason);
+    }
+}

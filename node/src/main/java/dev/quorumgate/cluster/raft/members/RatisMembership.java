@@ -1,0 +1,209 @@
+package dev.quorumgate.cluster.raft.members;
+
+import dev.quorumgate.cluster.model.ChangeUnderWayException;
+import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.Membership.ChangeProgress;
+import dev.quorumgate.cluster.model.NodeException;
+import dev.quorumgate.cluster.model.NotLeaderException;
+import dev.quorumgate.cluster.model.SilentMemberException;
+import dev.quorumgate.cluster.raft.base.PeerLink;
+import dev.quorumgate.cluster.raft.ratis.Division;
+import dev.quorumgate.cluster.raft.ratis.RatisPeers;
+import dev.quorumgate.cluster.raft.write.Markers;
+import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.common.concurrent.OwnerThread;
+import dev.quorumgate.storage.folder.NodeId;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.SetConfigurationRequest;
+import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
+import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
+import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
+import org.apache.ratis.protocol.exceptions.ReconfigurationTimeoutException;
+import org.apache.ratis.rpc.CallId;
+import org.apache.ratis.server.RaftServer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Changes the members, one change at a time. It always compares and sets both lists as a whole, because Ratis's method to
+ * add a single member drops all members without a vote.
+ *
+ * <p>A change gives one member a vote, or takes one away, but never both. If a new leader of Ratis is elected during a
+ * change, it forgets that the old majority must still agree. That is harmless only if the majorities overlap.
+ */
+public final class RatisMembership implements AutoCloseable {
+    private static final Logger logger = LoggerFactory.getLogger(RatisMembership.class);
+
+    private static final Duration NOTICE_TIMEOUT = Duration.ofSeconds(2);
+    private static final int NOTICES = 3;
+
+    private final RaftServer server;
+    private final Division division;
+    private final PeerLink link;
+    private final Markers markers;
+    private final ClientId clientId = ClientId.randomId();
+    private final OwnerThread thread = new OwnerThread("membership");
+
+    private final AtomicReference<@Nullable Change> underWay = new AtomicReference<>();
+
+    /**
+     * A change in progress.
+     *
+     * @param why the reason that the caller gave
+     * @param added the new member, which has to receive the log first
+     */
+    private record Change(String why, Optional<Member> added) {}
+
+    public RatisMembership(RaftServer server, Division division, PeerLink link, Markers markers) {
+        this.server = server;
+        this.division = division;
+        this.link = link;
+        this.markers = markers;
+    }
+
+    public boolean isUnderWay() {
+        return underWay.get() != null;
+    }
+
+    /** The new member that is receiving the log. */
+    public Optional<NodeId> beingAdded() {
+        return Optional.ofNullable(underWay.get()).flatMap(Change::added).map(Member::id);
+    }
+
+    /** Like {@link dev.quorumgate.cluster.model.Membership#change}. */
+    public CompletableFuture<Long> change(
+            Configuration from, Configuration to, String why, Consumer<ChangeProgress> progress) {
+        if (!division.isReadyLeader()) {
+            return CompletableFuture.failedFuture(new NotLeaderException("this node does not lead"));
+        }
+        if (from.votersThatDiffer(to) > 1) {
+            return CompletableFuture.failedFuture(
+                    new NodeException("more than one voter would differ, which could split the cluster; change the"
+                            + " voters one after the other"));
+        }
+        Optional<Member> added = added(from, to);
+        Change other = underWay.compareAndExchange(null, new Change(why, added));
+        if (other != null) {
+            return CompletableFuture.failedFuture(
+                    new ChangeUnderWayException("another change of the members is under way: " + other.why));
+        }
+        logger.info("changing the members: {}", why);
+        CompletableFuture<Long> changed = submit(from, to);
+        Futures.whenDone(changed, (index, failure) -> {
+            underWay.set(null);
+            if (failure == null) {
+                logger.info("changed the members, by log index {}: {}", index, why);
+                notifyRemoved(from, to, index);
+            } else {
+                logger.warn("cannot change the members ({}): {}", why, failure.getMessage());
+            }
+        });
+        new CatchUp(division, markers, thread, from, added, progress, changed).reportProgress();
+        return changed;
+    }
+
+    @Override
+    public void close() {
+        thread.close();
+    }
+
+    private CompletableFuture<Long> submit(Configuration from, Configuration to) {
+        if (!division.isStable() || division.members().index() != from.index()) {
+            return CompletableFuture.failedFuture(
+                    new ChangeUnderWayException("the members have changed meanwhile; look again"));
+        }
+        if (to.all().stream().map(Member::name).distinct().count() < to.all().size()) {
+            // Ratis checks this too late: it would keep the change in progress forever.
+            return CompletableFuture.failedFuture(new NodeException("two members would have the same name"));
+        }
+        SetConfigurationRequest.Arguments arguments = SetConfigurationRequest.Arguments.newBuilder()
+                .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
+                .setServersInCurrentConf(ratis(from.voters()))
+                .setListenersInCurrentConf(ratis(from.nonVoters()))
+                .setServersInNewConf(ratis(to.voters()))
+                .setListenersInNewConf(ratis(to.nonVoters()))
+                .build();
+        CompletableFuture<Long> changed = new CompletableFuture<>();
+        Futures.whenDone(
+                send(new SetConfigurationRequest(
+                        clientId, division.id(), division.groupId(), CallId.getAndIncrement(), arguments)),
+                (reply, failure) -> {
+                    Throwable cause = reply == null ? failure : reply.getException();
+                    if (cause == null) {
+                        changed.complete(division.members().index());
+                    } else {
+                        changed.completeExceptionally(exception(Futures.cause(cause), added(from, to)));
+                    }
+                });
+        return changed;
+    }
+
+    private CompletableFuture<RaftClientReply> send(SetConfigurationRequest request) {
+        try {
+            return server.setConfigurationAsync(request);
+        } catch (IOException | RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private static NodeException exception(Throwable cause, Optional<Member> added) {
+        String reason = String.valueOf(cause.getMessage());
+        if (cause instanceof ReconfigurationInProgressException) {
+            return new ChangeUnderWayException("another change of the members is not complete yet; try again");
+        }
+        if (cause instanceof ReconfigurationTimeoutException && added.isPresent()) {
+            Member member = added.get();
+            return new SilentMemberException(
+                    member.name(),
+                    member.raftAddress(),
+                    "a member that has to receive the log did not answer the leader for 10 s, so this change was not made; can the"
+                            + " leader reach " + member.name() + " at " + member.raftAddress()
+                            + ", and does every member without a vote answer?");
+        }
+        return cause instanceof org.apache.ratis.protocol.exceptions.NotLeaderException
+                        || cause instanceof LeaderNotReadyException
+                        || cause instanceof LeaderSteppingDownException
+                ? new NotLeaderException("the leader changed meanwhile")
+                : new NodeException(reason);
+    }
+
+    /** Ratis stops sending entries to removed members before they can learn about it. */
+    private void notifyRemoved(Configuration from, Configuration to, long index) {
+        for (Member member : from.all()) {
+            if (to.all().stream().noneMatch(other -> other.id().equals(member.id()))) {
+                notifyRemoved(member, index, NOTICES);
+            }
+        }
+    }
+
+    private void notifyRemoved(Member removed, long index, int times) {
+        Futures.whenDone(
+                link.notifyRemoved(removed, index, division.self().name(), NOTICE_TIMEOUT), (done, failure) -> {
+                    if (failure != null && times > 1) {
+                        thread.later(NOTICE_TIMEOUT.toMillis(), () -> notifyRemoved(removed, index, times - 1));
+                    }
+                });
+    }
+
+    private static Optional<Member> added(Configuration from, Configuration to) {
+        return to.all().stream()
+                .filter(member ->
+                        from.all().stream().noneMatch(known -> known.id().equals(member.id())))
+                .findFirst();
+    }
+
+    private static List<RaftPeer> ratis(List<Member> members) {
+        return members.stream().map(RatisPeers::ratis).toList();
+    }
+}

@@ -1,0 +1,101 @@
+package dev.quorumgate.cluster.raft.members;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.WaitingNode;
+import dev.quorumgate.proto.peer.JoinReply;
+import dev.quorumgate.proto.peer.JoinRequest;
+import dev.quorumgate.storage.codec.CommandCodec;
+import dev.quorumgate.storage.folder.NodeId;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * The leader's list of nodes that wait to be added. Such a node asks about once a second and leaves the list when it stops
+ * asking, so the list is not stored. Calls may overlap.
+ */
+public final class WaitingNodes {
+    private static final Duration KEPT_FOR = Duration.ofSeconds(10);
+    private static final int COUNT_MAX = 100;
+
+    private final String clusterId;
+    private final Supplier<Configuration> members;
+    private final LongSupplier nanoTime;
+
+    @GuardedBy("this")
+    private final Map<NodeId, WaitingNode> nodes = new LinkedHashMap<>();
+
+    public WaitingNodes(String clusterId, Supplier<Configuration> members, LongSupplier nanoTime) {
+        this.clusterId = clusterId;
+        this.members = members;
+        this.nanoTime = nanoTime;
+    }
+
+    /**
+     * Adds a node to the list, unless it is a member or cannot become one.
+     *
+     * @throws IllegalArgumentException if the request has an invalid id
+     */
+    public synchronized JoinReply join(JoinRequest request) {
+        if (!request.getClusterId().isEmpty() && !request.getClusterId().equals(clusterId)) {
+            return refusal("its data folder belongs to cluster " + request.getClusterId() + ", and this is cluster "
+                    + clusterId + "; give it an empty --storage.path, or correct --cluster.join");
+        }
+        Configuration now = members.get();
+        Member node = Member.of(request.getNode());
+        if (now.has(node.id())) {
+            nodes.remove(node.id());
+            return JoinReply.newBuilder().setMemberSince(now.index()).build();
+        }
+        if (request.getLogFormatMax() < CommandCodec.FORMAT_VERSION) {
+            return refusal("it reads log entries up to format " + request.getLogFormatMax()
+                    + ", and the log may contain format " + CommandCodec.FORMAT_VERSION + "; upgrade it");
+        }
+        removeSilent();
+        // A node that was restarted has the same address and a new id.
+        nodes.values().removeIf(other -> other.node().toString().equals(node.toString()));
+        if (nodes.size() >= COUNT_MAX && !nodes.containsKey(node.id())) {
+            return refusal(COUNT_MAX + " other nodes wait to be added; stop some of them");
+        }
+        Optional<NodeId> previousId =
+                Optional.of(request.getFormerly()).filter(id -> !id.isEmpty()).map(NodeId::of);
+        nodes.put(node.id(), new WaitingNode(node, previousId, request.getReady(), nanoTime.getAsLong()));
+        return JoinReply.newBuilder()
+                .setWaiting(JoinReply.Waiting.newBuilder()
+                        .setClusterId(clusterId)
+                        .addAllMembers(now.all().stream().map(Member::toMessage).toList())
+                        .setNextStep(commandToAdd(node, previousId, now)))
+                .build();
+    }
+
+    private static JoinReply refusal(String reason) {
+        return JoinReply.newBuilder().setRefused(reason).build();
+    }
+
+    /** A node that has moved may already have lost its old place, if its replacement was interrupted. */
+    private static String commandToAdd(Member node, Optional<NodeId> previousId, Configuration now) {
+        return now.named(node.name()).isPresent() || previousId.isPresent()
+                ? "quorumgate member replace " + node.name() + " " + node
+                : "quorumgate member add " + node;
+    }
+
+    public synchronized List<WaitingNode> all() {
+        removeSilent();
+        Configuration now = members.get();
+        return nodes.values().stream()
+                .filter(each -> !now.has(each.node().id()))
+                .toList();
+    }
+
+    @GuardedBy("this")
+    private void removeSilent() {
+        long now = nanoTime.getAsLong();
+        nodes.values().removeIf(each -> now - each.heardNanos() > KEPT_FOR.toNanos());
+    }
+}

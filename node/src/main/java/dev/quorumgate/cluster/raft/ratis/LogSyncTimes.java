@@ -1,0 +1,58 @@
+package dev.quorumgate.cluster.raft.ratis;
+
+import dev.quorumgate.common.concurrent.Moment;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.ratis.metrics.MetricRegistries;
+import org.apache.ratis.metrics.RatisMetricRegistry;
+import org.apache.ratis.metrics.impl.RatisMetricRegistryImpl;
+import org.apache.ratis.server.metrics.SegmentedRaftLogMetrics;
+import org.apache.ratis.thirdparty.com.codahale.metrics.Timer;
+
+/** The times that the disk needs to confirm writes of the log. Ratis measures them in its own registry. */
+public record LogSyncTimes(long count, Duration median, Duration p99, Moment taken) {
+    static final LogSyncTimes NONE = new LogSyncTimes(0, Duration.ZERO, Duration.ZERO, Moment.now());
+
+    /** Quantiles also change without writes, as old samples lose their weight. */
+    private static final Duration KEPT = Duration.ofSeconds(10);
+
+    /**
+     * Returns the current times, which are these if they are recent and nothing was written since. Quantiles are too expensive for an idle
+     * node to compute several times a second.
+     *
+     * @param member Ratis's name of this node in the group
+     */
+    LogSyncTimes updated(String member) {
+        return timer(member)
+                .filter(timer -> timer.getCount() != count || taken.isPast(KEPT))
+                .map(LogSyncTimes::of)
+                .orElse(this);
+    }
+
+    private static LogSyncTimes of(Timer timer) {
+        long count = timer.getCount();
+        var times = timer.getSnapshot();
+        return new LogSyncTimes(
+                count,
+                Duration.ofNanos((long) times.getMedian()),
+                Duration.ofNanos((long) times.get99thPercentile()),
+                Moment.now());
+    }
+
+    private static Optional<Timer> timer(String member) {
+        for (RatisMetricRegistry registry : MetricRegistries.global().getMetricRegistries()) {
+            if (registry instanceof RatisMetricRegistryImpl known
+                    && registry.getMetricRegistryInfo().getPrefix().equals(member)
+                    && registry.getMetricRegistryInfo()
+                            .getMetricsComponentName()
+                            .equals(SegmentedRaftLogMetrics.RATIS_LOG_WORKER_METRICS)) {
+                return known.getDropWizardMetricRegistry().getTimers().entrySet().stream()
+                        .filter(timer -> timer.getKey().endsWith(SegmentedRaftLogMetrics.RAFT_LOG_SYNC_TIME))
+                        .findFirst()
+                        .map(Map.Entry::getValue);
+            }
+        }
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,109 @@
+package dev.quorumgate.cluster.raft.ratis;
+
+import dev.quorumgate.common.tls.MutualTls;
+import dev.quorumgate.common.tls.TlsRefusals;
+import javax.net.ssl.SSLException;
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.grpc.GrpcTlsConfig;
+import org.apache.ratis.thirdparty.io.grpc.netty.GrpcHttp2ConnectionHandler;
+import org.apache.ratis.thirdparty.io.grpc.netty.GrpcSslContexts;
+import org.apache.ratis.thirdparty.io.grpc.netty.InternalProtocolNegotiator;
+import org.apache.ratis.thirdparty.io.grpc.netty.InternalProtocolNegotiators;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandler;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandlerContext;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelInboundHandlerAdapter;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.ClientAuth;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContextBuilder;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
+import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
+
+/**
+ * Mutual TLS between Ratis servers, with the provider of the JDK instead of OpenSSL, which Ratis would choose. The JDK asks
+ * the key manager at each handshake, so files can be replaced, and it gives the engine to the trust manager, which can then
+ * check host names.
+ */
+public final class RatisTls {
+    private static final String PORT = "cluster port";
+
+    private final MutualTls tls;
+    private final TlsRefusals refusals = new TlsRefusals();
+
+    public RatisTls(MutualTls tls) {
+        this.tls = tls;
+    }
+
+    /** For outgoing connections of Ratis. */
+    public void set(Parameters parameters) {
+        GrpcConfigKeys.TLS.setConf(
+                parameters,
+                GrpcTlsConfig.newBuilder()
+                        .setKeyManager(tls.keys())
+                        .setTrustManager(tls.trust())
+                        .setMutualTls(true)
+                        .setSslProvider(SslProvider.JDK)
+                        .build());
+    }
+
+    /** For incoming connections: like in Ratis, but failed handshakes are logged. */
+    public void set(NettyServerBuilder builder) {
+        builder.protocolNegotiator(new LoggingTlsNegotiator(InternalProtocolNegotiators.serverTls(serverContext())));
+    }
+
+    private SslContext serverContext() {
+        try {
+            return GrpcSslContexts.configure(SslContextBuilder.forServer(tls.keys()), SslProvider.JDK)
+                    .trustManager(tls.trust())
+                    .clientAuth(ClientAuth.REQUIRE)
+                    .build();
+        } catch (SSLException e) {
+            throw new IllegalStateException("this JVM offers no TLS that Ratis can use", e);
+        }
+    }
+
+    /** The same as {@code rpc.LoggingTlsNegotiator}, for the copy of gRPC and Netty that Ratis contains. */
+    private final class LoggingTlsNegotiator implements InternalProtocolNegotiator.ProtocolNegotiator {
+        private final InternalProtocolNegotiator.ProtocolNegotiator negotiator;
+
+        LoggingTlsNegotiator(InternalProtocolNegotiator.ProtocolNegotiator negotiator) {
+            this.negotiator = negotiator;
+        }
+
+        @Override
+        public AsciiString scheme() {
+            return negotiator.scheme();
+        }
+
+        @Override
+        public ChannelHandler newHandler(GrpcHttp2ConnectionHandler http2) {
+            return new HandshakeLogger(negotiator.newHandler(http2));
+        }
+
+        @Override
+        public void close() {
+            negotiator.close();
+        }
+    }
+
+    /** Sits after the handshake in the pipeline, where its exceptions arrive. */
+    private final class HandshakeLogger extends ChannelInboundHandlerAdapter {
+        private final ChannelHandler handshake;
+
+        HandshakeLogger(ChannelHandler handshake) {
+            this.handshake = handshake;
+        }
+
+        @Override
+        public void handlerAdded(ChannelHandlerContext context) {
+            context.pipeline().addBefore(context.name(), null, handshake);
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            refusals.ofCaller(PORT, context.channel().remoteAddress(), cause);
+            context.fireExceptionCaught(cause);
+        }
+    }
+}

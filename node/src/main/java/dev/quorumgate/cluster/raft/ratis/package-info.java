@@ -1,0 +1,8 @@
+/**
+ * Configures Ratis, and translates between its types and ours. Start at
+ * {@link dev.quorumgate.cluster.raft.ratis.Division}.
+ */
+@NullMarked
+package dev.quorumgate.cluster.raft.ratis;
+
+import org.jspecify.annotations.NullMarked;

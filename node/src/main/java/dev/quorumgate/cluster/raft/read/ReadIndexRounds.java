@@ -1,0 +1,206 @@
+package dev.quorumgate.cluster.raft.read;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.raft.base.PeerLink;
+import dev.quorumgate.cluster.raft.base.ReadIndexResult;
+import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.storage.folder.NodeId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Provides read indexes on the leader. In a round, it takes the commit index, lets a majority of the voters confirm that none of them has
+ * seen a higher term, and then checks that this node still leads. A voter increases its term before it votes. So no later leader existed
+ * when the round began, and every write that was acknowledged before then is at or below that index.
+ *
+ * <p>There is one round at a time. A request during a round waits for the next one, because the answers of the current round may be
+ * older than the request.
+ *
+ * <p>Source: Raft thesis, section 6.4, with separate requests instead of heartbeats. {@code DESIGN.md} says why Ratis's own read index
+ * is not used.
+ */
+public final class ReadIndexRounds {
+    private final Leadership leadership;
+    private final PeerLink link;
+    private final Duration timeout;
+
+    /** The leadership of this node, as it knows it. */
+    public interface Leadership {
+        NodeId self();
+
+        /** Whether it leads and has applied an entry of its own term. */
+        boolean isReadyLeader();
+
+        long term();
+
+        long commitIndex();
+
+        List<Member> voters();
+
+        /** During a membership change, the voters before it, of whom a majority is needed as well; otherwise empty. */
+        List<Member> previousVoters();
+    }
+
+    private final Object lock = new Object();
+
+    @GuardedBy("lock")
+    private boolean underWay;
+
+    @GuardedBy("lock")
+    private List<CompletableFuture<ReadIndexResult>> waiting = new ArrayList<>();
+
+    /** @param timeout maximum time for the answer of a voter */
+    public ReadIndexRounds(Leadership leadership, PeerLink link, Duration timeout) {
+        this.leadership = leadership;
+        this.link = link;
+        this.timeout = timeout;
+    }
+
+    /** An index that covers all writes acknowledged before this call. Never completes exceptionally. */
+    public CompletableFuture<ReadIndexResult> confirm() {
+        CompletableFuture<ReadIndexResult> result = new CompletableFuture<>();
+        synchronized (lock) {
+            waiting.add(result);
+            if (underWay) {
+                return result;
+            }
+            underWay = true;
+        }
+        runRounds();
+        return result;
+    }
+
+    private void runRounds() {
+        while (true) {
+            List<CompletableFuture<ReadIndexResult>> asking;
+            synchronized (lock) {
+                if (waiting.isEmpty()) {
+                    underWay = false;
+                    return;
+                }
+                asking = waiting;
+                waiting = new ArrayList<>();
+            }
+            CompletableFuture<ReadIndexResult> round = CompletableFuture.<Void>completedFuture(null)
+                    .thenCompose(now -> round())
+                    .exceptionally(failure ->
+                            new ReadIndexResult.Unconfirmed("asking the voters failed: " + failure, List.of()));
+            if (!round.isDone()) {
+                Futures.whenDone(round, (answer, failure) -> {
+                    asking.forEach(each -> each.complete(answer));
+                    runRounds();
+                });
+                return;
+            }
+            ReadIndexResult answer = round.join();
+            asking.forEach(each -> each.complete(answer));
+        }
+    }
+
+    private CompletableFuture<ReadIndexResult> round() {
+        if (!leadership.isReadyLeader()) {
+            return CompletableFuture.completedFuture(
+                    new ReadIndexResult.Unconfirmed("the leader is not ready yet", List.of()));
+        }
+        Round round = new Round(leadership.self(), leadership.voters(), leadership.previousVoters(), leadership.term());
+        long index = leadership.commitIndex();
+        return round.decide(link, timeout).thenApply(confirmed -> {
+            if (!confirmed) {
+                return new ReadIndexResult.Unconfirmed("a majority did not confirm the leader", round.silentMembers());
+            }
+            return leadership.isReadyLeader() && leadership.term() == round.term
+                    ? new ReadIndexResult.Confirmed(index)
+                    : new ReadIndexResult.Unconfirmed("the leader changed", List.of());
+        });
+    }
+
+    /** The requests and answers of one round. */
+    private static final class Round {
+        private final List<Member> voters;
+        private final List<Member> previousVoters;
+        private final long term;
+        private final NodeId self;
+
+        @GuardedBy("this")
+        private final TreeSet<NodeId> agreeing = new TreeSet<>();
+
+        @GuardedBy("this")
+        private final TreeSet<NodeId> silent = new TreeSet<>();
+
+        @GuardedBy("this")
+        private boolean overruled;
+
+        Round(NodeId self, List<Member> voters, List<Member> previousVoters, long term) {
+            this.self = self;
+            this.voters = voters;
+            this.previousVoters = previousVoters;
+            this.term = term;
+            agreeing.add(self);
+        }
+
+        /** Whether the majorities agree. Completes as soon as that is certain. */
+        CompletableFuture<Boolean> decide(PeerLink link, Duration timeout) {
+            CompletableFuture<Boolean> decision = new CompletableFuture<>();
+            settle(decision);
+            TreeSet<NodeId> asked = new TreeSet<>(List.of(self));
+            for (List<Member> set : List.of(voters, previousVoters)) {
+                for (Member voter : set) {
+                    if (asked.add(voter.id())) {
+                        Futures.whenDone(link.currentTerm(voter, timeout), (answer, failure) -> {
+                            note(voter.id(), answer);
+                            settle(decision);
+                        });
+                    }
+                }
+            }
+            return decision;
+        }
+
+        synchronized List<String> silentMembers() {
+            return silent.stream().map(NodeId::name).toList();
+        }
+
+        private synchronized void note(NodeId voter, @org.jspecify.annotations.Nullable Long answer) {
+            if (answer == null) {
+                silent.add(voter);
+            } else if (answer <= term) {
+                agreeing.add(voter);
+            } else {
+                overruled = true;
+            }
+        }
+
+        private void settle(CompletableFuture<Boolean> decision) {
+            boolean agreed;
+            boolean impossible;
+            synchronized (this) {
+                agreed = !overruled && majority(voters) && majority(previousVoters);
+                impossible = overruled || hopeless(voters) || hopeless(previousVoters);
+            }
+            if (agreed) {
+                decision.complete(true);
+            } else if (impossible) {
+                decision.complete(false);
+            }
+        }
+
+        @GuardedBy("this")
+        private boolean majority(List<Member> set) {
+            return set.isEmpty() || count(set, agreeing) > set.size() / 2;
+        }
+
+        @GuardedBy("this")
+        private boolean hopeless(List<Member> set) {
+            return !set.isEmpty() && set.size() - count(set, silent) <= set.size() / 2;
+        }
+
+        private static long count(List<Member> set, Set<NodeId> ids) {
+            return set.stream().filter(voter -> ids.contains(voter.id())).count();
+        }
+    }
+}

@@ -1,0 +1,353 @@
+package dev.quorumgate.cluster.raft.snapshot;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.quorumgate.cluster.model.LogPosition;
+import dev.quorumgate.cluster.raft.logfile.OfflineRaft;
+import dev.quorumgate.cluster.raft.workaround.ConfigurationCopy;
+import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.storage.folder.DurableFile;
+import dev.quorumgate.storage.rocks.WorkingCopy;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.storage.FileInfo;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.statemachine.SnapshotRetentionPolicy;
+import org.apache.ratis.statemachine.StateMachineStorage;
+import org.apache.ratis.statemachine.impl.FileListSnapshotInfo;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The snapshots on disk. Each is a folder {@code snapshot.<term>_<index>} with a checkpoint of the store. No other files may
+ * be beside them, because Ratis replaces the folder of all snapshots when it installs one.
+ *
+ * <p>{@link SnapshotWriter} writes the snapshots. The newest one is cached in memory, because many threads ask for it. The
+ * lock keeps it in place while it is copied.
+ */
+public final class Checkpoints implements StateMachineStorage {
+    private static final Pattern NAME = Pattern.compile("snapshot\\.(\\d+)_(\\d+)");
+    private static final String DIGEST_SUFFIX = ".md5";
+
+    /** Two, so that a transfer in progress keeps its files while the next one is taken. */
+    private static final int KEPT = 2;
+    /**
+     * A snapshot counts as being sent for this time after its last part was read. Parts take long on a slow network, and the
+     * receiver then needs the log after the snapshot.
+     */
+    private static final Duration SENDING = Duration.ofMinutes(5);
+
+    private @Nullable Path folder;
+    private volatile @Nullable Path received;
+    private volatile Optional<ConfigurationCopy> members = Optional.empty();
+
+    /** The size of the newest snapshot; empty while it is not loaded yet. */
+    @GuardedBy("this")
+    private Optional<Size> newestSize = Optional.empty();
+
+    private volatile @Nullable SnapshotInfo newest;
+    private volatile OptionalLong newestMillis = OptionalLong.empty();
+    private volatile long previousIndex = RaftLog.INVALID_LOG_INDEX;
+
+    /** When each snapshot was last read for another member, by {@link System#nanoTime}. */
+    private final Map<TermIndex, Long> lastSentNanos = new ConcurrentHashMap<>();
+
+    /** Writes a checkpoint to a folder that does not exist yet. */
+    interface Writer {
+        void writeTo(Path target) throws IOException;
+    }
+
+    /** The number of groups and series in a snapshot. */
+    record Size(long groups, long series) {
+        static Size of(Groups groups) {
+            return new Size(groups.byKey().size(), groups.seriesCount());
+        }
+    }
+
+    /** A copied snapshot and its size. */
+    record Copied(Path origin, Size size) {}
+
+    @Override
+    public void init(RaftStorage storage) throws IOException {
+        folder = storage.getStorageDir().getStateMachineDir().toPath();
+        received = storage.getStorageDir().getTmpDir().toPath();
+        members = Optional.of(
+                new ConfigurationCopy(storage.getStorageDir().getRoot().toPath()));
+        WorkingCopy.delete(received); // none of its files was received completely
+        Files.createDirectories(folder());
+        WorkingCopy.delete(unfinished());
+        reload();
+    }
+
+    /** Reads the disk again after Ratis has installed a snapshot. */
+    public synchronized void reload() throws IOException {
+        newestSize = Optional.empty();
+        List<Path> all = all();
+        if (all.isEmpty()) {
+            newest = null;
+            newestMillis = OptionalLong.empty();
+        } else {
+            makeNewest(all.get(all.size() - 1));
+        }
+        previousIndex = all.size() < 2
+                ? RaftLog.INVALID_LOG_INDEX
+                : termIndex(all.get(all.size() - 2)).getIndex();
+    }
+
+    private void makeNewest(Path snapshot) throws IOException {
+        newest = info(snapshot);
+        newestMillis = OptionalLong.of(Files.getLastModifiedTime(snapshot).toMillis());
+    }
+
+    /** When this node wrote the newest snapshot, as Unix time. */
+    public OptionalLong newestMillis() {
+        return newestMillis;
+    }
+
+    /**
+     * The log up to this index can be deleted. It is the index of the second-newest snapshot, or of an older one that is
+     * being sent; -1 if there is none.
+     */
+    long previousIndex() {
+        return lastSentNanos.keySet().stream()
+                .filter(this::isBeingSent)
+                .mapToLong(TermIndex::getIndex)
+                .reduce(previousIndex, Math::min);
+    }
+
+    private boolean isBeingSent(TermIndex snapshot) {
+        Long lastSent = lastSentNanos.get(snapshot);
+        return lastSent != null && System.nanoTime() - lastSent < SENDING.toNanos();
+    }
+
+    /** Deletes the files of interrupted transfers to this node. The newest transfer may still be running. */
+    public synchronized void forgetBrokenTransfers() throws IOException {
+        Path place = received;
+        if (place == null || !Files.isDirectory(place)) {
+            return;
+        }
+        List<Path> transfers;
+        try (Stream<Path> all = Files.list(place)) {
+            transfers = all.sorted(
+                            Comparator.comparing((Path each) -> each.toFile().lastModified()))
+                    .toList();
+        }
+        for (Path old : transfers.subList(0, Math.max(0, transfers.size() - 1))) {
+            WorkingCopy.delete(old);
+        }
+    }
+
+    @Override
+    public @Nullable SnapshotInfo getLatestSnapshot() {
+        return newest;
+    }
+
+    /** The log index of the newest snapshot; -1 if there is none. */
+    public long newestIndex() {
+        return indexOf(newest);
+    }
+
+    /** The log index of a snapshot; -1 for none. */
+    public static long indexOf(@Nullable SnapshotInfo snapshot) {
+        return snapshot == null ? RaftLog.INVALID_LOG_INDEX : snapshot.getIndex();
+    }
+
+    /** The folder of the newest snapshot. */
+    Optional<Path> newestFolder() {
+        SnapshotInfo info = newest;
+        return info == null ? Optional.empty() : Optional.of(folderOf(info.getTermIndex()));
+    }
+
+    /**
+     * Makes the checkpoint that {@code writer} writes the newest snapshot. After a crash, there is either all of it or
+     * nothing.
+     */
+    void add(TermIndex at, Size size, Writer writer) throws IOException {
+        saveMembers();
+        Path unfinished = unfinished();
+        WorkingCopy.delete(unfinished);
+        writer.writeTo(unfinished);
+        Path finished = folderOf(at);
+        synchronized (this) {
+            Files.move(unfinished, finished, StandardCopyOption.ATOMIC_MOVE);
+            DurableFile.sync(folder());
+            long before = newestIndex();
+            makeNewest(finished);
+            previousIndex = before;
+            newestSize = Optional.of(size);
+        }
+    }
+
+    /** Records that the newest snapshot was loaded. */
+    synchronized void loaded(Size size) {
+        newestSize = Optional.of(size);
+    }
+
+    /**
+     * Copies the newest snapshot. The copy remains when the snapshot is deleted or replaced; tables are shared with hard
+     * links.
+     *
+     * @return the copy
+     * @throws IOException if there is no snapshot at the moment
+     */
+    synchronized Copied copyNewest(Path target) throws IOException {
+        Optional<Path> newestFolder = newestFolder();
+        if (newestFolder.isEmpty() || newestSize.isEmpty()) {
+            throw new IOException(
+                    "this node has no snapshot just now: it is starting, or receives one; ask again in a moment");
+        }
+        WorkingCopy.make(newestFolder, target);
+        return new Copied(newestFolder.get(), newestSize.get());
+    }
+
+    /** Records the members, which are not part of a snapshot. */
+    public void membersChanged(LogEntryProto configuration) {
+        members.ifPresent(copy -> copy.changed(configuration));
+    }
+
+    private void saveMembers() throws IOException {
+        Optional<ConfigurationCopy> copy = members;
+        if (copy.isPresent()) {
+            copy.get().save();
+        }
+    }
+
+    /**
+     * Writes a received snapshot and its members through to the disk. Ratis 3.3.0 does not, and deletes the other snapshots and
+     * the whole log next.
+     */
+    public synchronized void syncReceived() throws IOException {
+        saveMembers();
+        DurableFile.syncAll(Objects.requireNonNull(received));
+    }
+
+    /** Writes the renames through to the disk by which Ratis has replaced the folder of all snapshots. */
+    public void syncReplacement() throws IOException {
+        DurableFile.sync(folder().resolve(".."));
+    }
+
+    @Override
+    public void format() {
+        // Ratis formats a new storage folder as a whole; at that time, it has none of our files
+    }
+
+    @Override
+    public void cleanupOldSnapshots(SnapshotRetentionPolicy policy) throws IOException {
+        deleteOld();
+    }
+
+    /** Deletes all but the newest snapshots and those that are being sent. */
+    synchronized void deleteOld() throws IOException {
+        List<Path> all = all();
+        lastSentNanos.keySet().removeIf(snapshot -> !isBeingSent(snapshot));
+        for (Path old : all.subList(0, Math.max(0, all.size() - KEPT))) {
+            if (!isBeingSent(termIndex(old))) {
+                WorkingCopy.delete(old);
+            }
+        }
+    }
+
+    @Override
+    public @Nullable File getSnapshotDir() {
+        return null; // the choice of Ratis
+    }
+
+    @Override
+    public @Nullable File getTmpDir() {
+        return null; // Ratis's own choice
+    }
+
+    private Path folder() {
+        Path known = folder;
+        if (known == null) {
+            throw new IllegalStateException("used before init");
+        }
+        return known;
+    }
+
+    private Path unfinished() {
+        return folder().resolve("checkpoint.unfinished");
+    }
+
+    private Path folderOf(TermIndex at) {
+        return folderOf(folder(), at.getTerm(), at.getIndex());
+    }
+
+    /** The folder of a snapshot. */
+    static Path folderOf(Path all, long term, long index) {
+        return all.resolve("snapshot." + term + "_" + index);
+    }
+
+    /** All snapshots, the oldest first. */
+    private List<Path> all() throws IOException {
+        try (Stream<Path> files = Files.list(folder())) {
+            return files.filter(
+                            path -> NAME.matcher(path.getFileName().toString()).matches())
+                    .sorted(Comparator.comparing(Checkpoints::termIndex))
+                    .toList();
+        }
+    }
+
+    /** Whether a snapshot came from the leader: Ratis leaves a digest next to each file that it receives. */
+    public static boolean isReceived(Path snapshot) throws IOException {
+        try (Stream<Path> files = Files.list(snapshot)) {
+            return files.anyMatch(file -> file.toString().endsWith(DIGEST_SUFFIX));
+        }
+    }
+
+    /** The snapshots in this folder, the newest first. */
+    public static List<OfflineRaft.Snapshot> in(Path all) throws IOException {
+        try (Stream<Path> files = Files.list(all)) {
+            return files.filter(
+                            path -> NAME.matcher(path.getFileName().toString()).matches())
+                    .sorted(Comparator.comparing(Checkpoints::termIndex).reversed())
+                    .map(path -> new OfflineRaft.Snapshot(path, place(termIndex(path))))
+                    .toList();
+        }
+    }
+
+    private static LogPosition place(TermIndex at) {
+        return new LogPosition(at.getTerm(), at.getIndex());
+    }
+
+    private static TermIndex termIndex(Path snapshot) {
+        Matcher name = NAME.matcher(snapshot.getFileName().toString());
+        if (!name.matches()) {
+            throw new IllegalArgumentException("not a snapshot: " + snapshot);
+        }
+        return TermIndex.valueOf(Long.parseLong(name.group(1)), Long.parseLong(name.group(2)));
+    }
+
+    private SnapshotInfo info(Path snapshot) throws IOException {
+        try (Stream<Path> files = Files.list(snapshot)) {
+            List<FileInfo> infos = files.filter(path -> !path.toString().endsWith(DIGEST_SUFFIX))
+                    .sorted()
+                    .map(path -> new FileInfo(path, null))
+                    .toList();
+            return new FileListSnapshotInfo(infos, termIndex(snapshot)) {
+                /** Ratis asks for the files before each part that it sends, and otherwise only to report an error. */
+                @Override
+                public List<FileInfo> getFiles() {
+                    lastSentNanos.put(getTermIndex(), System.nanoTime());
+                    return super.getFiles();
+                }
+            };
+        }
+    }
+}

@@ -1,0 +1,130 @@
+package dev.quorumgate.cluster.raft.snapshot;
+
+import dev.quorumgate.cluster.raft.base.RaftSettings;
+import dev.quorumgate.cluster.raft.ratis.Division;
+import dev.quorumgate.cluster.raft.workaround.HeldSegments;
+import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.common.concurrent.OwnerThread;
+import dev.quorumgate.storage.folder.DataFolders;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Takes snapshots on the thread {@code raft-snapshots}, and deletes the log that they replace. Ratis would take them on its apply thread, and
+ * pushes would wait. Calls may overlap.
+ */
+public final class SnapshotRequests implements AutoCloseable {
+    private final Division division;
+    private final SnapshotWriter writer;
+    private final Checkpoints checkpoints;
+    private final Path logFolder;
+    private final OwnerThread thread = new OwnerThread("raft-snapshots");
+    private final AtomicBoolean isUpdateQueued = new AtomicBoolean();
+    private final AtomicBoolean isAutomaticQueued = new AtomicBoolean();
+
+    private volatile long forgottenIndex = -1;
+
+    public SnapshotRequests(Division division, SnapshotWriter writer, Checkpoints checkpoints, RaftSettings settings) {
+        this.division = division;
+        this.writer = writer;
+        this.checkpoints = checkpoints;
+        this.logFolder = DataFolders.current(DataFolders.raft(settings.storage())
+                .resolve(division.groupId().getUuid().toString()));
+    }
+
+    /** Begins an early update of the store, and a snapshot, if they are due. After a failure, the snapshot is left to {@link #maintain}. */
+    public void entryApplied() {
+        if (writer.isStoreBehind() && isUpdateQueued.compareAndSet(false, true)) {
+            thread.run(() -> {
+                isUpdateQueued.set(false);
+                if (writer.isStoreBehind()) {
+                    writer.updateStore();
+                }
+            });
+        }
+        if (!writer.hasFailed()) {
+            takeIfDue();
+        }
+    }
+
+    /** Repeats a failed snapshot if it is still due, and deletes log that was kept while a snapshot was being sent. For about once a second. */
+    public void maintain() {
+        takeIfDue();
+        if (checkpoints.previousIndex() > forgottenIndex) {
+            thread.run(() -> forgetLog(checkpoints.previousIndex()));
+        }
+    }
+
+    private void takeIfDue() {
+        if (writer.isDue() && isAutomaticQueued.compareAndSet(false, true)) {
+            Futures.whenDone(enqueue(), (index, failure) -> { // the writer logs a failure
+                isAutomaticQueued.set(false);
+            });
+        }
+    }
+
+    /**
+     * Takes a snapshot, unless the newest one is as new as the state.
+     *
+     * @return the log index of the newest snapshot; fails with an {@link IOException} if none could be taken
+     */
+    public CompletableFuture<Long> take(Duration patience) {
+        if (!division.isRunning()) {
+            return CompletableFuture.failedFuture(new IOException("this node is not a running member of a cluster"));
+        }
+        if (division.appliedIndex() <= 0) {
+            return CompletableFuture.completedFuture(0L); // the first entry only lists the members
+        }
+        return enqueue()
+                .orTimeout(patience.toMillis(), TimeUnit.MILLISECONDS)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        failure instanceof TimeoutException
+                                ? new IOException(
+                                        "it is not done after " + patience.toSeconds() + " s; is the disk slow?")
+                                : failure));
+    }
+
+    private CompletableFuture<Long> enqueue() {
+        CompletableFuture<Long> taken = new CompletableFuture<>();
+        boolean isQueued = thread.run(() -> {
+            try {
+                long index = writer.write();
+                // A member that is away for a moment can catch up from the log since the previous snapshot.
+                forgetLog(Math.max(checkpoints.previousIndex(), Math.min(index, division.lowestCommitIndex())));
+                taken.complete(index);
+            } catch (IOException | RuntimeException | Error e) {
+                taken.completeExceptionally(e);
+            }
+        });
+        return isQueued ? taken : CompletableFuture.failedFuture(new IOException("this node is stopping"));
+    }
+
+    /** Like {@link #take}, but then deletes the log before it, even if a member still needs that log. */
+    public CompletableFuture<Long> shortenLog(Duration patience) {
+        return take(patience).thenCompose(index -> division.forgetLog(index).thenApply(purged -> index));
+    }
+
+    private void forgetLog(long index) {
+        // An installation empties the queue of the log, and deletes the log itself.
+        if (index > forgottenIndex && !writer.isPaused()) {
+            forgottenIndex = index;
+            HeldSegments held = HeldSegments.in(logFolder);
+            // Ratis logs a failure.
+            Futures.whenDone(division.forgetLog(index), (purged, failure) -> {
+                if (!thread.run(held::release)) {
+                    held.release();
+                }
+            });
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.close();
+    }
+}

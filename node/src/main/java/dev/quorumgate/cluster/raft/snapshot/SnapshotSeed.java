@@ -1,0 +1,101 @@
+package dev.quorumgate.cluster.raft.snapshot;
+
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.Members;
+import dev.quorumgate.cluster.raft.logfile.AppliedMark;
+import dev.quorumgate.cluster.raft.logfile.StoredConfiguration;
+import dev.quorumgate.cluster.raft.ratis.RatisPeers;
+import dev.quorumgate.storage.folder.DataFolders;
+import dev.quorumgate.storage.folder.DurableFile;
+import dev.quorumgate.storage.rocks.WorkingCopy;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.UUID;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
+import org.apache.ratis.util.SizeInBytes;
+
+/**
+ * Creates Ratis's part of a data folder before its first start. A folder that begins with a snapshot has the term, the
+ * members, the snapshot, and no log. For Ratis, it looks like a log that was deleted because the snapshot contains
+ * everything.
+ *
+ * <p>The folders of all first members must have the same term and index. A leader's first entry follows these, and the
+ * others accept it only if their own snapshot is at the same place.
+ */
+public final class SnapshotSeed {
+    /** The names of Ratis's files. */
+    public static final String SNAPSHOTS = "sm";
+
+    private static final String LOCK = "in_use.lock";
+
+    private SnapshotSeed() {}
+
+    /** Writes the files of a snapshot to a folder that does not exist yet. */
+    public interface Snapshot {
+        void writeTo(Path target) throws IOException;
+    }
+
+    /**
+     * Writes everything that Ratis needs to the data folder {@code storage}, durably.
+     *
+     * @param members the voters
+     * @param term of the entry with the index {@code index}, the last one in the snapshot
+     */
+    public static void write(Path storage, UUID clusterId, Members members, long term, long index, Snapshot snapshot)
+            throws IOException {
+        Path group = DataFolders.raft(storage).resolve(clusterId.toString());
+        Files.createDirectories(group);
+        format(group, term);
+        new AppliedMark(group).allowEmptyLog();
+        writeConfiguration(DataFolders.current(group).resolve(StoredConfiguration.NAME), members, term, index);
+        Path target = Checkpoints.folderOf(group.resolve(SNAPSHOTS), term, index);
+        snapshot.writeTo(target);
+        DurableFile.syncAll(DataFolders.raft(storage));
+        DurableFile.sync(storage); // not everything in there: the root of a volume has files of others
+    }
+
+    /** Writes the term and the vote of a node that has not voted yet, durably. */
+    public static void writeEmpty(Path storage, UUID clusterId) throws IOException {
+        Path group = DataFolders.raft(storage).resolve(clusterId.toString());
+        Files.createDirectories(group);
+        format(group, 0);
+        new AppliedMark(group).allowEmptyLog();
+        DurableFile.syncAll(DataFolders.raft(storage));
+        DurableFile.sync(storage);
+    }
+
+    /** Deletes the complete or partial result of {@link #write}. */
+    public static void delete(Path storage) throws IOException {
+        WorkingCopy.delete(DataFolders.raft(storage));
+    }
+
+    private static void format(Path group, long term) throws IOException {
+        try (RaftStorage storage = RaftStorage.newBuilder()
+                .setDirectory(group.toFile())
+                .setStorageFreeSpaceMin(SizeInBytes.valueOf(0))
+                .setOption(RaftStorage.StartupOption.FORMAT)
+                .build()) {
+            storage.initialize();
+            storage.getMetadataFile().persist(RaftStorageMetadata.valueOf(term, RaftPeerId.valueOf("")));
+        }
+        Files.deleteIfExists(group.resolve(LOCK));
+    }
+
+    public static void writeConfiguration(Path file, Members members, long term, long index) throws IOException {
+        RaftConfigurationProto.Builder voters = RaftConfigurationProto.newBuilder();
+        for (Member member : members.all()) {
+            voters.addPeers(RatisPeers.ratis(member).getRaftPeerProto());
+        }
+        LogEntryProto entry = LogEntryProto.newBuilder()
+                .setTerm(term)
+                .setIndex(index)
+                .setConfigurationEntry(voters)
+                .build();
+        DurableFile.replace(file, entry.toByteArray());
+    }
+}

@@ -1,0 +1,250 @@
+package dev.quorumgate.cluster.raft.snapshot;
+
+import dev.quorumgate.cluster.raft.base.RaftSettings;
+import dev.quorumgate.common.text.ByteCount;
+import dev.quorumgate.storage.folder.DataFolders;
+import dev.quorumgate.storage.rocks.CorruptStoreException;
+import dev.quorumgate.storage.rocks.GroupStore;
+import dev.quorumgate.storage.rocks.LiveStore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.statemachine.SnapshotInfo;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes the applied state to the store and to snapshots, and reads it back. Calls may overlap. One lock covers a whole snapshot, so that the store
+ * does not get ahead of it. Updates of the store are skipped meanwhile.
+ */
+public final class SnapshotWriter {
+    private static final Logger logger = LoggerFactory.getLogger(SnapshotWriter.class);
+
+    private static final long SPARE_BYTES = 1 << 20;
+
+    /** Replaced groups stay on the heap until the store is updated, and large ones may take twice their size in the log. */
+    private static final long STORE_LAG_BYTES_MAX = Runtime.getRuntime().maxMemory() / 64;
+
+    /** At this lag, pushes wait. */
+    private static final long WAITING_LAG_BYTES = 2 * STORE_LAG_BYTES_MAX;
+
+    private final RaftSettings settings;
+    private final Checkpoints checkpoints;
+    private final Supplier<AppliedState> latest;
+    private final BooleanSupplier isPaused;
+    private final ReentrantLock lock = new ReentrantLock();
+    private final LiveStore store;
+
+    // Only numbers are kept of an earlier state, because its view would keep replaced groups on the heap.
+    private volatile long logBytesOfUpdate;
+    private volatile long logBytesOfSnapshot;
+    private volatile long rulesOfSnapshot;
+
+    private volatile boolean hasFailed;
+
+    /** @param isPaused whether Ratis is installing a snapshot from the leader, for which it replaces the folder of all snapshots */
+    public SnapshotWriter(
+            UUID clusterId,
+            RaftSettings settings,
+            Checkpoints checkpoints,
+            Supplier<AppliedState> latest,
+            BooleanSupplier isPaused) {
+        this.isPaused = isPaused;
+        this.settings = settings;
+        this.checkpoints = checkpoints;
+        this.latest = latest;
+        this.store = new LiveStore(DataFolders.live(settings.storage()), clusterId.toString());
+    }
+
+    /** Opens a new copy of the newest snapshot, and returns its state. */
+    public AppliedState load() throws IOException {
+        lock.lock();
+        try {
+            return loadNewest();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private AppliedState loadNewest() throws IOException {
+        Path origin = checkpoints.newestFolder().orElse(DataFolders.live(settings.storage()));
+        GroupStore.Content content;
+        try {
+            content = store.open(checkpoints.newestFolder());
+        } catch (CorruptStoreException e) {
+            throw new IOException(
+                    "snapshot '" + origin + "' is unusable: " + e.getMessage() + ". " + DataFolders.SNAPSHOT_REMEDY, e);
+        }
+        SnapshotInfo newest = checkpoints.getLatestSnapshot();
+        TermIndex expected = newest == null ? TermIndex.INITIAL_VALUE : newest.getTermIndex();
+        AppliedState state = new AppliedState(content.groups(), expected.getTerm(), 0);
+        if (state.index() != expected.getIndex()) {
+            throw new IOException(
+                    "snapshot '" + origin + "' holds index " + state.index() + ". " + DataFolders.SNAPSHOT_REMEDY);
+        }
+        checkpoints.loaded(Checkpoints.Size.of(state.view()));
+        logBytesOfUpdate = 0;
+        logBytesOfSnapshot = 0;
+        rulesOfSnapshot = state.view().rules().version();
+        hasFailed = false;
+        return state;
+    }
+
+    /**
+     * Whether the log has grown enough for a snapshot, or the rules have changed. A node that restarts without a quorum shows its snapshot,
+     * which therefore should have the current access rules.
+     */
+    boolean isDue() {
+        AppliedState state = latest.get();
+        return state.index() - checkpoints.newestIndex() >= settings.snapshotEntries()
+                || logBytesSinceSnapshot() >= settings.snapshotLogBytes()
+                || state.view().rules().version() != rulesOfSnapshot;
+    }
+
+    /** Whether the latest snapshot failed. */
+    boolean hasFailed() {
+        return hasFailed;
+    }
+
+    /** The size of the log entries applied since the newest snapshot, which a restart would have to replay. */
+    public long logBytesSinceSnapshot() {
+        return Math.max(0, latest.get().logBytes() - logBytesOfSnapshot);
+    }
+
+    /** Writes a snapshot of the latest state, unless the newest one has it. Returns the log index of the newest one. */
+    public long write() throws IOException {
+        lock.lock();
+        try {
+            AppliedState state = latest.get();
+            // Also if it fails, so that a full disk is not tried each second.
+            rulesOfSnapshot = state.view().rules().version();
+            if (isPaused()) {
+                throw new IOException("this node is installing a snapshot from the leader; ask again in a moment");
+            }
+            if (state.index() > checkpoints.newestIndex()) {
+                addSnapshot(state);
+            }
+            hasFailed = false;
+            return checkpoints.newestIndex();
+        } catch (IOException | RuntimeException | Error e) {
+            if (!hasFailed && !store.isClosed()) {
+                logger.error("cannot take a snapshot; the log grows until one succeeds", e);
+            }
+            hasFailed = true;
+            throw e;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void addSnapshot(AppliedState state) throws IOException {
+        if (store.isClosed()) {
+            throw new IOException("this node is stopping");
+        }
+        long begun = System.nanoTime();
+        follow(state);
+        requireRoom();
+        checkpoints.add(
+                state.termIndex(),
+                Checkpoints.Size.of(state.view()),
+                target -> store.checkpoint(state.view(), state.term(), target));
+        logger.atInfo()
+                .addKeyValue("index", state.index())
+                .addKeyValue("log_bytes", state.logBytes() - logBytesOfSnapshot)
+                .addKeyValue("millis", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun))
+                .log("took a snapshot");
+        logBytesOfSnapshot = state.logBytes();
+        try {
+            checkpoints.deleteOld();
+        } catch (IOException e) {
+            logger.warn("cannot delete an old snapshot: {}", e.toString());
+        }
+    }
+
+    /** Writes the latest state to the store, unless another thread is writing. A failure is logged. */
+    public void updateStore() {
+        if (!lock.tryLock()) {
+            return;
+        }
+        try {
+            follow(latest.get());
+        } catch (IOException e) {
+            logger.warn("cannot write the store, and will try again: {}", e.getMessage());
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Whether the store is so far behind that it should be updated before its usual time. */
+    boolean isStoreBehind() {
+        return storeLag() > STORE_LAG_BYTES_MAX;
+    }
+
+    /** For the apply thread: waits for the store if pushes come faster than it is written, so that the heap would fill. */
+    public void limitStoreLag() {
+        if (storeLag() > WAITING_LAG_BYTES) {
+            locked(() -> {
+                if (storeLag() > WAITING_LAG_BYTES) {
+                    updateStore();
+                }
+            });
+        }
+    }
+
+    private long storeLag() {
+        return latest.get().logBytes() - logBytesOfUpdate;
+    }
+
+    private void follow(AppliedState state) throws IOException {
+        logBytesOfUpdate = state.logBytes();
+        if (store.isBehind(state.view())) {
+            requireRoom();
+            store.follow(state.view());
+        }
+    }
+
+    /** A database that failed to write its files must be rebuilt. Without a snapshot, the log just grows. */
+    private void requireRoom() throws IOException {
+        // the log may be on a separate disk; snapshots are beside it
+        long free = Math.min(
+                Files.getFileStore(settings.storage()).getUsableSpace(),
+                Files.getFileStore(DataFolders.raft(settings.storage())).getUsableSpace());
+        if (free < store.unwrittenBytes() + SPARE_BYTES) {
+            throw new IOException(
+                    "there is no room for a snapshot, " + ByteCount.text(free) + " are free; free some space");
+        }
+    }
+
+    /** The size of the store, a few seconds ago. */
+    public long storeBytes() {
+        return store.bytes();
+    }
+
+    boolean isPaused() {
+        return isPaused.getAsBoolean();
+    }
+
+    /** Waits until a write that is under way has ended. */
+    public void awaitIdle() {
+        locked(() -> {});
+    }
+
+    public void close() {
+        locked(store::close);
+    }
+
+    private void locked(Runnable action) {
+        lock.lock();
+        try {
+            action.run();
+        } finally {
+            lock.unlock();
+        }
+    }
+}

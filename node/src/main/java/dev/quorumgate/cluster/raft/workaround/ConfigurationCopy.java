@@ -1,0 +1,60 @@
+package dev.quorumgate.cluster.raft.workaround;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.quorumgate.cluster.raft.logfile.StoredConfiguration;
+import dev.quorumgate.common.text.FileFailure;
+import dev.quorumgate.storage.folder.DataFolders;
+import dev.quorumgate.storage.folder.DurableFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a copy of {@code raft-meta.conf}, which has the members once their log entry is deleted. If Ratis 3.3.0 cannot write
+ * that file, it leaves it empty or outdated, and continues. {@link StoredConfiguration} restores the file from this copy.
+ *
+ * <p>The copy may fail as well. That is harmless while the log has the entry, so each snapshot needs {@link #save} first.
+ */
+public final class ConfigurationCopy {
+    public static final String NAME = "members.conf";
+
+    private static final Logger logger = LoggerFactory.getLogger(ConfigurationCopy.class);
+
+    private final Path file;
+
+    @GuardedBy("this")
+    private @Nullable LogEntryProto latest;
+
+    @GuardedBy("this")
+    private @Nullable LogEntryProto saved;
+
+    /** @param group Ratis's folder of the cluster */
+    public ConfigurationCopy(Path group) {
+        this.file = DataFolders.current(group).resolve(NAME);
+    }
+
+    /** Copies a configuration that Ratis has just tried to write. */
+    public synchronized void changed(LogEntryProto configuration) {
+        latest = configuration;
+        try {
+            save();
+        } catch (IOException e) {
+            logger.warn("{}; the log is kept until that succeeds", e.getMessage());
+        }
+    }
+
+    /** When this method returns, the latest configuration is on disk. */
+    public synchronized void save() throws IOException {
+        if (latest != null && !latest.equals(saved)) {
+            try {
+                DurableFile.replace(file, latest.toByteArray());
+            } catch (IOException e) {
+                throw new IOException("cannot write the members to '" + file + "': " + FileFailure.words(e), e);
+            }
+            saved = latest;
+        }
+    }
+}

@@ -1,0 +1,245 @@
+package dev.quorumgate.cluster.raft.write;
+
+import com.google.protobuf.ByteString;
+import dev.quorumgate.cluster.raft.apply.RecentResults;
+import dev.quorumgate.cluster.raft.base.ProposeResult;
+import dev.quorumgate.cluster.raft.base.RaftSettings;
+import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.common.concurrent.Moment;
+import dev.quorumgate.common.concurrent.OwnerThread;
+import dev.quorumgate.storage.codec.CommandCodec;
+import dev.quorumgate.storage.codec.Proposal;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
+import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
+import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
+import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
+import org.apache.ratis.protocol.exceptions.StateMachineException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Appends batches to the log of this leader: those of all members that arrive at about the same time share an entry, because an entry
+ * costs about as much as ten pushes. Calls may overlap.
+ *
+ * <p>Each batch is applied once, however often it is sent. If it was applied recently or is under way, it gets the results of that attempt.
+ * After a failure that leaves open whether an entry is in the log, its batches are not appended again in the same term. The leader of a later
+ * term applies its whole log before it accepts batches.
+ *
+ * <p>Batches enter the log in the order and in the term of their arrival, or not at all. So the wait here never puts a push behind a newer one.
+ */
+public final class EntryAppender implements AutoCloseable {
+    /** Four entries of the largest size are within Ratis's limit for pending writes. */
+    static final int IN_FLIGHT_MAX = 4;
+
+    private static final Duration LINGER_PER_BATCH = Duration.ofMillis(5);
+
+    private static final ProposeResult NOT_LEADING = new ProposeResult.NotAppended("the leader has changed");
+    private static final ProposeResult FORGOTTEN = new ProposeResult.Unknown("the leader no longer has the result");
+
+    private final Log log;
+    private final RecentResults results;
+    private final BooleanSupplier sharing;
+    private final ByteString clientId = Proposal.newClientId();
+    private final LongAdder commits = new LongAdder();
+    private final LongAdder commitNanos = new LongAdder();
+
+    /** Only this thread uses the fields below. */
+    private final OwnerThread thread = new OwnerThread("propose");
+
+    private final Linger linger = new Linger(LINGER_PER_BATCH, System::nanoTime, thread::later);
+    private final Deque<Attempt> waiting = new ArrayDeque<>();
+
+    /** The batches of this term that wait, are under way, or ended with an unknown result. */
+    private final Map<Proposal.Id, Attempt> attempts = new HashMap<>();
+
+    private long term;
+    private long lastCallId;
+    private int inFlight;
+
+    /** The Raft log of this node. */
+    public interface Log {
+        long term();
+
+        /** Whether this node leads and has applied all entries of earlier terms. */
+        boolean isReadyLeader();
+
+        /** May block. Completes with the index of the entry when it was applied, or with the exception of Ratis. */
+        CompletableFuture<Long> append(Proposal entry);
+    }
+
+    private record Attempt(Proposal batch, Moment arrived, CompletableFuture<ProposeResult> result) {}
+
+    /** @param sharing whether all members can read entries with several batches */
+    public EntryAppender(Log log, RecentResults results, BooleanSupplier sharing) {
+        this.log = log;
+        this.results = results;
+        this.sharing = sharing;
+    }
+
+    /** Appends a batch soon. The result never completes exceptionally. */
+    CompletableFuture<ProposeResult> append(Proposal batch) {
+        CompletableFuture<ProposeResult> result = new CompletableFuture<>();
+        long arrivedIn = log.term();
+        Moment arrived = Moment.now();
+        if (!thread.run(
+                () -> Futures.whenDone(accept(batch, arrived, arrivedIn), (done, never) -> result.complete(done)))) {
+            result.complete(new ProposeResult.NotAppended("this node is stopping"));
+        }
+        return result;
+    }
+
+    /** The number of entries that were appended here and applied. */
+    public long commits() {
+        return commits.sum();
+    }
+
+    /** Their total time. */
+    public Duration commitTime() {
+        return Duration.ofNanos(commitNanos.sum());
+    }
+
+    @Override
+    public void close() {
+        thread.close();
+    }
+
+    private CompletableFuture<ProposeResult> accept(Proposal batch, Moment arrived, long arrivedIn) {
+        refuseOverdue();
+        if (!checkLeadership() || arrivedIn != term) {
+            return CompletableFuture.completedFuture(NOT_LEADING);
+        }
+        Optional<ProposeResult> applied = results.find(batch.id());
+        if (applied.isPresent()) {
+            return CompletableFuture.completedFuture(applied.get());
+        }
+        Attempt attempt = attempts.get(batch.id());
+        if (attempt == null) {
+            attempt = new Attempt(batch, arrived, new CompletableFuture<>());
+            attempts.put(batch.id(), attempt);
+            waiting.add(attempt);
+            appendMore();
+        }
+        return attempt.result;
+    }
+
+    /** Returns whether this node leads. Refuses the waiting batches if the term of their arrival is over. */
+    private boolean checkLeadership() {
+        long now = log.term();
+        boolean leads = log.isReadyLeader();
+        if (now != term || !leads) {
+            waiting.forEach(attempt -> end(attempt, NOT_LEADING));
+            waiting.clear();
+        }
+        if (now != term) {
+            attempts.clear();
+            inFlight = 0; // Ratis may never answer for an earlier term
+
+            term = now;
+        }
+        return leads;
+    }
+
+    /** Their senders may have given up, and a stalled log must not fill the heap. A sender that still waits sends its batch again. */
+    private void refuseOverdue() {
+        while (!waiting.isEmpty() && waiting.element().arrived.isPast(RaftSettings.TRY_TIMEOUT)) {
+            end(waiting.remove(), new ProposeResult.NotAppended("the leader is still busy with earlier pushes"));
+        }
+    }
+
+    private void appendMore() {
+        refuseOverdue();
+        while (checkLeadership() && !waiting.isEmpty() && inFlight < IN_FLIGHT_MAX) {
+            boolean isShared = sharing.getAsBoolean();
+            if (isShared
+                    && !isLarge(waiting.getLast().batch)
+                    && linger.holds(waiting.size(), inFlight, this::appendMore)) {
+                return;
+            }
+            appendEntry(nextBatches(isShared ? Batcher.BATCH_BYTES_MAX : 0));
+        }
+    }
+
+    private static boolean isLarge(Proposal batch) {
+        return batch.entry().length > Batcher.BATCH_BYTES_MAX / 2
+                || CommandCodec.countCommands(batch.entry()) >= Linger.ENOUGH_COMMANDS;
+    }
+
+    /** Takes the first batch, and those behind it that fit. */
+    private List<Attempt> nextBatches(int bytesMax) {
+        List<Attempt> next = new ArrayList<>();
+        long bytes = 0;
+        do {
+            bytes += waiting.element().batch.entry().length;
+            next.add(waiting.remove());
+        } while (!waiting.isEmpty() && bytes + waiting.element().batch.entry().length <= bytesMax);
+        return next;
+    }
+
+    private void appendEntry(List<Attempt> batches) {
+        // An entry with one batch has its id, so that a leader of an earlier version recognizes it too.
+        Proposal entry = batches.size() == 1
+                ? batches.get(0).batch
+                : new Proposal(
+                        new Proposal.Id(clientId, ++lastCallId),
+                        CommandCodec.merge(batches.stream().map(Attempt::batch).toList()));
+        long begun = System.nanoTime();
+        long appendedIn = term;
+        inFlight++;
+        linger.sent();
+        Futures.whenDone(log.append(entry), (index, failure) -> {
+            if (failure == null) {
+                commits.increment();
+                commitNanos.add(System.nanoTime() - begun);
+            }
+            thread.run(() -> settle(batches, appendedIn, failure));
+        });
+    }
+
+    private void settle(List<Attempt> batches, long appendedIn, @Nullable Throwable failure) {
+        if (appendedIn == term) {
+            inFlight--;
+        }
+        linger.ended(batches.size(), waiting.size());
+        for (Attempt attempt : batches) {
+            end(
+                    attempt,
+                    failure == null
+                            ? results.find(attempt.batch.id()).orElse(FORGOTTEN)
+                            : failed(Futures.cause(failure)));
+        }
+        appendMore();
+    }
+
+    private void end(Attempt attempt, ProposeResult result) {
+        if (!(result instanceof ProposeResult.Unknown)) {
+            attempts.remove(attempt.batch.id(), attempt);
+        }
+        attempt.result.complete(result);
+    }
+
+    private static ProposeResult failed(Throwable cause) {
+        String reason = String.valueOf(cause.getMessage());
+        return isBeforeAppending(cause) ? new ProposeResult.NotAppended(reason) : new ProposeResult.Unknown(reason);
+    }
+
+    /**
+     * Whether Ratis throws this only before it changes the log. NotLeaderException and ResourceUnavailableException are
+     * excluded: a leader that steps down returns the first for entries that it has appended, and the second is also thrown
+     * after appending.
+     */
+    private static boolean isBeforeAppending(Throwable cause) {
+        return cause instanceof LeaderNotReadyException
+                || cause instanceof LeaderSteppingDownException
+                || cause instanceof ServerNotReadyException
+                || cause instanceof StateMachineException;
+    }
+}

@@ -1,0 +1,137 @@
+package dev.quorumgate.cluster.raft.write;
+
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.raft.base.PeerLink;
+import dev.quorumgate.cluster.raft.base.ProposeResult;
+import dev.quorumgate.cluster.raft.ratis.Division;
+import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.common.concurrent.Moment;
+import dev.quorumgate.storage.codec.Proposal;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends a batch to the leader: within this process, over the network, or through another member while this node cannot reach
+ * the leader but others can.
+ *
+ * <p>Called by the thread of the {@link Batcher}.
+ */
+@SuppressWarnings("CollectionUndefinedEquality")
+public // compares futures by identity
+final class LeaderPath {
+    /** The pause between two batches through members that cannot reach the leader either, as in an election. */
+    private static final Duration RELAY_PAUSE = Duration.ofMillis(250);
+
+    private final Division division;
+    private final PeerLink link;
+    private final LocalProposer proposer;
+
+    /** How long another member may take to show that it is reachable. */
+    private static final Duration GREETING = Duration.ofSeconds(1);
+
+    /**
+     * The batches that were sent to other nodes, with the leader that this node knew then. Without one, they went to another
+     * member.
+     */
+    private final Map<CompletableFuture<ProposeResult>, Optional<Member>> underWay = new ConcurrentHashMap<>();
+
+    /** The last leader that this node heard from. It is the last member to ask for forwarding. */
+    private Optional<Member> lastLeader = Optional.empty();
+
+    /** The member that forwards batches; the next one is tried after a failure. */
+    private final AtomicInteger relay = new AtomicInteger();
+
+    private volatile @Nullable Moment relayRefused;
+
+    public LeaderPath(Division division, PeerLink link, LocalProposer proposer) {
+        this.division = division;
+        this.link = link;
+        this.proposer = proposer;
+    }
+
+    public CompletableFuture<ProposeResult> send(Proposal proposal, Duration timeout) {
+        Optional<Member> leader = division.leaderIfRunning();
+        if (leader.isEmpty()) {
+            return relay(proposal, timeout);
+        }
+        lastLeader = leader;
+        return leader.get().id().equals(division.self())
+                ? proposer.propose(proposal)
+                : watched(leader, link.propose(leader.get(), proposal, false, timeout));
+    }
+
+    /** Calls to other nodes have a deadline. Attempts of this leader have none, because a timer for each batch would wake another thread. */
+    public void endOverdue(CompletableFuture<ProposeResult> attempt) {
+        if (!underWay.containsKey(attempt)) {
+            attempt.complete(new ProposeResult.Unknown("this node leads and could not reach a majority"));
+        }
+    }
+
+    /**
+     * Cancels batches that were sent to a leader that this node does not hear from any more, because their response may never arrive. Also
+     * cancels batches that were forwarded, once there is a leader again.
+     */
+    public void look() {
+        if (underWay.isEmpty()) {
+            return;
+        }
+        Optional<Member> leader = division.leaderIfRunning();
+        underWay.forEach((result, leaderThen) -> {
+            if (!leader.equals(leaderThen)) {
+                result.complete(new ProposeResult.Unknown("the leader changed, or is not heard any more"));
+            }
+        });
+    }
+
+    /** Cancels only attempts to reach another node. This node may already have put a batch into its own log. */
+    public void withdraw(CompletableFuture<ProposeResult> attempt) {
+        if (underWay.containsKey(attempt)) {
+            attempt.cancel(false);
+        }
+    }
+
+    private CompletableFuture<ProposeResult> watched(Optional<Member> leader, CompletableFuture<ProposeResult> result) {
+        underWay.put(result, leader);
+        Futures.whenDone(result, (done, failure) -> underWay.remove(result));
+        return result;
+    }
+
+    private CompletableFuture<ProposeResult> relay(Proposal proposal, Duration timeout) {
+        ProposeResult.NotAppended noLeader = new ProposeResult.NotAppended("this node knows no leader");
+        List<Member> others = division.voters().stream()
+                .filter(voter -> !voter.id().equals(division.self()))
+                .sorted(Comparator.comparing(voter -> lastLeader.equals(Optional.of(voter))))
+                .toList();
+        Moment refused = relayRefused;
+        if (others.isEmpty() || (refused != null && !refused.isPast(RELAY_PAUSE))) {
+            return CompletableFuture.completedFuture(noLeader);
+        }
+        int chosen = relay.get();
+        Member other = others.get(Math.floorMod(chosen, others.size()));
+        CompletableFuture<ProposeResult> result = new CompletableFuture<>();
+        // a batch must not wait in a broken connection, because it could arrive after newer pushes
+        Futures.whenDone(link.currentTerm(other, GREETING), (term, failure) -> {
+            if (term == null) {
+                result.complete(noLeader);
+            } else if (!result.isDone()) {
+                CompletableFuture<ProposeResult> handedOver = link.propose(other, proposal, true, timeout);
+                Futures.whenDone(handedOver, (answer, never) -> result.complete(answer));
+                Futures.whenDone(result, (answer, cancelled) -> handedOver.cancel(false));
+            }
+        });
+        Futures.whenDone(result, (answer, cancelled) -> {
+            if (answer instanceof ProposeResult.NotAppended || answer instanceof ProposeResult.Unknown) {
+                relay.compareAndSet(chosen, chosen + 1);
+            }
+            relayRefused = answer instanceof ProposeResult.NotAppended ? Moment.now() : null;
+        });
+        return watched(Optional.empty(), result);
+    }
+}

@@ -1,0 +1,53 @@
+package dev.quorumgate.cluster.recovery;
+
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The user and group of a data folder. If root restores a folder, it is given to them, because the node usually runs as another
+ * user and must be able to write.
+ */
+final class FolderOwner {
+    private final PosixFileAttributes model;
+
+    private FolderOwner(PosixFileAttributes model) {
+        this.model = model;
+    }
+
+    /** Returns the owner of {@code folder}, or of the folder in which it will be created. */
+    static FolderOwner of(Path folder) throws IOException {
+        Path existing = folder.toAbsolutePath().normalize();
+        while (!Files.exists(existing) && existing.getParent() != null) {
+            existing = existing.getParent();
+        }
+        return new FolderOwner(Files.readAttributes(existing, PosixFileAttributes.class));
+    }
+
+    /** Changes the owner of a folder and its content. Only root can do that; for other users, this has no effect. */
+    void take(Path folder) throws IOException {
+        List<Path> all;
+        try (Stream<Path> found = Files.walk(folder.toRealPath())) {
+            all = found.toList();
+        }
+        for (Path each : all) {
+            PosixFileAttributeView view =
+                    Files.getFileAttributeView(each, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+            PosixFileAttributes now = view.readAttributes();
+            try {
+                if (!now.owner().equals(model.owner()) || !now.group().equals(model.group())) {
+                    view.setGroup(model.group());
+                    view.setOwner(model.owner());
+                }
+            } catch (FileSystemException e) {
+                return;
+            }
+        }
+    }
+}

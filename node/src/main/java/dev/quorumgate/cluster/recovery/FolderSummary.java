@@ -1,0 +1,101 @@
+package dev.quorumgate.cluster.recovery;
+
+import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.LogPosition;
+import dev.quorumgate.cluster.raft.logfile.OfflineRaft;
+import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.storage.folder.DataFolder;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+
+/**
+ * The content of a data folder.
+ *
+ * @param folder its path
+ * @param identity the node and cluster to which it belongs
+ * @param term last term of its node; empty if it is unknown
+ * @param snapshotIndex index of the newest snapshot
+ * @param last last readable entry of the log
+ * @param configuration the members, according to this folder
+ * @param contents the data that would be stored if all entries were committed
+ * @param damage a sentence for each thing that is damaged or missing
+ */
+public record FolderSummary(
+        Path folder,
+        DataFolder.Identity identity,
+        OptionalLong term,
+        OptionalLong snapshotIndex,
+        LogPosition last,
+        Configuration configuration,
+        Contents contents,
+        List<String> damage) {
+    public FolderSummary {
+        damage = List.copyOf(damage);
+    }
+
+    /**
+     * The amount of stored data.
+     *
+     * @param hash the hash that {@code quorumgate verify} and {@code Quorumgate-State-Hash} also have
+     */
+    public record Contents(long groups, long series, long hash) {
+        /** Returns the number of pushed series, as users see it. */
+        public long pushedSeries() {
+            return Groups.pushedSeries(series, groups);
+        }
+
+        static Contents of(Groups groups) {
+            return new Contents(
+                    groups.byKey().size(),
+                    groups.seriesCount(),
+                    groups.position().comparableHash());
+        }
+    }
+
+    /** Reads a folder that no process uses. */
+    static FolderSummary of(Path folder, DataFolder.Identity identity) throws IOException {
+        OfflineRaft raft = OfflineRaft.in(folder, identity.clusterId());
+        OptionalLong snapshotIndex = raft.snapshots().stream()
+                .mapToLong(snapshot -> snapshot.at().index())
+                .findFirst();
+        OptionalLong term = raft.term();
+        try (Replay replay = Replay.of(raft, identity.clusterId())) {
+            List<String> damage = new ArrayList<>(missing(identity, term, replay.last()));
+            long proven = raft.lastProven(identity.id());
+            if (replay.last().index() < proven && replay.damage().isEmpty()) {
+                damage.add(OfflineRaft.endMissing(replay.last().index(), proven));
+            }
+            damage.addAll(replay.damage());
+            return new FolderSummary(
+                    folder,
+                    identity,
+                    term,
+                    snapshotIndex,
+                    replay.last(),
+                    replay.configuration(),
+                    Contents.of(replay.groups()),
+                    damage);
+        }
+    }
+
+    /** Returns why the folder may lack votes or data of its node. */
+    private static List<String> missing(DataFolder.Identity identity, OptionalLong term, LogPosition last) {
+        List<String> missing = new ArrayList<>();
+        if (!identity.founded()) {
+            missing.add("its node has never taken part with this folder, which lacks any earlier votes and data");
+        }
+        if (identity.state() == DataFolder.Identity.State.REMOVED) {
+            missing.add("its node was removed from the cluster");
+        }
+        if (term.isEmpty()) {
+            missing.add("the file 'raft-meta' is missing, or does not contain the vote of its node");
+        }
+        if (last.equals(LogPosition.START)) {
+            missing.add("there is neither a snapshot nor a log, or this user cannot read them");
+        }
+        return missing;
+    }
+}

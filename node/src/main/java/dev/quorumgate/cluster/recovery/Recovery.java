@@ -1,0 +1,159 @@
+package dev.quorumgate.cluster.recovery;
+
+import dev.quorumgate.cluster.model.LogPosition;
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.raft.logfile.OfflineRaft;
+import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.storage.backup.BackupManifest;
+import dev.quorumgate.storage.backup.BackupWriter;
+import dev.quorumgate.storage.rocks.ReadOnlyStore;
+import dev.quorumgate.storage.rocks.WorkingCopy;
+import java.io.BufferedOutputStream;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Instant;
+
+/**
+ * Executes a {@link RecoveryPlan}. The best folder is written to a backup file, a new folder is restored from that file next to
+ * it, and the two are exchanged at the end. Until then, the old folder does not change. Nothing of it is ever deleted.
+ */
+public final class Recovery {
+    private final RecoveryPlan plan;
+    private final FolderSwap exchange;
+    private final String version;
+    private final Instant now;
+
+    /**
+     * Creates a recovery. The folders of {@code plan} must remain locked while it is used.
+     *
+     * @param version version of this program
+     */
+    public Recovery(RecoveryPlan plan, String version, Instant now) throws IOException {
+        this.plan = plan;
+        this.exchange = new FolderSwap(plan.best().folder(), now);
+        this.version = version;
+        this.now = now;
+    }
+
+    /** Selects how the new folder is restored, which also determines the members of the new cluster. */
+    public interface Restoring {
+        Restore of(Path file, Path storage) throws IOException;
+    }
+
+    /**
+     * The result.
+     *
+     * @param file the backup file, from which further members can be restored
+     * @param copy the old folder, unchanged
+     */
+    public record Done(Path file, Path copy, Restore restore) {}
+
+    /** Returns the folder that will be replaced. */
+    public Path folder() {
+        return exchange.folder();
+    }
+
+    /** Returns the path of the backup file that will be created. */
+    public Path file() {
+        return exchange.beside(".recovered.qgb");
+    }
+
+    /** Returns the path to which the old folder will be moved. */
+    public Path copy() {
+        return exchange.copy();
+    }
+
+    /**
+     * Checks that there is data to recover, that this was not done before, and that the folder can be exchanged.
+     *
+     * @throws RefusedForSafetyException otherwise
+     */
+    public void requirePossible() throws IOException {
+        if (plan.last().equals(LogPosition.START)) {
+            throw new RefusedForSafetyException("'" + folder() + "' has no data for a new cluster: "
+                    + String.join("; ", plan.best().damage()));
+        }
+        exchange.requirePossible();
+    }
+
+    /**
+     * Executes the complete recovery.
+     *
+     * @throws RefusedForSafetyException if it is impossible; nothing has changed then
+     */
+    public Done apply(Restoring restoring) throws IOException {
+        requirePossible();
+        Restore restore;
+        try {
+            writeBackup();
+            restore = restoring.of(file(), folder());
+            WorkingCopy.delete(exchange.prepared()); // left by a killed process
+            restore.makeIn(exchange.prepared());
+            FolderOwner.of(folder()).take(exchange.prepared());
+            exchange.run();
+        } catch (IOException | RuntimeException | Error e) {
+            WorkingCopy.delete(exchange.prepared());
+            Files.deleteIfExists(file());
+            throw e;
+        }
+        exchange.sync();
+        return new Done(file(), copy(), restore);
+    }
+
+    private void writeBackup() throws IOException {
+        FolderSummary best = plan.best();
+        String clusterId = best.identity().clusterId();
+        OfflineRaft raft = OfflineRaft.in(folder(), clusterId);
+        Path checkpoint = folder().resolve("recovering");
+        Path unfinished = exchange.beside(".recovered.qgb.part");
+        WorkingCopy.delete(checkpoint);
+        try (Replay replay = Replay.of(raft, clusterId);
+                FileOutputStream out = new FileOutputStream(unfinished.toFile())) {
+            requireAsPlanned(replay);
+            replay.checkpoint(checkpoint);
+            try (ReadOnlyStore store = ReadOnlyStore.open(checkpoint, folder())) {
+                BufferedOutputStream buffered = new BufferedOutputStream(out);
+                BackupWriter writer = new BackupWriter(buffered, manifest(replay, store.about()));
+                while (store.next()) {
+                    writer.record(store.key(), store.value());
+                }
+                writer.finish();
+            }
+            out.getFD().sync();
+            Files.move(unfinished, file(), StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            WorkingCopy.delete(checkpoint);
+            Files.deleteIfExists(unfinished);
+        }
+    }
+
+    private void requireAsPlanned(Replay replay) throws IOException {
+        if (!replay.last().equals(plan.last())
+                || !FolderSummary.Contents.of(replay.groups())
+                        .equals(plan.best().contents())) {
+            throw new IOException("'" + folder() + "' has changed since the plan was made; plan again");
+        }
+    }
+
+    private BackupManifest manifest(Replay replay, ReadOnlyStore.About about) {
+        Groups.Position position = replay.groups().position();
+        return new BackupManifest(
+                about.clusterId(),
+                plan.best().identity().node(),
+                new BackupManifest.Position(
+                        replay.last().term(),
+                        replay.last().index(),
+                        position.sequence(),
+                        position.timeNanos(),
+                        position.stateHash()),
+                replay.groups().byKey().size(),
+                replay.groups().seriesCount(),
+                now,
+                version,
+                about.formatVersion(),
+                plan.configuration().all().stream().map(Member::toString).toList());
+    }
+}

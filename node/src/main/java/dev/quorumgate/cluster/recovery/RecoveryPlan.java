@@ -1,0 +1,121 @@
+package dev.quorumgate.cluster.recovery;
+
+import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.LogPosition;
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.QuorumSafety;
+import dev.quorumgate.storage.folder.NodeId;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * The content of a possible new cluster, and the data that would be lost.
+ *
+ * @param surveys all folders, in the given order
+ * @param best the folder with the longest log; if several are equally long, the one whose node has the first name
+ * @param configuration the members according to the best folder; if its configuration is damaged, according to the folder with
+ *     the latest one
+ * @param intact voters whose folder is there and undamaged; if voters are being exchanged, of those before and after the change
+ * @param missing voters whose folder is missing or damaged
+ */
+public record RecoveryPlan(
+        List<FolderSummary> surveys,
+        FolderSummary best,
+        Configuration configuration,
+        List<Member> intact,
+        List<Member> missing) {
+    /** Creates a plan for one or more folders, each of another node. */
+    static RecoveryPlan of(List<FolderSummary> surveys) throws RefusedForSafetyException {
+        requireOneCluster(surveys);
+        FolderSummary best = surveys.stream()
+                .max(Comparator.comparing(FolderSummary::last)
+                        .thenComparing(survey -> survey.identity().node(), Comparator.reverseOrder()))
+                .orElseThrow(() -> new RefusedForSafetyException("no data folder was given"));
+        Configuration configuration = best.damage().isEmpty()
+                ? best.configuration() // the others may have one that a leader could not commit
+                : surveys.stream()
+                        .map(FolderSummary::configuration)
+                        .max(Comparator.comparingLong(Configuration::index))
+                        .orElse(Configuration.NONE);
+        Set<NodeId> sound = surveys.stream()
+                .filter(survey -> survey.damage().isEmpty())
+                .map(survey -> survey.identity().id())
+                .collect(Collectors.toCollection(TreeSet::new));
+        return new RecoveryPlan(
+                List.copyOf(surveys),
+                best,
+                configuration,
+                configuration.allVoters().stream()
+                        .filter(voter -> sound.contains(voter.id()))
+                        .toList(),
+                configuration.allVoters().stream()
+                        .filter(voter -> !sound.contains(voter.id()))
+                        .toList());
+    }
+
+    private static void requireOneCluster(List<FolderSummary> surveys) throws RefusedForSafetyException {
+        List<String> clusters = surveys.stream()
+                .map(survey -> survey.identity().clusterId())
+                .distinct()
+                .toList();
+        if (clusters.size() > 1) {
+            throw new RefusedForSafetyException("the folders belong to different clusters: "
+                    + surveys.stream()
+                            .map(survey -> "'" + survey.folder() + "' to "
+                                    + survey.identity().clusterId())
+                            .collect(Collectors.joining(", "))
+                    + "; use those of one cluster");
+        }
+    }
+
+    /** Returns the last entry that the new cluster would have. */
+    public LogPosition last() {
+        return best.last();
+    }
+
+    /** Returns the number of voters that must have an entry before it is acknowledged. */
+    public int majority() {
+        return QuorumSafety.majorityOf(configuration.voters().size());
+    }
+
+    /**
+     * Returns whether no acknowledged entry can be missing. A majority had the entry, so at least one of the intact folders has
+     * it if every majority includes one of them. A log that is at least as long as one with an acknowledged entry has that entry
+     * as well; elections rely on the same rule.
+     */
+    public boolean holdsAllAcknowledged() {
+        return !configuration.voters().isEmpty() && configuration.isInEachMajority(intactIds());
+    }
+
+    /** Returns whether it is sufficient to start the nodes of these folders. */
+    public boolean isMajorityHere() {
+        return isMajority(intactIds());
+    }
+
+    /** Returns whether these members are a majority of the voters; false if the voters are unknown. */
+    boolean isMajority(Set<NodeId> members) {
+        return !configuration.voters().isEmpty() && configuration.isMajority(members);
+    }
+
+    private Set<NodeId> intactIds() {
+        return intact.stream().map(Member::id).collect(Collectors.toSet());
+    }
+
+    /** Returns a sentence about the data that would be lost. */
+    public String loss() {
+        if (configuration.voters().isEmpty()) {
+            return "it is unknown what is missing: no folder has a list of the members";
+        }
+        if (isMajorityHere()) {
+            return "nothing that was acknowledged: a majority of the voters is here";
+        }
+        String others = missing.stream().map(Member::name).collect(Collectors.joining(", "));
+        return holdsAllAcknowledged()
+                ? "nothing that was acknowledged: every majority of the voters includes one of these folders"
+                : "what only " + others + " had after entry " + last().index()
+                        + "; it is unknown how much, if anything";
+    }
+}

@@ -1,0 +1,221 @@
+package dev.quorumgate.cluster.recovery;
+
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.Members;
+import dev.quorumgate.cluster.raft.snapshot.SnapshotSeed;
+import dev.quorumgate.storage.backup.BackupManifest;
+import dev.quorumgate.storage.backup.BackupReader;
+import dev.quorumgate.storage.folder.DataFolder;
+import dev.quorumgate.storage.folder.StartLine;
+import dev.quorumgate.storage.rocks.GroupStore;
+import dev.quorumgate.storage.rocks.StoreWriter;
+import dev.quorumgate.storage.rocks.WorkingCopy;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/**
+ * Creates a data folder from a backup file, for a member of a new cluster. The new cluster never has the id of the old one, so
+ * that their nodes do not accept each other.
+ */
+public final class Restore {
+    /**
+     * Entries that an unused folder may have: the lock of an earlier attempt, and entries that file systems create in their root.
+     */
+    private static final Set<String> NOTHING = Set.of("lock", "lost+found");
+
+    private static final Set<String> MEMBERSHIP = Set.of("cluster.join", "cluster.initial-members");
+
+    private final Path file;
+    private final BackupFile.Facts facts;
+    private final Path storage;
+    private final String node;
+    private final Members members;
+    private final boolean alone;
+    private final boolean beginsAtOnce;
+    private final UUID clusterId;
+
+    private Restore(
+            Path file,
+            BackupFile.Facts facts,
+            Path storage,
+            String node,
+            Members members,
+            boolean alone,
+            boolean beginsAtOnce,
+            UUID clusterId) {
+        this.file = file;
+        this.facts = facts;
+        this.storage = storage;
+        this.node = node;
+        this.members = members;
+        this.alone = alone;
+        this.beginsAtOnce = beginsAtOnce;
+        this.clusterId = clusterId;
+    }
+
+    /**
+     * Prepares the folder of a node that will be started without {@code --cluster.initial-members}.
+     *
+     * @param self the node as a member of its new cluster
+     */
+    public static Restore alone(Path file, Path storage, Member self) throws IOException {
+        BackupFile.Facts facts = BackupFile.verify(file);
+        return new Restore(
+                file, facts, storage, self.name(), new Members(List.of(self)), true, true, UUID.randomUUID());
+    }
+
+    /**
+     * Prepares the folder of one of several members, which must restore the same file. The id of their cluster is derived from
+     * the file and the list, so each of them gets the same one. A single member has no others to ask whether it was restored
+     * before, so its cluster gets a new id each time.
+     *
+     * @param node the name in {@code members} for which the folder is
+     */
+    public static Restore among(Path file, Path storage, String node, Members members) throws IOException {
+        BackupFile.Facts facts = BackupFile.verify(file);
+        String name = "quorumgate restored " + facts.sha256() + " " + members.canonical();
+        UUID clusterId = members.all().size() == 1
+                ? UUID.randomUUID()
+                : UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));
+        return new Restore(file, facts, storage, node, members, false, false, clusterId);
+    }
+
+    /**
+     * The same for the only member of its cluster. Its node starts without waiting, even if its flags still list the old members. Use this
+     * only if the old members are known to be lost: otherwise two clusters would accept pushes.
+     */
+    public Restore ofTheOnlySurvivor() {
+        return new Restore(
+                file, facts, storage, node, members, alone, members.all().size() == 1, clusterId);
+    }
+
+    /** Returns the name of the node for which the folder is. */
+    public String node() {
+        return node;
+    }
+
+    /** Returns all members of the new cluster. */
+    public Members members() {
+        return members;
+    }
+
+    /** Returns the path of the folder. */
+    public Path storage() {
+        return storage;
+    }
+
+    /**
+     * Returns the command that starts the node.
+     *
+     * @param before the other flags
+     */
+    public StartLine startLine(StartLine before) {
+        StartLine line = before.without(MEMBERSHIP)
+                .with("storage.path", storage.toString())
+                .with("cluster.node-id", node);
+        return alone ? line : line.with("cluster.initial-members", members.canonical());
+    }
+
+    public BackupFile.Facts facts() {
+        return facts;
+    }
+
+    /** Returns the id of the new cluster. */
+    public UUID clusterId() {
+        return clusterId;
+    }
+
+    /**
+     * Checks that no data would be overwritten.
+     *
+     * @throws RefusedForSafetyException if data would be overwritten
+     */
+    public void requireFree() throws IOException {
+        requireFree(storage);
+    }
+
+    private static void requireFree(Path target) throws IOException {
+        if (!Files.exists(target)) {
+            return;
+        }
+        try (Stream<Path> content = Files.list(target)) {
+            List<String> names = content.map(each -> each.getFileName().toString())
+                    .filter(name -> !NOTHING.contains(name))
+                    .sorted()
+                    .toList();
+            if (!names.isEmpty()) {
+                throw new RefusedForSafetyException("'" + target + "' is not empty, it has " + String.join(", ", names)
+                        + "; a backup can only be restored to an empty or a new folder. Use another --storage.path, or"
+                        + " move its content away");
+            }
+        }
+    }
+
+    /**
+     * Creates the folder. Its mark of identity is written last, so a node does not start with an incomplete folder.
+     *
+     * @throws RefusedForSafetyException if data would be overwritten
+     */
+    public void run() throws IOException {
+        FolderOwner owner = FolderOwner.of(storage);
+        makeIn(storage);
+        owner.take(storage);
+    }
+
+    /** Creates the same folder at another path, from which it will be renamed to {@link #storage}. */
+    void makeIn(Path target) throws IOException {
+        requireFree(target);
+        try (DataFolder folder = DataFolder.open(target)) {
+            try {
+                BackupManifest.Position position = facts.manifest().position();
+                SnapshotSeed.write(
+                        target,
+                        clusterId,
+                        members,
+                        position.term(),
+                        position.index(),
+                        snapshot -> writeSnapshot(snapshot, target.resolve("restoring")));
+                folder.mark(identity().used());
+            } catch (IOException | RuntimeException | Error e) {
+                SnapshotSeed.delete(target);
+                throw e;
+            }
+        }
+    }
+
+    private DataFolder.Identity identity() {
+        DataFolder.Identity restored = DataFolder.Identity.restored(
+                node, clusterId.toString(), UUID.randomUUID().toString(), alone ? "" : members.canonical());
+        return beginsAtOnce ? restored.founding() : restored;
+    }
+
+    private void writeSnapshot(Path target, Path scratch) throws IOException {
+        try {
+            try (BackupReader reader = BackupReader.open(Files.newInputStream(file));
+                    StoreWriter store = StoreWriter.open(scratch, clusterId.toString())) {
+                while (reader.next()) {
+                    store.put(reader.key(), reader.value());
+                }
+                store.finish(target);
+            }
+            requireReadable(target, scratch);
+        } finally {
+            WorkingCopy.delete(scratch);
+        }
+    }
+
+    /** Reads the written data like the node will at its start. */
+    private void requireReadable(Path snapshot, Path scratch) throws IOException {
+        WorkingCopy.make(Optional.of(snapshot), scratch);
+        try (GroupStore store = GroupStore.open(scratch, clusterId.toString())) {
+            BackupFile.requireAsPromised(facts.manifest(), store.load());
+        }
+    }
+}

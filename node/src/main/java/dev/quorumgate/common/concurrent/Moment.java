@@ -1,0 +1,25 @@
+package dev.quorumgate.common.concurrent;
+
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A point in time that measures how long ago it was, including pauses of the machine. The monotonic clock may stop while a machine
+ * is suspended, and the wall clock may be set back, so the clock that went further counts.
+ */
+public record Moment(long nanos, long millis) {
+    /** The current moment. */
+    public static Moment now() {
+        return new Moment(System.nanoTime(), System.currentTimeMillis());
+    }
+
+    /** The time from this moment to a later one. */
+    public Duration until(Moment later) {
+        return Duration.ofNanos(Math.max(later.nanos - nanos, TimeUnit.MILLISECONDS.toNanos(later.millis - millis)));
+    }
+
+    /** Whether at least this time has passed since then. */
+    public boolean isPast(Duration time) {
+        return until(now()).compareTo(time) >= 0;
+    }
+}

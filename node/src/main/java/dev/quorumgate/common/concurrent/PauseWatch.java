@@ -1,0 +1,54 @@
+package dev.quorumgate.common.concurrent;
+
+import java.time.Duration;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Detects pauses of this process for longer than a second, by a signal or with the whole machine. Requests that are read
+ * right after a pause may have waited in its sockets all that time, and their senders may have given up. Calls may overlap.
+ */
+public final class PauseWatch {
+    private static final Duration PAUSE_MIN = Duration.ofSeconds(1);
+    private static final long LOOK_MILLIS = 250;
+
+    private static final PauseWatch OF_THIS_PROCESS = started();
+
+    private final Supplier<Moment> clock;
+    private Moment lastLook;
+    private @Nullable Moment end;
+
+    /**
+     * @param clock returns the current moment; a watch with a given clock checks only when it is asked
+     */
+    public PauseWatch(Supplier<Moment> clock) {
+        this.clock = clock;
+        this.lastLook = clock.get();
+    }
+
+    private static PauseWatch started() {
+        PauseWatch watch = new PauseWatch(Moment::now);
+        new OwnerThread("pause-watch").every(LOOK_MILLIS, watch::look);
+        return watch;
+    }
+
+    /** The watch that checks regularly for as long as the process runs. */
+    public static PauseWatch ofThisProcess() {
+        return OF_THIS_PROCESS;
+    }
+
+    /** Whether a pause ended within this time. This call also checks, so the result is right immediately after a pause. */
+    public synchronized boolean endedWithin(Duration time) {
+        Moment now = look();
+        return end != null && end.until(now).compareTo(time) <= 0;
+    }
+
+    private synchronized Moment look() {
+        Moment now = clock.get();
+        if (lastLook.until(now).compareTo(PAUSE_MIN) > 0) {
+            end = now;
+        }
+        lastLook = now;
+        return now;
+    }
+}

@@ -1,0 +1,63 @@
+package dev.quorumgate.common.grpc;
+
+import dev.quorumgate.common.tls.TlsRefusals;
+import io.grpc.netty.shaded.io.grpc.netty.GrpcHttp2ConnectionHandler;
+import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiator;
+import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiators;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.grpc.netty.shaded.io.netty.util.AsciiString;
+
+/**
+ * TLS of the server, with a log line for each failed handshake. gRPC logs them only at debug level and without the address
+ * of the client.
+ */
+final class LoggingTlsNegotiator implements InternalProtocolNegotiator.ProtocolNegotiator {
+    /** The name of the port in log lines. */
+    static final String PORT = "admin port";
+
+    private final InternalProtocolNegotiator.ProtocolNegotiator tls;
+    private final TlsRefusals refusals;
+
+    LoggingTlsNegotiator(SslContext context, TlsRefusals refusals) {
+        this.tls = InternalProtocolNegotiators.serverTls(context);
+        this.refusals = refusals;
+    }
+
+    @Override
+    public AsciiString scheme() {
+        return tls.scheme();
+    }
+
+    @Override
+    public ChannelHandler newHandler(GrpcHttp2ConnectionHandler http2) {
+        return new HandshakeLogger(tls.newHandler(http2));
+    }
+
+    @Override
+    public void close() {
+        tls.close();
+    }
+
+    /** Sits after the handshake in the pipeline, where its exceptions arrive. */
+    private final class HandshakeLogger extends ChannelInboundHandlerAdapter {
+        private final ChannelHandler handshake;
+
+        HandshakeLogger(ChannelHandler handshake) {
+            this.handshake = handshake;
+        }
+
+        @Override
+        public void handlerAdded(ChannelHandlerContext context) {
+            context.pipeline().addBefore(context.name(), null, handshake);
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            refusals.ofCaller(PORT, context.channel().remoteAddress(), cause);
+            context.fireExceptionCaught(cause);
+        }
+    }
+}

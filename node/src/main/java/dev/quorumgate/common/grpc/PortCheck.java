@@ -1,0 +1,55 @@
+package dev.quorumgate.common.grpc;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** Checks that a port accepts connections, which firewalls and wrong addresses prevent. Sends nothing. */
+public final class PortCheck {
+    private PortCheck() {}
+
+    /**
+     * Why this machine cannot connect to the port; empty if it can.
+     *
+     * @param address as {@code HOST:PORT}
+     * @param patience for the DNS lookup, and as much for the connection
+     */
+    public static CompletableFuture<Optional<String>> problem(String address, Duration patience) {
+        return CompletableFuture.supplyAsync(() -> connect(address, patience), task -> onThread(address, task))
+                .completeOnTimeout(
+                        Optional.of("the DNS lookup took longer than " + patience.toMillis() + " ms"),
+                        2 * patience.toMillis(),
+                        TimeUnit.MILLISECONDS);
+    }
+
+    private static Optional<String> connect(String address, Duration patience) {
+        InetSocketAddress target;
+        try {
+            int colon = address.lastIndexOf(':');
+            String host = address.substring(0, Math.max(0, colon)).replaceAll("[\\[\\]]", "");
+            target = new InetSocketAddress(host, Integer.parseInt(address.substring(colon + 1)));
+        } catch (IllegalArgumentException e) {
+            return Optional.of("'" + address + "' is not HOST:PORT");
+        }
+        if (target.isUnresolved()) {
+            return Optional.of("no host '" + target.getHostString() + "' is known here");
+        }
+        try (Socket socket = new Socket()) {
+            socket.connect(target, Math.max(1, (int) patience.toMillis()));
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of("no connection: " + e.getMessage());
+        }
+    }
+
+    /** A few threads are enough, because they mostly wait. */
+    private static void onThread(String address, Runnable task) {
+        Thread thread = new Thread(task, "connect-" + address);
+        thread.setDaemon(true);
+        thread.start();
+    }
+}

@@ -1,0 +1,128 @@
+package dev.quorumgate.common.grpc;
+
+import dev.quorumgate.common.tls.MutualTls;
+import dev.quorumgate.common.tls.TlsRefusals;
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
+import io.grpc.ConnectivityState;
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import java.io.Closeable;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.net.UnknownHostException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLHandshakeException;
+
+/** One channel per address, shared by all callers. Calls may overlap. */
+public final class RpcChannels implements Closeable {
+    private static final int REPLY_BYTES_MAX = 64 << 20;
+    private static final int CONNECT_TIMEOUT_MILLIS = 2000;
+
+    private final Optional<SslContext> tls;
+    private final TlsRefusals refusals = new TlsRefusals();
+    private final Map<String, Line> lines = new ConcurrentHashMap<>();
+    private final Map<String, Line> writeLines = new ConcurrentHashMap<>();
+
+    /** A channel and the references to it. */
+    private record Line(ManagedChannel channel, Channel told) {}
+
+    /** @param tls empty for none */
+    public RpcChannels(Optional<RpcTls> tls) {
+        this.tls = tls.map(SslContexts::client);
+    }
+
+    /**
+     * The channel to an address. Callbacks run on a network thread, so they must not block.
+     *
+     * @param address {@code host:port}, IPv6 in brackets
+     */
+    public Channel to(String address) {
+        return open(lines.computeIfAbsent(address, this::line));
+    }
+
+    /** Like {@link #to}, but with a separate connection that {@link #dropWrites} closes. */
+    public Channel forWrites(String address) {
+        return open(writeLines.computeIfAbsent(address, this::line));
+    }
+
+    /**
+     * Closes the connection for writes at once, and drops the data that waits in it. Otherwise the operating system would go
+     * on sending it, and after a network failure the leader would receive pushes that were given up long ago. All calls on
+     * the connection fail.
+     */
+    public void dropWrites(String address) {
+        Line line = writeLines.remove(address);
+        if (line != null) {
+            line.channel.shutdownNow();
+        }
+    }
+
+    private static Channel open(Line line) {
+        if (line.channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+            // gRPC would wait up to two minutes before it retries; the callers have their own intervals.
+            line.channel.resetConnectBackoff();
+        }
+        return line.told;
+    }
+
+    private Line line(String address) {
+        // without it, the operating system would go on sending after the connection is closed
+        ManagedChannel channel =
+                builder(address, tls).withOption(ChannelOption.SO_LINGER, 0).build();
+        return new Line(channel, ClientInterceptors.intercept(channel, new TlsFailureLogger(address, refusals)));
+    }
+
+    /**
+     * Called after a call to an address timed out. Packets may be getting lost, and an old connection needs many seconds to
+     * recover from that.
+     */
+    public void reconnectSoon(String address) {
+        Line line = lines.get(address);
+        if (line != null) {
+            line.channel.enterIdle();
+        }
+    }
+
+    @Override
+    public void close() {
+        lines.values().forEach(line -> line.channel.shutdownNow());
+        writeLines.values().forEach(line -> line.channel.shutdownNow());
+    }
+
+    /**
+     * A separate channel that the caller owns.
+     *
+     * @param tls empty for none
+     */
+    public static ManagedChannel open(String address, Optional<MutualTls> tls) {
+        return builder(address, tls.map(SslContexts::client)).build();
+    }
+
+    private static NettyChannelBuilder builder(String address, Optional<SslContext> tls) {
+        NettyChannelBuilder builder = NettyChannelBuilder.forTarget("dns:///" + address)
+                .directExecutor()
+                .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
+                .maxInboundMessageSize(REPLY_BYTES_MAX)
+                .keepAliveTime(10, TimeUnit.SECONDS)
+                .keepAliveTimeout(3, TimeUnit.SECONDS);
+        tls.ifPresentOrElse(builder::sslContext, builder::usePlaintext);
+        return builder;
+    }
+
+    /** Whether a call failed because there was no connection. */
+    public static boolean wasNeverSent(Status status) {
+        Throwable cause = status.getCause();
+        return status.getCode() == Status.Code.UNAVAILABLE
+                && (cause instanceof ConnectException
+                        || cause instanceof NoRouteToHostException
+                        || cause instanceof UnknownHostException
+                        || cause instanceof SSLHandshakeException);
+    }
+}

@@ -1,0 +1,17 @@
+package dev.quorumgate.common.text;
+
+/** Computes the length of texts in UTF-8 without encoding them. */
+public final class Utf8Length {
+    private Utf8Length() {}
+
+    /** Returns the number of bytes that a text has in UTF-8. */
+    public static long of(String text) {
+        long bytes = 0;
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            // Each half of a surrogate pair represents two of its four bytes.
+            bytes += c < 0x80 ? 1 : c < 0x800 || Character.isSurrogate(c) ? 2 : 3;
+        }
+        return bytes;
+    }
+}

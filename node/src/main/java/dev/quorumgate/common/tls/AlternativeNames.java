@@ -1,0 +1,60 @@
+package dev.quorumgate.common.tls;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** The subject alternative names of a certificate (RFC 5280, section 4.2.1.6). */
+final class AlternativeNames {
+    /** The types of names: e-mail, DNS, URI, IP. */
+    private static final Set<Integer> KINDS = Set.of(1, 2, 6, 7);
+
+    /** A colon makes it a literal address, so no name is looked up. */
+    private static final Pattern IPV6 = Pattern.compile("[0-9a-fA-F]*:[0-9a-fA-F:.]*");
+
+    private AlternativeNames() {}
+
+    /** The names that are an e-mail address, a DNS name, a URI or an IP address, as text. */
+    static List<String> of(X509Certificate certificate) throws CertificateParsingException {
+        List<String> names = new ArrayList<>();
+        Collection<List<?>> all = certificate.getSubjectAlternativeNames();
+        if (all == null) {
+            return names;
+        }
+        for (List<?> name : all) {
+            if (KINDS.contains(name.get(0)) && name.get(1) instanceof String text) {
+                names.add(canonical(text));
+            }
+        }
+        return names;
+    }
+
+    /** Whether a certificate with these names is for a host (RFC 6125, section 6.4): a wildcard stands for the first label. */
+    static boolean match(List<String> names, String host) {
+        String wanted = canonical(host).toLowerCase(Locale.ROOT);
+        int dot = wanted.indexOf('.');
+        String wildcard = dot < 0 ? wanted : "*" + wanted.substring(dot);
+        return names.stream()
+                .map(name -> name.toLowerCase(Locale.ROOT))
+                .anyMatch(name -> name.equals(wanted) || name.equals(wildcard));
+    }
+
+    /** Normalizes IPv6 addresses, which have many spellings. Other names stay unchanged. */
+    static String canonical(String name) {
+        if (!IPV6.matcher(name).matches()) {
+            return name;
+        }
+        try {
+            return InetAddress.getByName(name).getHostAddress();
+        } catch (UnknownHostException e) {
+            return name; // it only looks like an address
+        }
+    }
+}

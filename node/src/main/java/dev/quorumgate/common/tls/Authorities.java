@@ -1,0 +1,39 @@
+package dev.quorumgate.common.tls;
+
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
+
+/** Certificate authorities for the TLS implementation of the JDK. */
+public final class Authorities {
+    private Authorities() {}
+
+    /** Trust of a client in servers whose certificates are signed by these authorities. */
+    public static SSLContext clientContext(List<X509Certificate> authorities) throws GeneralSecurityException {
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(null, new TrustManager[] {trustManager(authorities)}, null);
+        return context;
+    }
+
+    /** @param authorities those of the system when empty */
+    static X509ExtendedTrustManager trustManager(List<X509Certificate> authorities) throws GeneralSecurityException {
+        KeyStore store = KeyStore.getInstance("PKCS12");
+        try {
+            store.load(null, null);
+        } catch (IOException e) {
+            throw new GeneralSecurityException("cannot create an empty key store", e);
+        }
+        for (X509Certificate authority : authorities) {
+            store.setCertificateEntry("authority-" + store.size(), authority);
+        }
+        TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
+        factory.init(authorities.isEmpty() ? null : store);
+        return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+    }
+}

@@ -1,0 +1,30 @@
+package dev.quorumgate.common.tls;
+
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import javax.naming.InvalidNameException;
+import javax.naming.ldap.LdapName;
+import javax.naming.ldap.Rdn;
+
+/** The names by which a certificate identifies a client. */
+public final class CertificateNames {
+    private CertificateNames() {}
+
+    /** Returns the common name, and then the alternative names; none if they are malformed. */
+    public static List<String> of(X509Certificate certificate) {
+        try {
+            List<String> names = new ArrayList<>();
+            for (Rdn part : new LdapName(certificate.getSubjectX500Principal().getName()).getRdns()) {
+                if (part.getType().equals("CN") && part.getValue() instanceof String name) {
+                    names.add(name);
+                }
+            }
+            names.addAll(AlternativeNames.of(certificate));
+            return names;
+        } catch (InvalidNameException | CertificateParsingException e) {
+            return List.of();
+        }
+    }
+}

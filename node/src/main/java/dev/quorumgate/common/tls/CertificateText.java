@@ -1,0 +1,84 @@
+package dev.quorumgate.common.tls;
+
+import java.nio.file.Path;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Date;
+
+/** Explains why a certificate is refused: which certificate, and the reason. The JDK reports neither. */
+final class CertificateText {
+    private CertificateText() {}
+
+    /**
+     * The reason for a refusal.
+     *
+     * @param chain with the certificate itself first
+     * @param host that it should be valid for; empty if it does not matter
+     * @param authorities file with the authorities that should have signed it
+     */
+    static String refusal(X509Certificate[] chain, CertificateException failure, String host, Path authorities) {
+        String name = name(chain[0]);
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof CertificateExpiredException) {
+                X509Certificate expired = firstExpired(chain);
+                return "the certificate of " + name(expired) + " expired on " + time(expired.getNotAfter());
+            }
+            if (cause instanceof CertificateNotYetValidException) {
+                return "the certificate of " + name + " is valid from " + time(chain[0].getNotBefore())
+                        + " on; are the clocks right?";
+            }
+            if (cause instanceof CertPathBuilderException) {
+                return "the certificate of " + name + ", issued by "
+                        + chain[chain.length - 1].getIssuerX500Principal().getName()
+                        + ", is not signed by an authority in '" + authorities + "'";
+            }
+        }
+        String message = String.valueOf(failure.getMessage());
+        if (!host.isEmpty() && (message.contains("subject alternative") || message.contains("No name matching"))) {
+            return "the certificate of " + name + " is not for " + host + ": it has the names " + names(chain[0]);
+        }
+        if (message.contains("xtended key usage")) {
+            return "the certificate of " + name
+                    + " is not valid for both sides of a connection: its extendedKeyUsage must have "
+                    + "serverAuth and clientAuth";
+        }
+        return "the certificate of " + name + " is invalid: " + message;
+    }
+
+    /** The subject of the certificate. */
+    static String name(X509Certificate certificate) {
+        return certificate.getSubjectX500Principal().getName();
+    }
+
+    static Object names(X509Certificate certificate) {
+        try {
+            return AlternativeNames.of(certificate);
+        } catch (CertificateParsingException e) {
+            return "that cannot be read";
+        }
+    }
+
+    static Instant time(Date date) {
+        return date.toInstant().truncatedTo(ChronoUnit.SECONDS);
+    }
+
+    /** An intermediate authority may have expired as well. */
+    private static X509Certificate firstExpired(X509Certificate[] chain) {
+        for (X509Certificate each : chain) {
+            try {
+                each.checkValidity();
+            } catch (CertificateExpiredException e) {
+                return each;
+            } catch (CertificateNotYetValidException e) {
+                // the text means another certificate
+            }
+        }
+        return chain[0];
+    }
+}

@@ -1,0 +1,75 @@
+package dev.quorumgate.common.tls;
+
+import io.grpc.util.AdvancedTlsX509KeyManager;
+import java.security.GeneralSecurityException;
+import java.security.PrivateKey;
+import java.security.Signature;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Map;
+import javax.net.ssl.X509ExtendedKeyManager;
+
+/**
+ * The certificate of a server and its private key.
+ *
+ * @param chain its own certificate first
+ */
+public record Credentials(List<X509Certificate> chain, PrivateKey key) {
+    private static final Map<String, String> SIGNATURES = Map.of(
+            "RSA", "SHA256withRSA",
+            "EC", "SHA256withECDSA",
+            "EdDSA", "EdDSA");
+
+    public Credentials {
+        chain = List.copyOf(chain);
+    }
+
+    /**
+     * A certificate with its key.
+     *
+     * @throws InvalidPemException if the key belongs to another certificate
+     */
+    public static Credentials of(List<X509Certificate> chain, PrivateKey key) throws InvalidPemException {
+        if (!belongTogether(chain.get(0), key)) {
+            throw new InvalidPemException("the private key does not belong to the certificate for "
+                    + chain.get(0).getSubjectX500Principal() + "; use the matching key");
+        }
+        return new Credentials(chain, key);
+    }
+
+    /** A key manager for the JDK. */
+    public X509ExtendedKeyManager keyManager() {
+        AdvancedTlsX509KeyManager manager = new AdvancedTlsX509KeyManager();
+        showBy(manager);
+        return manager;
+    }
+
+    /** New handshakes use this certificate. Handshakes in progress keep the previous certificate and its key. */
+    void showBy(AdvancedTlsX509KeyManager manager) {
+        manager.updateIdentityCredentials(chain.toArray(X509Certificate[]::new), key);
+    }
+
+    private static boolean belongTogether(X509Certificate certificate, PrivateKey key) {
+        String algorithm = SIGNATURES.get(key.getAlgorithm());
+        if (algorithm == null) {
+            return certificate.getPublicKey().getAlgorithm().equals(key.getAlgorithm());
+        }
+        try {
+            Signature signing = Signature.getInstance(algorithm);
+            signing.initSign(key);
+            signing.update((byte) 1);
+            byte[] signature = signing.sign();
+            Signature verifying = Signature.getInstance(algorithm);
+            verifying.initVerify(certificate.getPublicKey());
+            verifying.update((byte) 1);
+            return verifying.verify(signature);
+        } catch (GeneralSecurityException e) {
+            return false; // they are of different kinds
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "Credentials[" + chain.get(0).getSubjectX500Principal() + "]";
+    }
+}

@@ -1,0 +1,135 @@
+package dev.quorumgate.common.tls;
+
+import java.io.ByteArrayInputStream;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.PrivateKey;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+
+/** Reads PEM: blocks of base64 between markers. Other text has no meaning (RFC 7468). */
+public final class Pem {
+    private static final String BEGIN = "-----BEGIN ";
+    private static final String END = "-----END ";
+    private static final String DASHES = "-----";
+
+    private static final String CERTIFICATE = "CERTIFICATE";
+    private static final String KEY_SUFFIX = "PRIVATE KEY";
+
+    /** Types of keys that PKCS#8 can contain and TLS can use. */
+    private static final List<String> KEY_ALGORITHMS = List.of("RSA", "EC", "EdDSA", "RSASSA-PSS");
+
+    private Pem() {}
+
+    private record Block(String type, String body) {
+        byte[] bytes() throws InvalidPemException {
+            if (body.contains("ENCRYPTED") || type.startsWith("ENCRYPTED")) {
+                throw new InvalidPemException("the key is encrypted, and a node cannot ask for its passphrase; "
+                        + "'openssl pkey -in old.key -out new.key' writes it without one");
+            }
+            try {
+                return Base64.getMimeDecoder().decode(body);
+            } catch (IllegalArgumentException e) {
+                throw new InvalidPemException("the base64 of one of its blocks is damaged", e);
+            }
+        }
+    }
+
+    /**
+     * All certificates of a text, at least one, in their order.
+     *
+     * @throws InvalidPemException if there is none, or one is invalid
+     */
+    public static List<X509Certificate> certificates(String text) throws InvalidPemException {
+        List<X509Certificate> certificates = new ArrayList<>();
+        for (Block block : blocks(text)) {
+            if (block.type.equals(CERTIFICATE)) {
+                certificates.add(certificate(block.bytes(), certificates.size() + 1));
+            }
+        }
+        if (certificates.isEmpty()) {
+            throw new InvalidPemException("contains no certificate (-----BEGIN CERTIFICATE-----)");
+        }
+        return List.copyOf(certificates);
+    }
+
+    /**
+     * The first private key of a text: PKCS#8, PKCS#1 (RSA) or SEC 1 (EC).
+     *
+     * @throws InvalidPemException if there is none, or it cannot be read
+     */
+    public static PrivateKey privateKey(String text) throws InvalidPemException {
+        for (Block block : blocks(text)) {
+            if (block.type.endsWith(KEY_SUFFIX)) {
+                return key(pkcs8(block.type, block.bytes()));
+            }
+        }
+        throw new InvalidPemException("contains no private key (-----BEGIN PRIVATE KEY-----)");
+    }
+
+    private static List<Block> blocks(String text) throws InvalidPemException {
+        List<Block> blocks = new ArrayList<>();
+        int begin = text.indexOf(BEGIN);
+        while (begin >= 0) {
+            int typeEnd = text.indexOf(DASHES, begin + BEGIN.length());
+            int end = typeEnd < 0 ? -1 : text.indexOf(END, typeEnd + DASHES.length());
+            if (end < 0) {
+                throw new InvalidPemException(
+                        "contains a block (" + BEGIN + "…) without its end; is the file " + "incomplete?");
+            }
+            String type = text.substring(begin + BEGIN.length(), typeEnd);
+            if (!text.startsWith(type + DASHES, end + END.length())) {
+                throw new InvalidPemException("contains a block whose first and last line have different "
+                        + "types; is the file incomplete?");
+            }
+            blocks.add(new Block(type, text.substring(typeEnd + DASHES.length(), end)));
+            begin = text.indexOf(BEGIN, end);
+        }
+        return blocks;
+    }
+
+    private static X509Certificate certificate(byte[] der, int number) throws InvalidPemException {
+        try {
+            return (X509Certificate)
+                    CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der));
+        } catch (CertificateException e) {
+            throw new InvalidPemException("its certificate number " + number + " is invalid", e);
+        }
+    }
+
+    private static byte[] pkcs8(String type, byte[] der) throws InvalidPemException {
+        return switch (type) {
+            case "PRIVATE KEY" -> der;
+            case "RSA PRIVATE KEY" -> Der.pkcs8OfRsa(der);
+            case "EC PRIVATE KEY" -> Der.pkcs8OfEc(der);
+            default ->
+                throw new InvalidPemException(
+                        "a key of its type cannot be used for TLS; expected PRIVATE KEY, RSA PRIVATE KEY or "
+                                + "EC PRIVATE KEY");
+        };
+    }
+
+    private static PrivateKey key(byte[] pkcs8) throws InvalidPemException {
+        for (String algorithm : KEY_ALGORITHMS) {
+            Optional<PrivateKey> key = key(algorithm, pkcs8);
+            if (key.isPresent()) {
+                return key.get();
+            }
+        }
+        throw new InvalidPemException("its private key is invalid; it must be one of " + KEY_ALGORITHMS);
+    }
+
+    private static Optional<PrivateKey> key(String algorithm, byte[] pkcs8) {
+        try {
+            return Optional.of(KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(pkcs8)));
+        } catch (GeneralSecurityException e) {
+            return Optional.empty(); // the key has another type
+        }
+    }
+}

@@ -1,0 +1,144 @@
+package dev.quorumgate.common.tls;
+
+import dev.quorumgate.common.concurrent.OwnerThread;
+import io.grpc.util.AdvancedTlsX509KeyManager;
+import java.io.Closeable;
+import java.io.IOException;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The current certificate, its key, and the authorities for the certificates of others. Changed files apply to new
+ * connections. If the new files are unusable, the old content stays in use. Calls may overlap.
+ */
+public final class ReloadingTls implements Closeable {
+    private static final Logger logger = LoggerFactory.getLogger(ReloadingTls.class);
+
+    private static final long WARN_MILLIS = TimeUnit.HOURS.toMillis(1);
+    private static final Duration NEAR_ITS_END = Duration.ofDays(14);
+
+    private final PemFiles files;
+    private final AdvancedTlsX509KeyManager keys = new AdvancedTlsX509KeyManager();
+    private final MutualTls managers = new MutualTls(keys, PeerTrust.in(() -> this.authorities));
+    private final FileWatcher watcher = new FileWatcher(this::reload);
+    private final OwnerThread thread = new OwnerThread("certificates");
+
+    private volatile X509Certificate certificate;
+    private volatile PeerTrust.AuthorityFile authorities;
+    private volatile Optional<String> problem = Optional.empty();
+
+    private ReloadingTls(PemFiles files) throws IOException {
+        this.files = files;
+        read();
+    }
+
+    /**
+     * Reads the files.
+     *
+     * @throws IOException if the files are unusable: missing, damaged, no matching pair, or a certificate that nodes with
+     *     the same authorities would refuse
+     */
+    public static ReloadingTls open(PemFiles files) throws IOException {
+        ReloadingTls tls = new ReloadingTls(files);
+        tls.warnOfItsEnd();
+        return tls;
+    }
+
+    /** The TLS configuration, which always uses the current files. */
+    public MutualTls managers() {
+        return managers;
+    }
+
+    /** Why the current files are unusable; empty if they are fine. */
+    public Optional<String> problem() {
+        return problem;
+    }
+
+    /** The certificate in use. */
+    public X509Certificate certificate() {
+        return certificate;
+    }
+
+    /** Whether clients that connect to {@code host}, a DNS name or an IP address, accept the certificate. */
+    public boolean isFor(String host) {
+        try {
+            return AlternativeNames.match(AlternativeNames.of(certificate), host);
+        } catch (CertificateParsingException e) {
+            return false;
+        }
+    }
+
+    /** Watches for changes until it is closed. */
+    public void follow() {
+        thread.every(FileWatcher.PERIOD_MILLIS, this::look);
+        thread.every(WARN_MILLIS, this::warnOfItsEnd);
+    }
+
+    @Override
+    public void close() {
+        thread.close();
+    }
+
+    /** Checks for changes once. */
+    void look() {
+        watcher.look();
+    }
+
+    private void reload() {
+        try {
+            read();
+            problem = Optional.empty();
+            logger.atInfo()
+                    .addKeyValue("file", files.certificate())
+                    .addKeyValue("subject", CertificateText.name(certificate))
+                    .addKeyValue("ends", CertificateText.time(certificate.getNotAfter()))
+                    .log("certificate and authorities reloaded");
+            warnOfItsEnd();
+        } catch (IOException e) {
+            problem = Optional.of(String.valueOf(e.getMessage()));
+            logger.error(
+                    "the new certificate or authorities are unusable; the node keeps the old ones: {}", e.getMessage());
+        }
+    }
+
+    /** Replaces the content only if all files are usable. */
+    private void read() throws IOException {
+        watcher.watch(List.of(files.certificate(), files.key(), files.authorities()));
+        Credentials credentials = PemFiles.credentials(files.certificate(), files.key());
+        PeerTrust.AuthorityFile trusted = PeerTrust.AuthorityFile.read(files.authorities());
+        X509Certificate[] chain = credentials.chain().toArray(X509Certificate[]::new);
+        try {
+            PeerTrust others = PeerTrust.in(() -> trusted);
+            others.checkServerTrusted(chain, "UNKNOWN");
+            others.checkClientTrusted(chain, "UNKNOWN");
+        } catch (CertificateException e) {
+            throw new IOException(
+                    "file '" + files.certificate() + "' would be refused by all others: " + e.getMessage(), e);
+        }
+        credentials.showBy(keys);
+        certificate = chain[0];
+        authorities = trusted;
+    }
+
+    private void warnOfItsEnd() {
+        Instant end = CertificateText.time(certificate.getNotAfter());
+        Duration left = Duration.between(Instant.now(), end);
+        if (left.isNegative()) {
+            logger.error(
+                    "the certificate in '{}' expired on {}, and other nodes reject new connections; replace the file",
+                    files.certificate(),
+                    end);
+        } else if (left.compareTo(NEAR_ITS_END) < 0) {
+            logger.warn(
+                    "the certificate in '{}' expires on {}; replace the file before then", files.certificate(), end);
+        }
+    }
+}

@@ -1,0 +1,8 @@
+/**
+ * Certificates, private keys and trust for TLS, from PEM files that may change while the node runs. Start at
+ * {@link dev.quorumgate.common.tls.ReloadingTls}. {@code docs/internals/tls.md} explains the decisions.
+ */
+@NullMarked
+package dev.quorumgate.common.tls;
+
+import org.jspecify.annotations.NullMarked;

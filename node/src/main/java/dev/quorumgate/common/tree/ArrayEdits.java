@@ -1,0 +1,35 @@
+package dev.quorumgate.common.tree;
+
+import java.util.Arrays;
+
+/** Copies arrays with one element more or less. */
+final class ArrayEdits {
+    private ArrayEdits() {}
+
+    static <T> T[] insert(T[] array, int position, T element) {
+        T[] copy = Arrays.copyOf(array, array.length + 1);
+        System.arraycopy(array, position, copy, position + 1, array.length - position);
+        copy[position] = element;
+        return copy;
+    }
+
+    static <T> T[] remove(T[] array, int position) {
+        T[] copy = Arrays.copyOf(array, array.length - 1);
+        System.arraycopy(array, position + 1, copy, position, copy.length - position);
+        return copy;
+    }
+
+    /** Does not use {@code clone}, which is a slow call into the JVM unless the optimizing compiler has replaced it. */
+    static Object[] replace(Object[] array, int position, Object element) {
+        Object[] copy = new Object[array.length];
+        System.arraycopy(array, 0, copy, 0, array.length);
+        copy[position] = element;
+        return copy;
+    }
+
+    static <T> T[] concat(T[] first, T[] second) {
+        T[] both = Arrays.copyOf(first, first.length + second.length);
+        System.arraycopy(second, 0, both, first.length, second.length);
+        return both;
+    }
+}

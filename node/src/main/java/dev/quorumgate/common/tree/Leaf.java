@@ -1,0 +1,183 @@
+package dev.quorumgate.common.tree;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Adjacent entries of a {@link SortedTree}. Immutable, and shared by all versions in which none of its entries has changed. Never
+ * empty.
+ */
+public final class Leaf<K, V> extends Node<K, V> {
+    /**
+     * Number of entries at which a leaf is split. Large leaves give a scrape few chunks that compress well. Small leaves make the
+     * copy for each write cheap.
+     */
+    static final int SIZE_MAX = 64;
+
+    private final Object[] keys;
+    private final Object[] values;
+
+    /** Data that a reader has derived from this leaf; written under its lock. */
+    private volatile List<Object> derived = List.of();
+
+    Leaf(Object[] keys, Object[] values) {
+        this.keys = keys;
+        this.values = values;
+    }
+
+    static <K, V> Leaf<K, V> of(K key, V value) {
+        return new Leaf<>(new Object[] {key}, new Object[] {value});
+    }
+
+    @Override
+    public int size() {
+        return keys.length;
+    }
+
+    /** Returns the key at {@code position}, from 0 to {@link #size()} - 1 in ascending order. */
+    @SuppressWarnings("unchecked") // only keys of type K are ever stored
+    public K key(int position) {
+        return (K) keys[position];
+    }
+
+    /** Returns the value for {@link #key}. */
+    @SuppressWarnings("unchecked") // only values of type V are ever stored
+    public V value(int position) {
+        return (V) values[position];
+    }
+
+    /**
+     * Returns the result of {@code compute} for this leaf, and keeps it for later calls.
+     *
+     * <p>A leaf keeps one value of each type, and {@code compute} must depend on the leaf alone. Calls may overlap: one of them
+     * computes, and the others wait for it. If all computed the same value, they would need the memory several times.
+     */
+    public <T> T derived(Class<T> type, Function<? super Leaf<K, V>, ? extends T> compute) {
+        T known = known(type);
+        if (known != null) {
+            return known;
+        }
+        synchronized (this) {
+            T value = known(type);
+            if (value == null) {
+                value = compute.apply(this);
+                List<Object> more = new ArrayList<>(derived);
+                more.add(value);
+                derived = List.copyOf(more);
+            }
+            return value;
+        }
+    }
+
+    private <T> @Nullable T known(Class<T> type) {
+        for (Object each : derived) {
+            if (type.isInstance(each)) {
+                return type.cast(each);
+            }
+        }
+        return null;
+    }
+
+    @Override
+    K firstKey() {
+        return key(0);
+    }
+
+    Leaf<K, V> withValue(int position, V value) {
+        return new Leaf<>(keys, ArrayEdits.replace(values, position, value));
+    }
+
+    Grown<K, V> inserting(int position, K key, V value) {
+        if (keys.length < SIZE_MAX) {
+            return Grown.one(
+                    new Leaf<>(ArrayEdits.insert(keys, position, key), ArrayEdits.insert(values, position, value)));
+        }
+        if (position == keys.length) {
+            // Keys that arrive in order, as when a store is loaded, leave full leaves.
+            return Grown.two(this, Leaf.of(key, value));
+        }
+        int middle = keys.length / 2;
+        Leaf<K, V> left = slice(0, middle);
+        Leaf<K, V> right = slice(middle, keys.length);
+        return position <= middle
+                ? Grown.two(left.inserting(position, key, value).left(), right)
+                : Grown.two(left, right.inserting(position - middle, key, value).left());
+    }
+
+    @Nullable
+    Leaf<K, V> removing(int position) {
+        return keys.length == 1
+                ? null
+                : new Leaf<>(ArrayEdits.remove(keys, position), ArrayEdits.remove(values, position));
+    }
+
+    @Override
+    boolean isSparse() {
+        return keys.length < SIZE_MAX / 4;
+    }
+
+    @Override
+    @Nullable
+    Node<K, V> joinedWith(Node<K, V> next) {
+        Leaf<K, V> other = (Leaf<K, V>) next;
+        if (keys.length + other.keys.length > SIZE_MAX * 3 / 4) {
+            return null;
+        }
+        return new Leaf<>(ArrayEdits.concat(keys, other.keys), ArrayEdits.concat(values, other.values));
+    }
+
+    @Override
+    @Nullable
+    Node<K, V> filter(Predicate<? super K> isKept) {
+        Object[] keptKeys = new Object[keys.length];
+        Object[] keptValues = new Object[keys.length];
+        int kept = 0;
+        for (int i = 0; i < keys.length; i++) {
+            if (isKept.test(key(i))) {
+                keptKeys[kept] = keys[i];
+                keptValues[kept++] = values[i];
+            }
+        }
+        if (kept == keys.length) {
+            return this;
+        }
+        return kept == 0 ? null : new Leaf<>(Arrays.copyOf(keptKeys, kept), Arrays.copyOf(keptValues, kept));
+    }
+
+    private Leaf<K, V> slice(int from, int to) {
+        return new Leaf<>(Arrays.copyOfRange(keys, from, to), Arrays.copyOfRange(values, from, to));
+    }
+
+    /** Returns the position of this very instance, from {@code first} on; -1 if it is not there. It reads no key, which would be a cache miss. */
+    int positionOfInstance(K key, int first) {
+        for (int position = first; position < keys.length; position++) {
+            if (keys[position] == key) {
+                return position;
+            }
+        }
+        return -1;
+    }
+
+    /** Returns the position of {@code key}, or -1 minus the position where it would be inserted. */
+    int position(K key, Comparator<? super K> order) {
+        int low = 0;
+        int high = keys.length - 1;
+        while (low <= high) {
+            int middle = (low + high) >>> 1;
+            int comparison = order.compare(key(middle), key);
+            if (comparison < 0) {
+                low = middle + 1;
+            } else if (comparison > 0) {
+                high = middle - 1;
+            } else {
+                return middle;
+            }
+        }
+        return -1 - low;
+    }
+}

@@ -1,0 +1,125 @@
+package dev.quorumgate.common.tree;
+
+import java.util.Arrays;
+import java.util.Comparator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The place of a key in one version of a tree, or the place where it would be. It is found once. Reads and writes then need no
+ * further comparisons of keys. For immediate use.
+ */
+public final class TreePath<K, V> {
+    private final Comparator<? super K> order;
+    private final @Nullable Node<K, V> root;
+    private final K key;
+
+    /** The position of the selected child in each branch, from the root down. Never changed, and shared between paths. */
+    private final int[] taken;
+
+    private final @Nullable Leaf<K, V> leaf;
+    /** The position in the leaf, as returned by {@link Leaf#position}. */
+    private final int position;
+
+    private TreePath(
+            Comparator<? super K> order,
+            @Nullable Node<K, V> root,
+            K key,
+            int[] taken,
+            @Nullable Leaf<K, V> leaf,
+            int position) {
+        this.order = order;
+        this.root = root;
+        this.key = key;
+        this.taken = taken;
+        this.leaf = leaf;
+        this.position = position;
+    }
+
+    /** Searches for the key from the root. */
+    static <K, V> TreePath<K, V> search(Comparator<? super K> order, @Nullable Node<K, V> root, K key) {
+        int[] taken = {};
+        Node<K, V> node = root;
+        for (int level = 0; node instanceof Branch<K, V> branch; level++) {
+            taken = Arrays.copyOf(taken, level + 1);
+            taken[level] = branch.childFor(key, order);
+            node = branch.child(taken[level]);
+        }
+        Leaf<K, V> leaf = (Leaf<K, V>) node;
+        return new TreePath<>(order, root, key, taken, leaf, leaf == null ? -1 : leaf.position(key, order));
+    }
+
+    /** Looks at the place of {@code hint} and the one after it, and searches if the key is at neither. */
+    static <K, V> TreePath<K, V> near(
+            TreePath<K, ?> hint, Comparator<? super K> order, @Nullable Node<K, V> root, K key) {
+        Node<K, V> node = root;
+        for (int child : hint.taken) {
+            node = node instanceof Branch<K, V> branch && child < branch.childCount() ? branch.child(child) : null;
+        }
+        if (node instanceof Leaf<K, V> leaf && hint.position >= 0) {
+            for (int at = hint.position; at <= hint.position + 1 && at < leaf.size(); at++) {
+                if (key.equals(leaf.key(at))) {
+                    return new TreePath<>(order, root, key, hint.taken, leaf, at);
+                }
+            }
+        }
+        return search(order, root, key);
+    }
+
+    /** Returns the value of the key; null if the tree does not have it. */
+    public @Nullable V value() {
+        return leaf == null || position < 0 ? null : leaf.value(position);
+    }
+
+    /** Returns the leaf of the key; null if the tree is empty. */
+    public @Nullable Leaf<K, V> leaf() {
+        return leaf;
+    }
+
+    /** Returns the position in the {@link #leaf}; negative if the key is not there. */
+    public int position() {
+        return position;
+    }
+
+    /** Returns the tree with {@code value} for the key. */
+    public SortedTree<K, V> with(V value) {
+        if (root == null) {
+            return new SortedTree<>(order, Leaf.of(key, value));
+        }
+        if (position >= 0) {
+            return new SortedTree<>(order, replaced(root, 0, value));
+        }
+        Node.Grown<K, V> grown = inserted(root, 0, value);
+        Node<K, V> right = grown.right();
+        return new SortedTree<>(order, right == null ? grown.left() : Branch.of(grown.left(), right));
+    }
+
+    /** Returns the tree without the key, which must exist. */
+    SortedTree<K, V> without() {
+        if (root == null || position < 0) {
+            throw new IllegalStateException("the tree does not hold " + key);
+        }
+        Node<K, V> reduced = removed(root, 0);
+        while (reduced instanceof Branch<K, V> branch && branch.childCount() == 1) {
+            reduced = branch.child(0);
+        }
+        return new SortedTree<>(order, reduced);
+    }
+
+    private Node<K, V> replaced(Node<K, V> node, int level, V value) {
+        return node instanceof Branch<K, V> branch
+                ? branch.withValues(taken[level], replaced(branch.child(taken[level]), level + 1, value))
+                : ((Leaf<K, V>) node).withValue(position, value);
+    }
+
+    private Node.Grown<K, V> inserted(Node<K, V> node, int level, V value) {
+        return node instanceof Branch<K, V> branch
+                ? branch.withChild(taken[level], inserted(branch.child(taken[level]), level + 1, value))
+                : ((Leaf<K, V>) node).inserting(-position - 1, key, value);
+    }
+
+    private @Nullable Node<K, V> removed(Node<K, V> node, int level) {
+        return node instanceof Branch<K, V> branch
+                ? branch.withReducedChild(taken[level], removed(branch.child(taken[level]), level + 1))
+                : ((Leaf<K, V>) node).removing(position);
+    }
+}

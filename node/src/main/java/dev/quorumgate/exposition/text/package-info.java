@@ -1,7 +1,0 @@
-/**
- * Parses the text format 0.0.4. {@link dev.quorumgate.exposition.text.TextParser} reads line by line; {@code openmetrics} shares most classes.
- */
-@NullMarked
-package dev.quorumgate.exposition.text;
-
-import org.jspecify.annotations.NullMarked;

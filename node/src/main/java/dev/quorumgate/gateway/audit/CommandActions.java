@@ -1,0 +1,82 @@
+package dev.quorumgate.gateway.audit;
+
+import dev.quorumgate.gateway.audit.AuditLog.Action;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.command.Command;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Describes commands for the audit log. The result is empty for a command that is not logged. */
+enum CommandActions implements Command.Cases<Optional<Action>> {
+    INSTANCE;
+
+    private static final int NAMED_MAX = 3;
+
+    @Override
+    public Optional<Action> push(Command.Push push) {
+        return Optional.empty();
+    }
+
+    @Override
+    public Optional<Action> pushGroups(Command.PushGroups pushes) {
+        return Optional.empty();
+    }
+
+    @Override
+    public Optional<Action> recordFailure(Command.RecordFailure failure) {
+        return Optional.empty();
+    }
+
+    @Override
+    public Optional<Action> delete(Command.Delete delete) {
+        return action("delete", List.of(delete.key()));
+    }
+
+    @Override
+    public Optional<Action> deleteMatching(Command.DeleteMatching delete) {
+        return Optional.of(new Action("delete", "matching " + delete.selector()));
+    }
+
+    @Override
+    public Optional<Action> deleteGroups(Command.DeleteGroups delete) {
+        return action("delete", delete.keys());
+    }
+
+    @Override
+    public Optional<Action> wipe(Command.Wipe wipe) {
+        return Optional.of(new Action("wipe", "all groups"));
+    }
+
+    @Override
+    public Optional<Action> restore(Command.Restore restore) {
+        return action("restore", restore.keys());
+    }
+
+    @Override
+    public Optional<Action> setRules(Command.SetRules change) {
+        return Optional.of(new Action("rules", change.rules().text()));
+    }
+
+    @Override
+    public Optional<Action> expire(Command.Expire expire) {
+        return action("expire", expire.keys());
+    }
+
+    @Override
+    public Optional<Action> resume(Command.Resume resume) {
+        return Optional.empty();
+    }
+
+    @Override
+    public Optional<Action> request(Command.Request request) {
+        return request.command().match(this);
+    }
+
+    private static Optional<Action> action(String name, List<GroupingKey> keys) {
+        String named = keys.stream().limit(NAMED_MAX).map(GroupingKey::toString).collect(Collectors.joining(" "));
+        return keys.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Action(name, named + (keys.size() > NAMED_MAX ? " and others" : "")));
+    }
+}

@@ -1,0 +1,62 @@
+package dev.quorumgate.gateway.query;
+
+import dev.quorumgate.common.tree.FirstFew;
+import dev.quorumgate.state.select.TooMuchToMatchException;
+import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.Groups;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * One page of a list of groups.
+ *
+ * @param groups in the requested order
+ * @param total number of matching groups on all pages
+ * @param before number of groups on earlier pages
+ * @param previousCursor cursor of the previous page, unless that is the first one, which has no cursor
+ * @param nextCursor cursor of the next page
+ */
+public record GroupPage(
+        List<Group> groups, long total, long before, Optional<String> previousCursor, Optional<String> nextCursor) {
+    private record Placed(GroupOrder.Place place, Group group) {}
+
+    public static GroupPage of(Groups view, GroupQuery query) throws TooMuchToMatchException {
+        return of(query.groups(view), query);
+    }
+
+    /**
+     * Returns the page that a query asks for, and sorts at most two pages of groups for that.
+     *
+     * @param matching the groups of all pages
+     */
+    public static GroupPage of(List<Group> matching, GroupQuery query) {
+        Comparator<GroupOrder.Place> order = query.order().comparator();
+        Comparator<Placed> byPlace = Comparator.comparing(Placed::place, order);
+        // One more than a page in both directions shows whether another page follows.
+        int limit = query.limit();
+        FirstFew<Placed> after = new FirstFew<>(byPlace, limit + 1);
+        FirstFew<Placed> before = new FirstFew<>(byPlace.reversed(), limit + 1);
+        long beforeCount = 0;
+        for (Group group : matching) {
+            GroupOrder.Place place = query.order().place(group);
+            boolean isAfter = query.cursor().isEmpty()
+                    || order.compare(place, query.cursor().get()) > 0;
+            (isAfter ? after : before).offer(new Placed(place, group));
+            beforeCount += isAfter ? 0 : 1;
+        }
+        List<Placed> following = after.sorted();
+        List<Placed> preceding = before.sorted();
+        return new GroupPage(
+                following.stream().limit(limit).map(Placed::group).toList(),
+                matching.size(),
+                beforeCount,
+                // The previous page begins after the place that is one further away than the number of its groups.
+                preceding.size() > limit ? cursor(preceding.get(limit), query) : Optional.empty(),
+                following.size() > limit ? cursor(following.get(limit - 1), query) : Optional.empty());
+    }
+
+    private static Optional<String> cursor(Placed placed, GroupQuery query) {
+        return Optional.of(Cursors.format(placed.place, query.order()));
+    }
+}

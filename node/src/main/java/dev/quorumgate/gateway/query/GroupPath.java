@@ -1,0 +1,94 @@
+package dev.quorumgate.gateway.query;
+
+import dev.quorumgate.metrics.format.NameRules;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Label;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.Optional;
+
+/** The path of a group in the push API, after {@code /metrics}, and in {@code /api/v2/groups}. */
+public final class GroupPath {
+    private static final String UNRESERVED = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_.~";
+
+    /** The prefix of escaped names. */
+    private static final String ESCAPED_PREFIX = "U__";
+
+    /** The first code point that has more digits than escaped names allow. */
+    private static final int FIRST_UNESCAPED = 0x100000;
+
+    private final StringBuilder path = new StringBuilder();
+
+    private GroupPath() {}
+
+    /**
+     * Returns a path such as {@code /job/x/zone/eu}. Values are percent-encoded, or in base64 if they cannot be in a path.
+     *
+     * @param rules the rules by which the path will be read
+     * @return empty if no path leads to the group by these rules: it was pushed with UTF-8 names, which are turned off now
+     */
+    public static Optional<String> of(GroupingKey key, NameRules rules) {
+        GroupPath path = new GroupPath();
+        path.append(GroupingKey.JOB, key.job());
+        for (Label label : key.labels()) {
+            if (!rules.allowsLabel(label.name())) {
+                return Optional.empty();
+            }
+            if (!label.name().equals(GroupingKey.JOB)) {
+                path.append(written(label.name(), rules), label.value());
+            }
+        }
+        return Optional.of(path.path.toString());
+    }
+
+    private void append(String name, String value) {
+        path.append('/').append(name);
+        if (value.isEmpty()) {
+            path.append("@base64/=");
+        } else if (value.indexOf('/') >= 0 || value.indexOf('\0') >= 0 || value.equals(".") || value.equals("..")) {
+            byte[] bytes = value.getBytes(StandardCharsets.UTF_8);
+            path.append("@base64/")
+                    .append(Base64.getUrlEncoder().withoutPadding().encodeToString(bytes));
+        } else {
+            path.append('/');
+            path.append(encoded(value));
+        }
+    }
+
+    private static String encoded(String text) {
+        StringBuilder encoded = new StringBuilder();
+        for (byte b : text.getBytes(StandardCharsets.UTF_8)) {
+            if (UNRESERVED.indexOf(b) >= 0) {
+                encoded.append((char) b);
+            } else {
+                encoded.append(String.format("%%%02X", b));
+            }
+        }
+        return encoded.toString();
+    }
+
+    /**
+     * Returns names with other characters than ASCII letters, digits and underscores in the escaped form of the Pushgateway. If
+     * the rules know that form, names that look like it are escaped as well.
+     */
+    private static String written(String name, NameRules rules) {
+        boolean plain = NameRules.LEGACY.allowsLabel(name);
+        if (plain && !(rules == NameRules.UTF8 && name.startsWith(ESCAPED_PREFIX))) {
+            return name;
+        }
+        StringBuilder escaped = new StringBuilder(ESCAPED_PREFIX);
+        name.codePoints().forEach(c -> {
+            String character = Character.toString(c);
+            if (c == '_') {
+                escaped.append("__");
+            } else if (NameRules.LEGACY.allowsLabel("x" + character)) {
+                escaped.append(character);
+            } else if (c >= FIRST_UNESCAPED) {
+                escaped.append(encoded(character)); // has no escape, and stands for itself
+            } else {
+                escaped.append('_').append(Integer.toHexString(c)).append('_');
+            }
+        });
+        return escaped.toString();
+    }
+}

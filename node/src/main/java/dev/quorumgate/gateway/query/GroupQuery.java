@@ -1,0 +1,106 @@
+package dev.quorumgate.gateway.query;
+
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Label;
+import dev.quorumgate.state.select.GroupSelector;
+import dev.quorumgate.state.select.InvalidParameterException;
+import dev.quorumgate.state.select.SelectorParser;
+import dev.quorumgate.state.select.TooMuchToMatchException;
+import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.Groups;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The groups of a list, their order and its beginning.
+ *
+ * @param selector selects by grouping labels
+ * @param text text in lower case that a label value must contain; empty for any
+ * @param search must find the groups as well
+ * @param limit maximum number of groups
+ * @param cursor the list begins after this place
+ */
+public record GroupQuery(
+        GroupSelector selector,
+        String text,
+        Search search,
+        GroupOrder order,
+        int limit,
+        Optional<GroupOrder.Place> cursor) {
+    /** The order of a list if the request has none. */
+    public static final GroupOrder USUAL_ORDER = new GroupOrder(GroupOrder.Sort.KEY, GroupOrder.Sort.KEY.usual());
+
+    private static final int LIMIT_DEFAULT = 100;
+    private static final int LIMIT_MAX = 1000;
+    private static final int TEXT_LENGTH_MAX = 200;
+
+    /** The parameters that {@link #of} reads. */
+    private static final String[] KNOWN = {
+        SelectorParser.PARAMETER, "q", "sort", "order", "limit", "cursor", Search.PARAMETER
+    };
+
+    public static String[] parameters() {
+        return KNOWN.clone();
+    }
+
+    /** Reads the parameters of a query. */
+    public static GroupQuery of(Parameters parameters) throws InvalidParameterException {
+        String text = parameters.one("q").orElse("");
+        if (text.length() > TEXT_LENGTH_MAX) {
+            throw new InvalidParameterException(
+                    "q", "q: " + text.length() + " characters; at most " + TEXT_LENGTH_MAX + " are possible");
+        }
+        GroupOrder.Sort sort = parameters.word("sort", GroupOrder.Sort.class).orElse(GroupOrder.Sort.KEY);
+        GroupOrder order = new GroupOrder(
+                sort, parameters.word("order", GroupOrder.Direction.class).orElse(sort.usual()));
+        Optional<String> cursor = parameters.one("cursor");
+        return new GroupQuery(
+                SelectorParser.selector(parameters),
+                text.toLowerCase(Locale.ROOT),
+                Search.of(parameters),
+                order,
+                (int) parameters.number("limit", 1, LIMIT_MAX).orElse(LIMIT_DEFAULT),
+                cursor.isPresent() ? Optional.of(Cursors.parse(cursor.get(), order)) : Optional.empty());
+    }
+
+    /**
+     * Creates a query for the first groups that a selector matches.
+     *
+     * @param sort value of the parameter with this name; empty for the order of keys
+     */
+    public static GroupQuery of(GroupSelector selector, String sort, int limit) throws InvalidParameterException {
+        Parameters parameters = Parameters.of(sort.isEmpty() ? Map.of() : Map.of("sort", List.of(sort)), "sort");
+        GroupOrder.Sort by = parameters.word("sort", GroupOrder.Sort.class).orElse(GroupOrder.Sort.KEY);
+        return new GroupQuery(selector, "", Search.ALL, new GroupOrder(by, by.usual()), limit, Optional.empty());
+    }
+
+    /** Returns the same query for another page. */
+    public GroupQuery after(Optional<String> other) throws InvalidParameterException {
+        return new GroupQuery(
+                selector,
+                text,
+                search,
+                order,
+                limit,
+                other.isPresent() ? Optional.of(Cursors.parse(other.get(), order)) : Optional.empty());
+    }
+
+    /** Returns the groups of all pages, in the order of their keys. */
+    public List<Group> groups(Groups view) throws TooMuchToMatchException {
+        List<Group> matching = search.groups(view);
+        Selections.retain(matching, selector);
+        matching.removeIf(group -> !text.isEmpty() && !hasText(group.key()));
+        return matching;
+    }
+
+    private boolean hasText(GroupingKey key) {
+        for (Label label : key.labels()) {
+            if (label.value().toLowerCase(Locale.ROOT).contains(text)) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,39 @@
+package dev.quorumgate.gateway.query;
+
+import dev.quorumgate.cluster.model.ClusterView;
+import dev.quorumgate.gateway.jobs.FailingGroups;
+import dev.quorumgate.gateway.jobs.Job;
+import dev.quorumgate.gateway.jobs.JobList;
+import dev.quorumgate.state.select.InvalidParameterException;
+import dev.quorumgate.state.view.Groups;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * Selects a part of the list of jobs.
+ *
+ * @param job name of the only job; empty for all
+ */
+public record JobQuery(String job, Optional<Job.State> state, long offset, long limit) {
+    private static final int LIMIT_DEFAULT = 100;
+    private static final int LIMIT_MAX = 1000;
+
+    public static String[] parameters() {
+        return new String[] {"job", "state", "offset", "limit"};
+    }
+
+    public static JobQuery of(Parameters parameters) throws InvalidParameterException {
+        return new JobQuery(
+                parameters.one("job").orElse(""),
+                parameters.word("state", Job.State.class),
+                parameters.number("offset", 0, Integer.MAX_VALUE).orElse(0),
+                parameters.number("limit", 1, LIMIT_MAX).orElse(LIMIT_DEFAULT));
+    }
+
+    /** Returns the selected jobs of all pages. */
+    public JobList jobs(Groups view, ClusterView members, Instant now) {
+        FailingGroups failing = new FailingGroups(view, members.refusedPushes(), now);
+        return JobList.of(view, failing, name -> job.isEmpty() || job.equals(name), now)
+                .in(state);
+    }
+}

@@ -1,0 +1,96 @@
+package dev.quorumgate.gateway.query;
+
+import dev.quorumgate.state.select.InvalidParameterException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** The parameters of a query. Unknown ones are refused, because a misspelled condition must not select all groups. */
+public final class Parameters {
+    private final Map<String, List<String>> values;
+
+    private Parameters(Map<String, List<String>> values) {
+        this.values = values;
+    }
+
+    /**
+     * Checks the names of parameters.
+     *
+     * @param known the valid names
+     * @throws InvalidParameterException if there is an unknown parameter
+     */
+    public static Parameters of(Map<String, List<String>> values, String... known) throws InvalidParameterException {
+        for (String name : values.keySet()) {
+            if (!Arrays.asList(known).contains(name)) {
+                throw new InvalidParameterException(
+                        name,
+                        "unknown parameter \"" + name + "\"; "
+                                + (known.length == 0
+                                        ? "this path has none"
+                                        : "known parameters are " + String.join(", ", known)));
+            }
+        }
+        return new Parameters(values);
+    }
+
+    public List<String> all(String name) {
+        return values.getOrDefault(name, List.of());
+    }
+
+    /** Returns the value of a parameter that may occur once. */
+    public Optional<String> one(String name) throws InvalidParameterException {
+        List<String> given = all(name);
+        if (given.size() > 1) {
+            throw new InvalidParameterException(name, name + " occurs " + given.size() + " times; use it once");
+        }
+        return given.stream().findFirst();
+    }
+
+    /** Returns the value of a switch, which is off by default. */
+    public boolean isOn(String name) throws InvalidParameterException {
+        String value = one(name).orElse("false");
+        if (!value.equals("true") && !value.equals("false")) {
+            throw new InvalidParameterException(name, name + ": expected true or false, got \"" + value + "\"");
+        }
+        return value.equals("true");
+    }
+
+    /** Returns a whole number in the given range. */
+    public OptionalLong number(String name, long min, long max) throws InvalidParameterException {
+        Optional<String> value = one(name);
+        if (value.isEmpty()) {
+            return OptionalLong.empty();
+        }
+        try {
+            long number = Long.parseLong(value.get());
+            if (number >= min && number <= max) {
+                return OptionalLong.of(number);
+            }
+        } catch (NumberFormatException e) {
+            // reported below
+        }
+        throw new InvalidParameterException(
+                name, name + ": expected a whole number from " + min + " to " + max + ", got \"" + value.get() + "\"");
+    }
+
+    /** Returns one of the constants of an enum, which are written in lower case. */
+    <E extends Enum<E>> Optional<E> word(String name, Class<E> type) throws InvalidParameterException {
+        Optional<String> value = one(name);
+        if (value.isEmpty()) {
+            return Optional.empty();
+        }
+        for (E each : type.getEnumConstants()) {
+            if (each.name().toLowerCase(Locale.ROOT).equals(value.get())) {
+                return Optional.of(each);
+            }
+        }
+        throw new InvalidParameterException(
+                name,
+                name + ": expected one of "
+                        + Arrays.toString(type.getEnumConstants()).toLowerCase(Locale.ROOT) + ", got \"" + value.get()
+                        + "\"");
+    }
+}

@@ -1,0 +1,113 @@
+package dev.quorumgate.gateway.query;
+
+import dev.quorumgate.cluster.model.RefusedPush;
+import dev.quorumgate.metrics.format.NameRules;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Label;
+import dev.quorumgate.state.select.GroupSelector;
+import dev.quorumgate.state.select.InvalidParameterException;
+import dev.quorumgate.state.select.Selection;
+import dev.quorumgate.state.select.SelectorParser;
+import dev.quorumgate.state.select.TooMuchToMatchException;
+import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.Groups;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * What a person searches for: {@code backup instance=web-17}. A group is found if all parts apply to it.
+ *
+ * @param selector matchers on grouping labels
+ * @param words in lower case; each must occur in a metric name or a label value of the group
+ */
+public record Search(GroupSelector selector, List<String> words) {
+    public static final String PARAMETER = "search";
+    public static final Search ALL = new Search(GroupSelector.ALL, List.of());
+
+    private static final int WORDS_MAX = 10;
+    private static final int WORD_LENGTH_MAX = 200;
+    private static final Pattern BARE = Pattern.compile("[\\w.:/-]+");
+
+    public static Search of(Parameters parameters) throws InvalidParameterException {
+        return of(parameters.one(PARAMETER).orElse(""));
+    }
+
+    /** Parses a search. Quotes are needed only around values and words with blanks, commas or braces. */
+    public static Search of(String text) throws InvalidParameterException {
+        Search search;
+        try {
+            search = SelectorParser.search(text);
+        } catch (InvalidParameterException e) {
+            throw new InvalidParameterException(PARAMETER, String.valueOf(e.getMessage()));
+        }
+        if (search.words.size() > WORDS_MAX
+                || search.words.stream().anyMatch(word -> word.length() > WORD_LENGTH_MAX)) {
+            throw new InvalidParameterException(
+                    PARAMETER, "a search may have " + WORDS_MAX + " words of " + WORD_LENGTH_MAX + " characters each");
+        }
+        return search;
+    }
+
+    /** Returns the text that searches for a label. */
+    public static String term(Label label) {
+        return labelName(label.name()) + "="
+                + (BARE.matcher(label.value()).matches() ? label.value() : quoted(label.value()));
+    }
+
+    /** Returns a label name as PromQL and searches need it. */
+    public static String labelName(String name) {
+        return NameRules.LEGACY.allowsLabel(name) ? name : quoted(name);
+    }
+
+    /** Returns a string in the syntax of PromQL. */
+    public static String quoted(String text) {
+        return '"'
+                + text.replace("\\", "\\\\")
+                        .replace("\"", "\\\"")
+                        .replace("\n", "\\n")
+                        .replace("\r", "\\r")
+                        .replace("\0", "\\x00")
+                + '"';
+    }
+
+    public boolean isEmpty() {
+        return equals(ALL);
+    }
+
+    /** Returns the groups that are found, in the order of their keys. The caller may change the list. */
+    public List<Group> groups(Groups view) throws TooMuchToMatchException {
+        List<Group> found = new ArrayList<>(view.byKey().size());
+        view.byKey().forEachEntry((key, group) -> found.add(group));
+        Selections.retain(found, selector);
+        WordMatcher matcher = new WordMatcher(words);
+        found.removeIf(group -> !matcher.matches(group));
+        return found;
+    }
+
+    /** Returns whether deleting the result of {@link #groups} needs the permission to delete everything. */
+    public boolean amountsToWipe(List<Group> found, Groups view) {
+        return selector.choosesAnyJob()
+                && (words.isEmpty()
+                        || (found.size() == view.byKey().size()
+                                && found.stream()
+                                                .map(group -> group.key().job())
+                                                .distinct()
+                                                .count()
+                                        > 1));
+    }
+
+    /** Returns the refused pushes whose grouping keys are found. */
+    public List<RefusedPush> refusedPushes(List<RefusedPush> pushes) throws TooMuchToMatchException {
+        Selection selection = new Selection(selector, Selection.STEPS_MAX);
+        WordMatcher matcher = new WordMatcher(words);
+        List<RefusedPush> found = new ArrayList<>();
+        for (RefusedPush push : pushes) {
+            GroupingKey key = push.key().orElse(null);
+            if (key == null ? isEmpty() : selection.chooses(key) && matcher.matches(key)) {
+                found.add(push);
+            }
+        }
+        return found;
+    }
+}

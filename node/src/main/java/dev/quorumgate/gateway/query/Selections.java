@@ -1,0 +1,29 @@
+package dev.quorumgate.gateway.query;
+
+import dev.quorumgate.state.select.GroupSelector;
+import dev.quorumgate.state.select.Selection;
+import dev.quorumgate.state.select.TooMuchToMatchException;
+import dev.quorumgate.state.view.Group;
+import java.util.List;
+
+/** Selects groups for a read. A selection by patterns remembers megabytes of results, so only one selection runs at a time. */
+final class Selections {
+    private Selections() {}
+
+    /** Removes the groups that a selector does not match. */
+    static void retain(List<Group> groups, GroupSelector selector) throws TooMuchToMatchException {
+        if (!selector.matchers().isEmpty()) {
+            retain(groups, new Selection(selector, Selection.STEPS_MAX));
+        }
+    }
+
+    private static synchronized void retain(List<Group> groups, Selection selection) throws TooMuchToMatchException {
+        int kept = 0;
+        for (int i = 0; i < groups.size(); i++) {
+            if (selection.chooses(groups.get(i).key())) {
+                groups.set(kept++, groups.get(i));
+            }
+        }
+        groups.subList(kept, groups.size()).clear();
+    }
+}

@@ -1,0 +1,92 @@
+package dev.quorumgate.gateway.query;
+
+import dev.quorumgate.common.tree.Leaf;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.select.InvalidParameterException;
+import dev.quorumgate.state.select.Selection;
+import dev.quorumgate.state.select.TooMuchToMatchException;
+import dev.quorumgate.state.view.DeletedGroup;
+import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.Trash;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Selects deleted groups that can be restored.
+ *
+ * @param deletion id of one deletion
+ * @param maxAgeSeconds only deletions that are at most this old
+ */
+public record TrashQuery(Search search, OptionalLong deletion, OptionalLong maxAgeSeconds) {
+    public static final String DELETION = "deletion";
+    public static final String MAX_AGE = "max_age_seconds";
+
+    /** The number of deletions in an answer to a program. */
+    public static final int LISTED_MAX = 100;
+
+    /** The selected groups that one request has deleted, in the order of their keys. */
+    public record Deletion(long id, long timeNanos, List<GroupingKey> groups) {}
+
+    public static TrashQuery of(Parameters parameters) throws InvalidParameterException {
+        return new TrashQuery(
+                Search.of(parameters),
+                parameters.number(DELETION, 1, Long.MAX_VALUE),
+                parameters.number(MAX_AGE, 1, Trash.RETENTION.toSeconds()));
+    }
+
+    public boolean selectsAll() {
+        return search.isEmpty() && deletion.isEmpty() && maxAgeSeconds.isEmpty();
+    }
+
+    /**
+     * The result of a query.
+     *
+     * @param deletions the latest first
+     * @param pushedAgain number of selected groups that are left out, because they have a newer push
+     */
+    public record Found(List<Deletion> deletions, int pushedAgain) {
+        public List<GroupingKey> groups() {
+            return deletions.stream().flatMap(each -> each.groups.stream()).toList();
+        }
+    }
+
+    public Found find(Groups view, Instant now) throws TooMuchToMatchException {
+        Selection selection = new Selection(search.selector(), Selection.STEPS_MAX);
+        WordMatcher words = new WordMatcher(search.words());
+        long nowNanos = ChronoUnit.NANOS.between(Instant.EPOCH, now);
+        SortedMap<Long, Deletion> byId = new TreeMap<>(Comparator.reverseOrder());
+        int pushedAgain = 0;
+        for (Leaf<GroupingKey, DeletedGroup> leaf : view.history().trash().byKey()) {
+            for (int i = 0; i < leaf.size(); i++) {
+                DeletedGroup group = leaf.value(i);
+                if (!(isCandidate(group, nowNanos) && selection.chooses(group.key()) && words.matches(group.group()))) {
+                    continue;
+                }
+                Group present = view.byKey().get(group.key());
+                if (present != null && present.wasPushed()) {
+                    pushedAgain++;
+                } else {
+                    byId.computeIfAbsent(
+                                    group.deletion(), id -> new Deletion(id, group.deletedAtNanos(), new ArrayList<>()))
+                            .groups
+                            .add(group.key());
+                }
+            }
+        }
+        return new Found(List.copyOf(byId.values()), pushedAgain);
+    }
+
+    private boolean isCandidate(DeletedGroup group, long nowNanos) {
+        return !group.isExpired(nowNanos)
+                && deletion.orElse(group.deletion()) == group.deletion()
+                && nowNanos - group.deletedAtNanos() <= TimeUnit.SECONDS.toNanos(maxAgeSeconds.orElse(Long.MAX_VALUE));
+    }
+}

@@ -1,0 +1,87 @@
+package dev.quorumgate.gateway.query;
+
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Label;
+import dev.quorumgate.metrics.model.MetricCursor;
+import dev.quorumgate.state.view.Group;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Locale;
+
+/** Finds words in metric names and label values, in any case. It keeps nothing: an index of the values could be as large as the groups. */
+final class WordMatcher {
+    private final List<String> words;
+
+    /** @param words in lower case */
+    WordMatcher(List<String> words) {
+        this.words = words;
+    }
+
+    /** Returns whether the group has all words. */
+    boolean matches(Group group) {
+        for (String word : words) {
+            if (!isIn(word, group.key()) && !isInFamilies(word, group)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    boolean matches(GroupingKey key) {
+        return words.stream().allMatch(word -> isIn(word, key));
+    }
+
+    private static boolean isIn(String word, GroupingKey key) {
+        for (Label label : key.labels()) {
+            if (isIn(word, label.value())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isInFamilies(String word, Group group) {
+        List<String> names = group.familyNames();
+        for (String name : names) {
+            if (isIn(word, name)) {
+                return true;
+            }
+        }
+        MetricCursor metric = new MetricCursor();
+        for (String name : names) {
+            for (metric.restart(group.metrics(name)); metric.nextMetric(); ) {
+                while (metric.nextLabel()) {
+                    if (isIn(word, metric.bytes(), metric.labelValueStart(), metric.labelValueEnd())) {
+                        return true;
+                    }
+                }
+            }
+        }
+        return false;
+    }
+
+    /** Decodes only values that are not ASCII. */
+    private static boolean isIn(String word, byte[] bytes, int from, int to) {
+        for (int start = from; start < to; start++) {
+            if (bytes[start] < 0) {
+                return isIn(word, new String(bytes, from, to - from, StandardCharsets.UTF_8));
+            }
+            int same = 0;
+            while (same < word.length() && start + same < to && lower(bytes[start + same]) == word.charAt(same)) {
+                same++;
+            }
+            if (same == word.length()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static int lower(byte ascii) {
+        return ascii >= 'A' && ascii <= 'Z' ? ascii + ('a' - 'A') : ascii;
+    }
+
+    private static boolean isIn(String word, String text) {
+        return text.toLowerCase(Locale.ROOT).contains(word);
+    }
+}

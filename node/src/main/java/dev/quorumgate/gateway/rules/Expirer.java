@@ -1,0 +1,82 @@
+package dev.quorumgate.gateway.rules;
+
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.view.ActiveRules;
+import dev.quorumgate.state.view.ExpiryClock;
+import dev.quorumgate.state.view.Groups;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** On the leader: advances the {@link ExpiryClock}, and proposes the groups that are due. Without an expiry rule it writes nothing. For one thread. */
+public final class Expirer {
+    public static final long PAUSE_MILLIS = 500;
+
+    private static final Logger logger = LoggerFactory.getLogger(Expirer.class);
+
+    private final Supplier<Groups> latest;
+    private final Function<Command, CompletableFuture<Outcome>> append;
+    private final BooleanSupplier leads;
+    private final LongSupplier nanoTime;
+
+    /** The moment up to which time was counted; empty after an interruption. */
+    private OptionalLong counted = OptionalLong.empty();
+
+    /**
+     * @param append carries out a command with all its steps
+     * @param nanoTime a monotonic clock
+     */
+    public Expirer(
+            Supplier<Groups> latest,
+            Function<Command, CompletableFuture<Outcome>> append,
+            BooleanSupplier leads,
+            LongSupplier nanoTime) {
+        this.latest = latest;
+        this.append = append;
+        this.leads = leads;
+        this.nanoTime = nanoTime;
+    }
+
+    /** Is to be called after each pause. It waits for its commands. */
+    public void run() {
+        Groups view = latest.get();
+        Rules rules = view.rules().document();
+        long now = nanoTime.getAsLong();
+        if (rules.shortestExpiry().isEmpty() || !leads.getAsBoolean()) {
+            counted = OptionalLong.empty();
+        } else if (counted.isEmpty()) {
+            counted = OptionalLong.of(now);
+        } else if (now - counted.getAsLong() >= ExpiryClock.stepNanos(rules) / 2) {
+            try {
+                expire(view, now - counted.getAsLong());
+                counted = OptionalLong.of(now);
+            } catch (CompletionException e) {
+                logger.debug("expiry pauses while the cluster stores no pushes", e);
+                counted = OptionalLong.empty();
+            }
+        }
+    }
+
+    private void expire(Groups view, long elapsedNanos) {
+        ActiveRules later = view.rules().later(elapsedNanos);
+        List<GroupingKey> due = new ArrayList<>();
+        view.byKey().forEachEntry((key, group) -> {
+            if (later.isDue(group)) {
+                due.add(key);
+            }
+        });
+        append.apply(new Command.Expire(view.rules().clock().nowNanos(), elapsedNanos, due))
+                .join();
+    }
+}

@@ -1,0 +1,88 @@
+package dev.quorumgate.gateway.rules;
+
+import dev.quorumgate.common.text.Quantities;
+import dev.quorumgate.common.yaml.Section;
+import dev.quorumgate.state.select.GroupSelector;
+import dev.quorumgate.state.select.InvalidParameterException;
+import dev.quorumgate.state.select.SelectorParser;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Reads single values of the rules. An invalid value is reported at its place, and gives an empty result. */
+final class RuleValues {
+    private static final Pattern DURATION = Pattern.compile("(?:(\\d{1,4})w)?(?:(\\d{1,4})d)?(.{0,30})");
+    private static final Duration DURATION_MAX = Duration.ofDays(3650);
+    private static final String DURATIONS = "a duration from 1s to 3650d, such as 90s, 15m, 1h30m or 7d";
+
+    private RuleValues() {}
+
+    static Optional<GroupSelector> selector(Section.Text text) {
+        try {
+            return Optional.of(SelectorParser.selector(List.of(text.value())));
+        } catch (InvalidParameterException e) {
+            text.refuse(String.valueOf(e.getMessage()));
+            return Optional.empty();
+        }
+    }
+
+    /** Returns zero for {@code never}. A written zero is refused, because it could also mean "at once". */
+    static Optional<Duration> durationOrNever(Section.Text text) {
+        return text.parsed(
+                value -> value.equals("never")
+                        ? Optional.of(Duration.ZERO)
+                        : duration(value).filter(time -> !time.isZero()),
+                DURATIONS + ", or never");
+    }
+
+    static Optional<Duration> interval(Section.Text text) {
+        return text.parsed(value -> duration(value).filter(time -> !time.isZero()), DURATIONS);
+    }
+
+    static Optional<Duration> durationOrZero(Section.Text text) {
+        return text.parsed(RuleValues::duration, DURATIONS + ", or 0s");
+    }
+
+    /** Adds the weeks and days of Prometheus to the durations of flags. */
+    private static Optional<Duration> duration(String text) {
+        Matcher parts = DURATION.matcher(text);
+        if (!parts.matches()) {
+            return Optional.empty();
+        }
+        long days = 7 * number(parts.group(1)) + number(parts.group(2));
+        return Quantities.duration(parts.group(3).isEmpty() ? "0" : parts.group(3))
+                .map(rest -> rest.plusDays(days))
+                .filter(time -> (time.isZero() || time.toSeconds() >= 1) && time.compareTo(DURATION_MAX) <= 0);
+    }
+
+    private static long number(@Nullable String digits) {
+        return digits == null ? 0 : Long.parseLong(digits);
+    }
+
+    static Optional<Long> count(Section.Text text) {
+        return text.parsed(
+                value -> Optional.of(value.replace("_", ""))
+                        .filter(digits -> digits.matches("\\d{1,15}"))
+                        .map(Long::valueOf),
+                "a whole number such as 500");
+    }
+
+    static <E extends Enum<E>> Optional<E> choice(Section.Text text, Class<E> type) {
+        return text.parsed(
+                value -> Optional.of(value)
+                        .filter(words(type)::contains)
+                        .map(word -> Enum.valueOf(type, word.toUpperCase(Locale.ROOT))),
+                "one of " + words(type));
+    }
+
+    static List<String> words(Class<? extends Enum<?>> type) {
+        return Stream.of(type.getEnumConstants())
+                .map(each -> each.name().toLowerCase(Locale.ROOT))
+                .toList();
+    }
+}

@@ -1,0 +1,71 @@
+package dev.quorumgate.gateway.rules;
+
+import dev.quorumgate.state.rules.Grant;
+import dev.quorumgate.state.rules.Right;
+import dev.quorumgate.state.rules.Rule;
+import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.select.LabelMatcher;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/** Finds parts of a valid document that are probably mistakes. */
+public final class RuleWarnings {
+    private static final Pattern WILDCARD = Pattern.compile("(^|[-_])\\*");
+
+    private RuleWarnings() {}
+
+    /** Returns a sentence for each. {@code canLogIn} knows the users of this node. */
+    public static List<String> of(Rules before, Rules next, Predicate<String> canLogIn) {
+        List<String> warnings = new ArrayList<>();
+        if (next.access().isEmpty() && !before.access().isEmpty()) {
+            warnings.add("the file has no access section any more, so every client may do everything");
+        }
+        if (!next.access().isEmpty() && next.access().stream().noneMatch(grant -> grant.gives(Right.SCRAPE))) {
+            warnings.add("no user may scrape, so Prometheus gets 403");
+        }
+        next.access().stream()
+                .map(Grant::user)
+                .distinct()
+                .filter(user -> !user.equals(Grant.EVERYONE) && !canLogIn.test(user))
+                .forEach(user -> warnings.add("user \"" + user
+                        + "\" cannot log in; start the nodes with a --web.config.file that has this user"));
+        next.selectors()
+                .flatMap(selector -> selector.matchers().stream())
+                .distinct()
+                .forEach(matcher -> checkMatcher(matcher, warnings));
+        for (int i = 0; i < next.list().size(); i++) {
+            checkOrder(next.list(), i, "expire_after", Rule::expiry, warnings);
+            checkOrder(next.list(), i, "expected_every", Rule::expectedEvery, warnings);
+            checkOrder(next.list(), i, "aggregate", Rule::aggregation, warnings);
+        }
+        return warnings;
+    }
+
+    private static void checkMatcher(LabelMatcher matcher, List<String> warnings) {
+        if (matcher.name().startsWith("__")) {
+            warnings.add(matcher + " is not about a grouping label; rules select groups, not metrics");
+        } else if (WILDCARD.matcher(matcher.value()).find()) {
+            warnings.add(matcher
+                    + " has a * that is not a wildcard; write =~\"etl-.*\" for all values that begin with etl-");
+        }
+    }
+
+    /** An earlier rule with only some of the same matchers selects at least the same groups. */
+    private static void checkOrder(
+            List<Rule> rules, int position, String key, Function<Rule, Optional<?>> setting, List<String> warnings) {
+        Rule rule = rules.get(position);
+        IntStream.range(0, setting.apply(rule).isPresent() ? position : 0)
+                .filter(i -> setting.apply(rules.get(i)).isPresent()
+                        && rule.selector()
+                                .matchers()
+                                .containsAll(rules.get(i).selector().matchers()))
+                .findFirst()
+                .ifPresent(i -> warnings.add(key + " of rule " + (position + 1) + " never applies, because rule "
+                        + (i + 1) + " matches first; put exceptions first"));
+    }
+}

@@ -1,0 +1,167 @@
+package dev.quorumgate.gateway.rules;
+
+import dev.quorumgate.common.text.Utf8Length;
+import dev.quorumgate.common.yaml.Findings;
+import dev.quorumgate.common.yaml.Place;
+import dev.quorumgate.common.yaml.Section;
+import dev.quorumgate.common.yaml.YamlFile;
+import dev.quorumgate.metrics.sum.Aggregation;
+import dev.quorumgate.metrics.sum.GaugeMode;
+import dev.quorumgate.state.rules.Grant;
+import dev.quorumgate.state.rules.Right;
+import dev.quorumgate.state.rules.Rule;
+import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.rules.StoreLimits;
+import dev.quorumgate.state.select.GroupSelector;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** Reads the YAML form of the rules, which {@code docs/rules.md} describes. */
+public final class RulesParser {
+    private static final int BYTES_MAX = 64 << 10;
+    private static final int ENTRIES_MAX = 200;
+    private static final int PROGRAM_SIZE_MAX = 5000;
+    private static final int MISTAKES_MAX = 50;
+
+    private static final String RULES = "rules";
+    private static final String ACCESS = "access";
+    private static final String MATCH = "match";
+    private static final String EXPIRE_AFTER = "expire_after";
+    private static final String KEEP_PUSH_TIME = "keep_push_time";
+    private static final String EXPECTED_EVERY = "expected_every";
+    private static final String MAX_GROUPS = "max_groups";
+    private static final String MAX_SERIES = "max_series";
+    private static final String AGGREGATE = "aggregate";
+    private static final String GAUGES = "gauges";
+    private static final String USER = "user";
+    private static final String MAY = "may";
+
+    private static final List<String> RULE_KEYS =
+            List.of(MATCH, EXPIRE_AFTER, KEEP_PUSH_TIME, EXPECTED_EVERY, MAX_GROUPS, MAX_SERIES, AGGREGATE, GAUGES);
+
+    /** Alerts on old pushes need time to fire and to be seen. */
+    private static final Duration KEEP_PUSH_TIME_DEFAULT_MIN = Duration.ofDays(1);
+
+    private RulesParser() {}
+
+    public static Rules parse(String text) throws InvalidRulesException {
+        if (Utf8Length.of(text) > BYTES_MAX) {
+            throw new InvalidRulesException("1:1: the rules have more than " + BYTES_MAX + " bytes");
+        }
+        Findings findings = new Findings();
+        Optional<Rules> rules =
+                YamlFile.root(text, Place.UNNAMED, RULES, findings).map(root -> document(text, root));
+        if (findings.hasProblems()) {
+            throw new InvalidRulesException(findings.problems().stream()
+                    .distinct()
+                    .limit(MISTAKES_MAX)
+                    .map(line -> line.replace("\n", "\\n"))
+                    .collect(Collectors.joining("\n")));
+        }
+        return rules.orElseThrow(
+                () -> new InvalidRulesException("1:1: the file is empty; to remove all rules, write 'rules: []'"));
+    }
+
+    private static Rules document(String text, Section root) {
+        root.allowOnly(List.of(RULES, ACCESS));
+        Rules rules =
+                new Rules(text, entries(root, RULES, RulesParser::rule), entries(root, ACCESS, RulesParser::grant));
+        if (root.hasList(ACCESS) && root.sections(ACCESS).isEmpty()) {
+            root.refuse(ACCESS, "expected at least one user; remove the section to allow everything");
+        }
+        if (rules.programSize() > PROGRAM_SIZE_MAX) {
+            root.refuse(RULES, "the regular expressions are too large together; use fewer or simpler ones");
+        }
+        return rules;
+    }
+
+    private static <T> List<T> entries(Section root, String key, Function<Section, T> reader) {
+        List<Section> entries = root.sections(key);
+        if (entries.size() > ENTRIES_MAX) {
+            root.refuse(key, "expected at most " + ENTRIES_MAX + " entries, got " + entries.size());
+            return List.of();
+        }
+        return entries.stream().map(reader).toList();
+    }
+
+    private static Rule rule(Section entry) {
+        if (entry.allowOnly(RULE_KEYS)) {
+            if (!entry.has(MATCH)) {
+                entry.refuse(MATCH, "this key is required; '{}' matches all groups");
+            } else if (RULE_KEYS.stream().filter(entry::has).count() == 1) {
+                entry.refuse(MATCH, "the rule sets nothing; add one of " + RULE_KEYS.subList(1, RULE_KEYS.size()));
+            }
+        }
+        return new Rule(
+                selector(entry),
+                expiry(entry),
+                entry.text(EXPECTED_EVERY).flatMap(RuleValues::interval),
+                new StoreLimits(limit(entry, MAX_GROUPS), limit(entry, MAX_SERIES)),
+                aggregation(entry));
+    }
+
+    private static GroupSelector selector(Section entry) {
+        if (entry.hasMapping(MATCH)) {
+            entry.refuse(MATCH, "put the matchers in single quotes: '{job=\"backup\"}'");
+            return GroupSelector.ALL;
+        }
+        return entry.text(MATCH).flatMap(RuleValues::selector).orElse(GroupSelector.ALL);
+    }
+
+    private static Optional<Rule.Expiry> expiry(Section entry) {
+        if (entry.has(KEEP_PUSH_TIME) && !entry.has(EXPIRE_AFTER)) {
+            entry.refuse(KEEP_PUSH_TIME, "this key needs expire_after in the same rule");
+        }
+        Optional<Duration> kept = entry.text(KEEP_PUSH_TIME).flatMap(RuleValues::durationOrZero);
+        return entry.text(EXPIRE_AFTER)
+                .flatMap(RuleValues::durationOrNever)
+                .map(after -> new Rule.Expiry(
+                        after, kept.orElse(Collections.max(List.of(after, KEEP_PUSH_TIME_DEFAULT_MIN)))));
+    }
+
+    private static long limit(Section entry, String key) {
+        return entry.text(key).flatMap(RuleValues::count).orElse(StoreLimits.NONE);
+    }
+
+    private static Optional<Aggregation> aggregation(Section entry) {
+        boolean isOn = entry.bool(AGGREGATE, false);
+        if (entry.has(GAUGES) && !isOn) {
+            entry.refuse(GAUGES, "this key needs 'aggregate: true' in the same rule");
+        }
+        Map<String, Section.Text> written = entry.hasMapping(GAUGES)
+                ? entry.section(GAUGES).orElseThrow().texts()
+                : entry.text(GAUGES)
+                        .map(mode -> Map.of(Aggregation.OTHER_GAUGES, mode))
+                        .orElse(Map.of());
+        Map<String, GaugeMode> gauges = new TreeMap<>();
+        written.forEach(
+                (name, text) -> RuleValues.choice(text, GaugeMode.class).ifPresent(mode -> gauges.put(name, mode)));
+        return entry.has(AGGREGATE) ? Optional.of(new Aggregation(isOn, gauges)) : Optional.empty();
+    }
+
+    private static Grant grant(Section entry) {
+        List<Section.Text> rights =
+                entry.hasList(MAY) ? entry.list(MAY) : entry.text(MAY).stream().toList();
+        if (entry.allowOnly(List.of(USER, MATCH, MAY))) {
+            if (!entry.has(USER)) {
+                entry.refuse(USER, "this key is required; '*' stands for all clients");
+            }
+            if (rights.isEmpty()) {
+                entry.refuse(MAY, "expected at least one of " + RuleValues.words(Right.class));
+            }
+        }
+        return new Grant(
+                entry.text(USER).map(Section.Text::value).orElse(""),
+                selector(entry),
+                rights.stream()
+                        .flatMap(text -> RuleValues.choice(text, Right.class).stream())
+                        .distinct()
+                        .toList());
+    }
+}

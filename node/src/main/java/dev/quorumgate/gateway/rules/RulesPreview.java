@@ -1,0 +1,127 @@
+package dev.quorumgate.gateway.rules;
+
+import dev.quorumgate.gateway.query.GroupSize;
+import dev.quorumgate.gateway.query.Search;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.rules.Grant;
+import dev.quorumgate.state.rules.Right;
+import dev.quorumgate.state.rules.Rule;
+import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.select.GroupSelector;
+import dev.quorumgate.state.select.Selection;
+import dev.quorumgate.state.select.TooMuchToMatchException;
+import dev.quorumgate.state.view.ActiveRules;
+import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.Groups;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * The effects that a rules document would have now.
+ *
+ * @param rules in their order
+ * @param affected the groups on which the document has each effect, in the order of their keys
+ */
+public record RulesPreview(List<Match> rules, Map<Effect, List<GroupingKey>> affected) {
+    /** An effect on a stored group. */
+    public enum Effect {
+        EXPIRES,
+        /** It has expired before, and now loses its push time. */
+        LOSES_PUSH_TIME,
+        /** No user may push to it. */
+        DENIED,
+        /** One of its rules has reached a limit, so new groups or series are refused. */
+        AT_LIMIT,
+        /** Its pushes replaced each other so far. */
+        STARTS_ADDING,
+        /** The next push replaces its totals. */
+        STOPS_ADDING
+    }
+
+    /** The groups that a rule matches, without expired ones. */
+    public record Match(Rule rule, long groups, long series) {
+        boolean isAtLimit() {
+            return groups >= rule.limits().groups() || series >= rule.limits().series();
+        }
+    }
+
+    /**
+     * Tries a document. The view does not change.
+     *
+     * @throws TooMuchToMatchException if its patterns take too long for the stored groups
+     */
+    public static RulesPreview of(Groups view, Rules next, Instant now) throws TooMuchToMatchException {
+        List<Match> matches = new ArrayList<>();
+        Set<GroupingKey> atLimit = new HashSet<>();
+        for (Rule rule : next.list()) {
+            List<Group> groups = matching(view, rule.selector());
+            Match match = new Match(
+                    rule,
+                    groups.size(),
+                    groups.stream()
+                            .mapToLong(group -> GroupSize.of(group).series())
+                            .sum());
+            matches.add(match);
+            if (match.isAtLimit()) {
+                groups.forEach(group -> atLimit.add(group.key()));
+            }
+        }
+        Set<GroupingKey> pushable = pushable(view, next);
+        ActiveRules after = view.rules()
+                .replacedBy(
+                        next,
+                        Math.max(
+                                ChronoUnit.NANOS.between(Instant.EPOCH, now),
+                                view.position().timeNanos()));
+        Rules before = view.rules().document();
+        List<Group> all = Search.ALL.groups(view);
+        Map<Effect, List<GroupingKey>> affected = new EnumMap<>(Effect.class);
+        for (Effect effect : Effect.values()) {
+            Predicate<Group> applies = switch (effect) {
+                case EXPIRES, LOSES_PUSH_TIME -> after::isDue;
+                case DENIED ->
+                    group -> next.tooLong(group.key()).isPresent()
+                            || !(next.access().isEmpty() || pushable.contains(group.key()));
+                case AT_LIMIT -> group -> atLimit.contains(group.key());
+                case STARTS_ADDING -> group -> addsUp(next, group) && !addsUp(before, group);
+                case STOPS_ADDING -> group -> addsUp(before, group) && !addsUp(next, group);
+            };
+            affected.put(
+                    effect,
+                    all.stream()
+                            .filter(group -> group.isExpired() == (effect == Effect.LOSES_PUSH_TIME))
+                            .filter(applies)
+                            .map(Group::key)
+                            .toList());
+        }
+        return new RulesPreview(matches, affected);
+    }
+
+    private static Set<GroupingKey> pushable(Groups view, Rules rules) throws TooMuchToMatchException {
+        Set<GroupingKey> keys = new HashSet<>();
+        for (Grant grant : rules.access()) {
+            List<Group> groups = matching(view, grant.selector()); // for each grant, to refuse slow patterns
+            if (grant.gives(Right.PUSH)) {
+                groups.forEach(group -> keys.add(group.key()));
+            }
+        }
+        return keys;
+    }
+
+    private static boolean addsUp(Rules rules, Group group) {
+        return rules.aggregationOf(group.key()).isPresent();
+    }
+
+    private static List<Group> matching(Groups view, GroupSelector selector) throws TooMuchToMatchException {
+        return Selection.forCommand(selector).from(view.byKey()).stream()
+                .filter(group -> !group.isExpired())
+                .toList();
+    }
+}

@@ -1,0 +1,9 @@
+/**
+ * Reads the rules document, previews its effects, and proposes the expiry of groups.
+ * {@link dev.quorumgate.gateway.rules.RulesParser} knows each key of the document. The room {@code state} enforces the
+ * rules.
+ */
+@NullMarked
+package dev.quorumgate.gateway.rules;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,73 @@
+package dev.quorumgate.gateway.scrape;
+
+import dev.quorumgate.metrics.format.ByteBuilder;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.zip.Deflater;
+
+/**
+ * Assembles a gzip stream from deflate blocks.
+ *
+ * <p>Source: RFC 1951 (a stream is a sequence of blocks) and RFC 1952 (header and trailer).
+ */
+final class GzipSink extends CompressingSink {
+    private static final byte[] HEADER = {0x1F, (byte) 0x8B, 8, 0, 0, 0, 0, 0, 0, (byte) 0xFF};
+    /** An empty block that is marked as the last one. */
+    private static final byte[] LAST_BLOCK = {3, 0};
+
+    private final Deflater deflater;
+    private byte[] context = DeflatePiece.NO_CONTEXT;
+    private int crc;
+    private long plainLength;
+
+    GzipSink(OutputStream out) throws IOException {
+        super(out);
+        out.write(HEADER);
+        deflater = DeflatePiece.newDeflater();
+    }
+
+    @Override
+    boolean canAppend(Piece piece) {
+        return !(piece instanceof DeflatePiece deflated)
+                || deflated.canFollow(hasCollected() ? DeflatePiece.NO_CONTEXT : context);
+    }
+
+    @Override
+    Piece compress(ByteBuilder part) {
+        return DeflatePiece.of(part.array(), part.length(), context, deflater);
+    }
+
+    @Override
+    void writeCompressed(Piece piece) {
+        DeflatePiece deflated = (DeflatePiece) piece;
+        write(deflated.compressed(), deflated.compressed().length);
+        context = deflated.ending();
+        crc = deflated.crcAfter(crc);
+        plainLength += deflated.plainLength();
+    }
+
+    @Override
+    void writeCollected(ByteBuilder part) {
+        super.writeCollected(part);
+        context = DeflatePiece.NO_CONTEXT; // it may have values of the node, which differ in each scrape
+    }
+
+    @Override
+    void finish() {
+        super.finish();
+        byte[] trailer = ByteBuffer.allocate(LAST_BLOCK.length + 2 * Integer.BYTES)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .put(LAST_BLOCK)
+                .putInt(crc)
+                .putInt((int) plainLength)
+                .array();
+        write(trailer, trailer.length);
+    }
+
+    @Override
+    public void close() {
+        deflater.end();
+    }
+}

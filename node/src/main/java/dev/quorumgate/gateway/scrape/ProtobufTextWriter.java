@@ -1,0 +1,34 @@
+package dev.quorumgate.gateway.scrape;
+
+import dev.quorumgate.metrics.format.ByteBuilder;
+import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.metrics.model.MetricType;
+import dev.quorumgate.metrics.write.ProtobufTextEncoder;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/** Writes protobuf as text for people. */
+final class ProtobufTextWriter implements FamilyWriter {
+    private final ProtobufTextEncoder encoder;
+
+    ProtobufTextWriter(ByteBuilder out, boolean isCompact) {
+        this.encoder = new ProtobufTextEncoder(out, isCompact);
+    }
+
+    @Override
+    public Consumer<MetricFamily> begin(ExposedFamily family, LongSupplier protobufLength) {
+        MetricType type = family.type();
+        encoder.appendHeader(family.name(), family.help(), family.unit(), type);
+        return metrics -> encoder.appendMetrics(metrics, type);
+    }
+
+    @Override
+    public void endFamily() {
+        encoder.appendEnd();
+    }
+
+    @Override
+    public void end() {
+        // this format has nothing there
+    }
+}

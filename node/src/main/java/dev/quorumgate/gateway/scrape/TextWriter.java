@@ -1,0 +1,27 @@
+package dev.quorumgate.gateway.scrape;
+
+import dev.quorumgate.metrics.format.ByteBuilder;
+import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.metrics.write.TextDialect;
+import dev.quorumgate.metrics.write.TextEncoder;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/** Writes one of the text formats. */
+record TextWriter(ByteBuilder out, TextDialect dialect) implements FamilyWriter {
+    @Override
+    public Consumer<MetricFamily> begin(ExposedFamily family, LongSupplier protobufLength) {
+        dialect.appendHeader(out, family.name(), family.help(), family.unit(), family.type());
+        return new TextEncoder(out, family.name(), dialect)::append;
+    }
+
+    @Override
+    public void end() {
+        dialect.appendEnd(out);
+    }
+
+    @Override
+    public void endFamily() {
+        // this format has nothing there
+    }
+}

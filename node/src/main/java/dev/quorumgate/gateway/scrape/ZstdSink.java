@@ -1,0 +1,37 @@
+package dev.quorumgate.gateway.scrape;
+
+import com.github.luben.zstd.ZstdCompressCtx;
+import dev.quorumgate.metrics.format.ByteBuilder;
+import java.io.OutputStream;
+
+/**
+ * Assembles a zstd stream from consecutive frames.
+ *
+ * <p>Source: RFC 8878, 3.1.
+ */
+final class ZstdSink extends CompressingSink {
+    /** A fast level: the text repeats itself so much that higher levels gain little. */
+    private static final int LEVEL = 1;
+
+    private final ZstdCompressCtx compressor = new ZstdCompressCtx().setLevel(LEVEL);
+
+    ZstdSink(OutputStream out) {
+        super(out);
+    }
+
+    @Override
+    Piece compress(ByteBuilder part) {
+        return new Piece.Frame(compressor.compress(part.toByteArray()));
+    }
+
+    @Override
+    void writeCompressed(Piece piece) {
+        byte[] frame = ((Piece.Frame) piece).bytes();
+        write(frame, frame.length);
+    }
+
+    @Override
+    public void close() {
+        compressor.close();
+    }
+}

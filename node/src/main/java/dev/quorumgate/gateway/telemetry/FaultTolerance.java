@@ -1,0 +1,37 @@
+package dev.quorumgate.gateway.telemetry;
+
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.QuorumSafety;
+import dev.quorumgate.cluster.model.RaftStatus;
+import dev.quorumgate.proto.admin.NodeReport.Follower;
+import dev.quorumgate.storage.folder.NodeId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The number of further failures that a cluster tolerates, from the data of its leader. {@code quorumgate status} asks the other
+ * members as well.
+ */
+final class FaultTolerance {
+    private static final Duration SILENCE_MAX = Duration.ofSeconds(10);
+
+    private FaultTolerance() {}
+
+    /**
+     * Returns how many more voters may fail. The number is negative if the majority is lost, and empty on a node that does not
+     * lead.
+     */
+    static Optional<Double> of(RaftStatus status, List<Follower> followers) {
+        if (status.role() != RaftStatus.Role.LEADER) {
+            return Optional.empty();
+        }
+        List<Member> voters = status.members().voters();
+        long lost = followers.stream()
+                .filter(follower -> follower.getSilenceMillis() > SILENCE_MAX.toMillis())
+                .filter(follower -> status.members().isVoter(NodeId.of(follower.getPeerId())))
+                .count();
+        int majority = QuorumSafety.majorityOf(voters.size());
+        return Optional.of((double) (voters.size() - lost - majority));
+    }
+}

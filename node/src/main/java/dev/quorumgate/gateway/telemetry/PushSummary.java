@@ -1,0 +1,100 @@
+package dev.quorumgate.gateway.telemetry;
+
+import io.prometheus.metrics.model.registry.Collector;
+import io.prometheus.metrics.model.snapshots.Labels;
+import io.prometheus.metrics.model.snapshots.Quantiles;
+import io.prometheus.metrics.model.snapshots.SummarySnapshot;
+import io.prometheus.metrics.model.snapshots.SummarySnapshot.SummaryDataPointSnapshot;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import org.HdrHistogram.Histogram;
+
+/**
+ * A summary by HTTP method, with the quantiles of the last ten minutes as in the Pushgateway. They are accurate to 1 % of their value. The
+ * summary of the metrics library sorts its observations, which took a twentieth of the processor time of a push. Calls may overlap.
+ */
+final class PushSummary implements Collector {
+    private static final double[] QUANTILES = {0.1, 0.5, 0.9};
+    private static final int SIGNIFICANT_DIGITS = 2;
+
+    /** A client can announce any size, and a histogram grows with its highest value. */
+    private static final long STEPS_MAX = 1L << 40;
+
+    private static final int PERIODS = 5;
+    private static final long PERIOD_NANOS = Duration.ofMinutes(10).toNanos() / PERIODS;
+
+    private final String name;
+    private final String help;
+    private final double stepsPerUnit;
+    private final LongSupplier nanoTime;
+    private final Map<String, Series> byMethod = new HashMap<>();
+
+    /** @param stepsPerUnit how many of the whole numbers that are observed make up one exposed unit */
+    PushSummary(String name, String help, double stepsPerUnit, LongSupplier nanoTime) {
+        this.name = name;
+        this.help = help;
+        this.stepsPerUnit = stepsPerUnit;
+        this.nanoTime = nanoTime;
+    }
+
+    synchronized void observe(String method, long steps) {
+        byMethod.computeIfAbsent(method, any -> new Series()).observe(steps);
+    }
+
+    @Override
+    public synchronized SummarySnapshot collect() {
+        SummarySnapshot.Builder summary = SummarySnapshot.builder().name(name).help(help);
+        byMethod.forEach((method, series) -> summary.dataPoint(series.snapshot(method)));
+        return summary.build();
+    }
+
+    private final class Series {
+        private final Histogram[] periods = new Histogram[PERIODS];
+        private long period = Math.floorDiv(nanoTime.getAsLong(), PERIOD_NANOS);
+        private long count;
+        private double sum;
+
+        Series() {
+            for (int i = 0; i < PERIODS; i++) {
+                periods[i] = new Histogram(SIGNIFICANT_DIGITS);
+            }
+        }
+
+        void observe(long steps) {
+            dropOldPeriods();
+            periods[Math.floorMod(period, PERIODS)].recordValue(Math.min(Math.max(0, steps), STEPS_MAX));
+            count++;
+            sum += (double) steps;
+        }
+
+        SummaryDataPointSnapshot snapshot(String method) {
+            dropOldPeriods();
+            Histogram recent = new Histogram(SIGNIFICANT_DIGITS);
+            for (Histogram each : periods) {
+                recent.add(each);
+            }
+            Quantiles.Builder quantiles = Quantiles.builder();
+            for (double quantile : QUANTILES) {
+                double steps =
+                        recent.getTotalCount() == 0 ? Double.NaN : (double) recent.getValueAtPercentile(100 * quantile);
+                quantiles.quantile(quantile, steps / stepsPerUnit);
+            }
+            return SummaryDataPointSnapshot.builder()
+                    .labels(Labels.of("method", method))
+                    .count(count)
+                    .sum(sum / stepsPerUnit)
+                    .quantiles(quantiles.build())
+                    .build();
+        }
+
+        private void dropOldPeriods() {
+            long now = Math.floorDiv(nanoTime.getAsLong(), PERIOD_NANOS);
+            for (long next = period + 1; next <= Math.min(now, period + PERIODS); next++) {
+                periods[Math.floorMod(next, PERIODS)].reset();
+            }
+            period = now;
+        }
+    }
+}

@@ -1,0 +1,168 @@
+package dev.quorumgate.http.json;
+
+import dev.quorumgate.gateway.query.GroupPage;
+import dev.quorumgate.gateway.query.GroupPath;
+import dev.quorumgate.gateway.query.GroupQuery;
+import dev.quorumgate.gateway.query.GroupSize;
+import dev.quorumgate.metrics.format.NameRules;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.state.select.TooMuchToMatchException;
+import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.GroupFamily;
+import dev.quorumgate.state.view.Groups;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Optional;
+import tools.jackson.core.JsonGenerator;
+
+/** Writes groups for {@code /api/v2}. Times are in UTC. */
+public final class GroupsV2 {
+    /** Maximum number of groups that a dry run names. */
+    private static final int NAMED_MAX = 100;
+
+    private static final String APPLIED_INDEX = "applied_index";
+
+    private final JsonGenerator json;
+    private final NameRules names;
+    private final Timestamps timestamps = new Timestamps(ZoneOffset.UTC);
+
+    private GroupsV2(JsonGenerator json, NameRules names) {
+        this.json = json;
+        this.names = names;
+    }
+
+    /**
+     * Returns one page of a list.
+     *
+     * @param names rules by which paths are read, also in the other methods
+     * @throws TooMuchToMatchException if the patterns of the query take too long
+     */
+    public static JsonDocument list(Groups view, GroupQuery query, NameRules names) throws TooMuchToMatchException {
+        GroupPage page = GroupPage.of(view, query);
+        return JsonDocument.of(json -> {
+            GroupsV2 groups = new GroupsV2(json, names);
+            json.writeStartObject();
+            json.writeName("groups").writeStartArray();
+            for (Group group : page.groups()) {
+                json.writeStartObject();
+                groups.writeSummary(group);
+                json.writeEndObject();
+            }
+            json.writeEndArray();
+            json.writeNumberProperty("total", page.total());
+            page.nextCursor().ifPresent(cursor -> json.writeStringProperty("next_cursor", cursor));
+            json.writeNumberProperty(APPLIED_INDEX, view.position().appliedIndex());
+            json.writeEndObject();
+        });
+    }
+
+    /**
+     * Returns one group with its families.
+     *
+     * @param values whether to include the metrics
+     */
+    public static JsonDocument one(Groups view, Group group, boolean values, NameRules names) {
+        return JsonDocument.of(json -> {
+            GroupsV2 groups = new GroupsV2(json, names);
+            json.writeStartObject();
+            groups.writeSummary(group);
+            json.writeName("families").writeStartArray();
+            group.families().all().forEach(held -> groups.write(held, values));
+            json.writeEndArray();
+            json.writeNumberProperty(APPLIED_INDEX, view.position().appliedIndex());
+            json.writeEndObject();
+        });
+    }
+
+    /** Returns the group with exactly this key. */
+    public static Optional<Group> find(Groups view, GroupingKey key) {
+        return Optional.ofNullable(view.byKey().get(key));
+    }
+
+    /** Returns the groups that a deletion would remove. */
+    public static JsonDocument wouldDelete(Groups view, List<Group> matching, NameRules names) {
+        return JsonDocument.of(json -> {
+            json.writeStartObject();
+            json.writeBooleanProperty("dry_run", true);
+            json.writeNumberProperty("matching", matching.size());
+            json.writeName("groups").writeStartArray();
+            for (Group group : matching.subList(0, Math.min(NAMED_MAX, matching.size()))) {
+                json.writeStartObject();
+                writeName(json, group.key(), names);
+                json.writeEndObject();
+            }
+            json.writeEndArray();
+            json.writeNumberProperty(APPLIED_INDEX, view.position().appliedIndex());
+            json.writeEndObject();
+        });
+    }
+
+    /** Returns the result of a deletion. */
+    public static JsonDocument deleted(long groups, int notRestorable) {
+        return JsonDocument.of(json -> {
+            json.writeStartObject();
+            json.writeNumberProperty("deleted", groups);
+            if (notRestorable > 0) {
+                json.writeNumberProperty("not_restorable", notRestorable);
+            }
+            json.writeEndObject();
+        });
+    }
+
+    /** Writes the labels of a group and its path. */
+    static void writeName(JsonGenerator json, GroupingKey key, NameRules names) {
+        MetricJson.writeLabels(json, key.labels());
+        json.writeName("path");
+        GroupPath.of(key, names).ifPresentOrElse(json::writeString, json::writeNull);
+    }
+
+    static void writeFailure(JsonGenerator json, Group.Failure failure, Timestamps timestamps) {
+        if (failure.timeNanos() == 0) {
+            json.writeNull();
+            return;
+        }
+        json.writeStartObject();
+        json.writeStringProperty("time", timestamps.format(failure.timeNanos()));
+        json.writeStringProperty("reason", failure.reason());
+        json.writeStringProperty("source", failure.source());
+        json.writeEndObject();
+    }
+
+    private void writeSummary(Group group) {
+        writeName(json, group.key(), names);
+        json.writeName("push_time");
+        if (group.pushTimeNanos() == 0) {
+            json.writeNull();
+        } else {
+            json.writeString(timestamps.format(group.pushTimeNanos()));
+        }
+        json.writeBooleanProperty("last_push_successful", group.isLastPushSuccessful());
+        json.writeName("last_failure");
+        writeFailure(json, group.failure(), timestamps);
+        GroupSize size = GroupSize.of(group);
+        json.writeNumberProperty("family_count", group.families().size());
+        json.writeNumberProperty("series_count", size.series());
+        json.writeNumberProperty("bytes", size.bytes());
+        if (group.isExpired()) {
+            json.writeBooleanProperty("expired", true);
+        }
+    }
+
+    private void write(GroupFamily held, boolean values) {
+        MetricFamily family = held.family();
+        json.writeStartObject();
+        json.writeStringProperty("name", family.name());
+        json.writeStringProperty("type", family.type().word());
+        json.writeStringProperty("help", family.metadata().help().orElse(""));
+        json.writeStringProperty("unit", family.metadata().unit().orElse(""));
+        json.writeNumberProperty("series_count", family.metricCount());
+        json.writeNumberProperty("bytes", family.metrics().length);
+        json.writeStringProperty("push_time", timestamps.format(held.pushedAtNanos()));
+        if (values) {
+            json.writeName("metrics");
+            MetricJson.writeAll(json, family);
+        }
+        json.writeEndObject();
+    }
+}

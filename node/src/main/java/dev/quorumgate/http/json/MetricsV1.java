@@ -1,0 +1,86 @@
+package dev.quorumgate.http.json;
+
+import dev.quorumgate.common.text.CodePointOrder;
+import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.state.command.TimeFamilies;
+import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.GroupFamily;
+import dev.quorumgate.state.view.Groups;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import tools.jackson.core.JsonGenerator;
+
+/**
+ * The answer to {@code GET /api/v1/metrics}: all groups in the order of their keys, with all metrics. As in the Pushgateway,
+ * fixed keys and names of families share an object. The fixed keys take precedence.
+ */
+public final class MetricsV1 {
+    private static final String LABELS = "labels";
+    private static final String LAST_PUSH_SUCCESSFUL = "last_push_successful";
+    private static final List<String> FIXED =
+            List.of(LABELS, LAST_PUSH_SUCCESSFUL, TimeFamilies.PUSH_TIME.name(), TimeFamilies.FAILURE_TIME.name());
+
+    private final JsonGenerator json;
+    private final Timestamps timestamps;
+
+    private MetricsV1(JsonGenerator json, ZoneId zone) {
+        this.json = json;
+        this.timestamps = new Timestamps(zone);
+    }
+
+    /** Returns all groups of a view, with times in {@code zone}. */
+    public static JsonDocument of(Groups groups, ZoneId zone) {
+        return EnvelopeV1.of(json -> new MetricsV1(json, zone).writeGroups(groups));
+    }
+
+    private void writeGroups(Groups groups) {
+        json.writeStartArray();
+        groups.byKey().forEachEntry((key, group) -> write(group));
+        json.writeEndArray();
+    }
+
+    private void write(Group group) {
+        List<String> keys = Stream.concat(
+                        group.familyNames().stream().filter(name -> !FIXED.contains(name)), FIXED.stream())
+                .sorted(CodePointOrder.INSTANCE)
+                .toList();
+        json.writeStartObject();
+        for (String key : keys) {
+            switch (key) {
+                case LABELS -> MetricJson.writeLabels(json, group.key().labels());
+                case LAST_PUSH_SUCCESSFUL -> json.writeBooleanProperty(key, group.isLastPushSuccessful());
+                default ->
+                    Optional.ofNullable(group.family(key))
+                            .ifPresent(held -> write(held.family(), writtenAt(group, held)));
+            }
+        }
+        json.writeEndObject();
+    }
+
+    /** Returns when a family was written. The two families of the gateway are derived data, and have no time of their own. */
+    private static long writtenAt(Group group, GroupFamily held) {
+        if (!TimeFamilies.reserves(held.family().name())) {
+            return held.pushedAtNanos();
+        }
+        long pushed = group.pushTimeNanos();
+        long failed = group.failure().timeNanos();
+        boolean isPushTime = held.family().name().equals(TimeFamilies.PUSH_TIME.name());
+        // Both have existed since the first push, whether it succeeded or not.
+        return isPushTime ? (pushed == 0 ? failed : pushed) : (failed == 0 ? pushed : failed);
+    }
+
+    private void write(MetricFamily family, long writtenAtNanos) {
+        json.writeName(family.name()).writeStartObject();
+        json.writeStringProperty("time_stamp", timestamps.format(writtenAtNanos));
+        json.writeStringProperty("type", family.type().name());
+        family.metadata()
+                .help()
+                .filter(help -> !help.isEmpty())
+                .ifPresent(help -> json.writeStringProperty("help", help));
+        json.writeName("metrics");
+        MetricJson.writeAll(json, family);
+        json.writeEndObject();
+    }
+}

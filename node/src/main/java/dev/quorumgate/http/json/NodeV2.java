@@ -1,0 +1,106 @@
+package dev.quorumgate.http.json;
+
+import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.RaftStatus;
+import dev.quorumgate.state.view.Groups;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import tools.jackson.core.JsonGenerator;
+
+/** Writes the data that a node has about itself and its cluster, without requests to other nodes. */
+public final class NodeV2 {
+    private NodeV2() {}
+
+    /**
+     * Returns the cluster as a node sees it.
+     *
+     * @param node name of the node
+     * @param initial the members from its flags or its data folder, which are used until the current ones are known
+     * @param status empty while the node is starting
+     * @param unreadyBecause empty if the node is ready for requests
+     * @param unhealthyBecause empty if the node is healthy
+     */
+    public static JsonDocument cluster(
+            String node,
+            Configuration initial,
+            Optional<RaftStatus> status,
+            Optional<String> unreadyBecause,
+            Optional<String> unhealthyBecause) {
+        return JsonDocument.of(json -> {
+            Optional<String> leader = status.flatMap(RaftStatus::leader);
+            Configuration members = status.map(RaftStatus::members)
+                    .filter(known -> !known.all().isEmpty())
+                    .orElse(initial);
+            List<Member> voters = members.allVoters();
+            json.writeStartObject();
+            json.writeStringProperty("node", node);
+            json.writeBooleanProperty("ready", unreadyBecause.isEmpty());
+            json.writeStringProperty("unready_because", unreadyBecause.orElse(""));
+            json.writeBooleanProperty("healthy", unhealthyBecause.isEmpty());
+            json.writeStringProperty("unhealthy_because", unhealthyBecause.orElse(""));
+            json.writeName("raft");
+            status.ifPresentOrElse(known -> write(json, known), json::writeNull);
+            json.writeName("members").writeStartArray();
+            for (Member member : Stream.concat(voters.stream(), members.nonVoters().stream())
+                    .sorted(Comparator.comparing(Member::name))
+                    .toList()) {
+                json.writeStartObject();
+                json.writeStringProperty("name", member.name());
+                json.writeStringProperty("raft_address", member.raftAddress());
+                json.writeStringProperty("admin_address", member.adminAddress());
+                json.writeBooleanProperty("votes", voters.contains(member));
+                json.writeBooleanProperty("self", member.name().equals(node));
+                json.writeBooleanProperty(
+                        "leader", leader.filter(member.name()::equals).isPresent());
+                json.writeEndObject();
+            }
+            json.writeEndArray();
+            json.writeEndObject();
+        });
+    }
+
+    private static void write(JsonGenerator json, RaftStatus status) {
+        json.writeStartObject();
+        json.writeStringProperty("role", status.role().name().toLowerCase(Locale.ROOT));
+        json.writeName("leader");
+        status.leader().ifPresentOrElse(json::writeString, json::writeNull);
+        json.writeNumberProperty("term", status.term());
+        json.writeNumberProperty("commit_index", status.commitIndex());
+        json.writeNumberProperty("applied_index", status.appliedIndex());
+        json.writeNumberProperty("snapshot_index", status.snapshotIndex());
+        json.writeNumberProperty("voters", status.members().voters().size());
+        json.writeEndObject();
+    }
+
+    /**
+     * Returns the version, platform and flags of a node.
+     *
+     * @param build build information by name, such as {@code version}
+     * @param now current time, to compute how long the node has been running
+     */
+    public static JsonDocument status(
+            Map<String, String> build, Map<String, String> flags, Instant startedAt, Instant now, Groups latest) {
+        return JsonDocument.of(json -> {
+            json.writeStartObject();
+            json.writeName("build").writeStartObject();
+            build.forEach(json::writeStringProperty);
+            json.writeEndObject();
+            json.writeStringProperty("started_at", new Timestamps(ZoneOffset.UTC).format(startedAt));
+            json.writeNumberProperty("uptime_seconds", now.getEpochSecond() - startedAt.getEpochSecond());
+            json.writeName("flags").writeStartObject();
+            flags.forEach(json::writeStringProperty);
+            json.writeEndObject();
+            json.writeNumberProperty("groups", latest.byKey().size());
+            json.writeNumberProperty("series", latest.pushedSeriesCount());
+            json.writeNumberProperty("applied_index", latest.position().appliedIndex());
+            json.writeEndObject();
+        });
+    }
+}

@@ -1,0 +1,101 @@
+package dev.quorumgate.http.json;
+
+import dev.quorumgate.common.text.CodePointOrder;
+import dev.quorumgate.metrics.format.NameRules;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.state.apply.Transition;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.Groups;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import tools.jackson.core.JsonGenerator;
+
+/** Writes the results of pushes to several groups, or of a dry run. */
+public final class PushReport {
+    private PushReport() {}
+
+    /** Returns the results of stored pushes. */
+    public static JsonDocument stored(List<Command.Push> pushes, NameRules names) {
+        return JsonDocument.of(json -> {
+            json.writeStartObject();
+            json.writeBooleanProperty("dry_run", false);
+            json.writeBooleanProperty("accepted", true);
+            json.writeName("results").writeStartArray();
+            for (Command.Push push : pushes) {
+                json.writeStartObject();
+                GroupsV2.writeName(json, push.key(), names);
+                json.writeStringProperty("status", "accepted");
+                json.writeEndObject();
+            }
+            json.writeEndArray();
+            json.writeEndObject();
+        });
+    }
+
+    /** Returns the results that pushes to this view would have. The view does not change. */
+    public static JsonDocument tried(Groups view, List<Command.Push> pushes, NameRules names) {
+        Transition step = view.tried(new Command.PushGroups(pushes));
+        Outcome outcome = step.outcomes().get(0);
+        return JsonDocument.of(json -> {
+            json.writeStartObject();
+            json.writeBooleanProperty("dry_run", true);
+            json.writeBooleanProperty("accepted", outcome instanceof Outcome.Accepted);
+            json.writeName("results").writeStartArray();
+            for (int i = 0; i < pushes.size(); i++) {
+                json.writeStartObject();
+                GroupsV2.writeName(json, pushes.get(i).key(), names);
+                if (outcome instanceof Outcome.Rejected rejected) {
+                    json.writeStringProperty("status", i == rejected.position() ? "rejected" : "not_applied");
+                    json.writeStringProperty("reason", i == rejected.position() ? rejected.reason() : "");
+                } else {
+                    json.writeStringProperty("status", "accepted");
+                    writeEffect(json, view, step.next(), pushes.get(i));
+                }
+                json.writeEndObject();
+            }
+            json.writeEndArray();
+            json.writeNumberProperty("applied_index", view.position().appliedIndex());
+            json.writeEndObject();
+        });
+    }
+
+    /** Writes the effect of a push on its group, together with the other pushes of the request. */
+    private static void writeEffect(JsonGenerator json, Groups before, Groups after, Command.Push push) {
+        Set<String> held = names(before, push.key());
+        Set<String> kept = names(after, push.key());
+        Set<String> pushed = new TreeSet<>(CodePointOrder.INSTANCE);
+        push.families().stream().map(MetricFamily::name).filter(kept::contains).forEach(pushed::add);
+        Group group = before.byKey().get(push.key());
+        json.writeBooleanProperty("creates_group", group == null);
+        writeNames(json, "added_families", without(pushed, held));
+        writeNames(json, "replaced_families", without(pushed, without(pushed, held)));
+        writeNames(json, "removed_families", without(held, kept));
+    }
+
+    private static Set<String> names(Groups view, GroupingKey key) {
+        Group group = view.byKey().get(key);
+        Set<String> names = new TreeSet<>(CodePointOrder.INSTANCE);
+        if (group != null) {
+            names.addAll(group.familyNames());
+        }
+        return names;
+    }
+
+    private static Set<String> without(Set<String> names, Set<String> others) {
+        Set<String> rest = new TreeSet<>(CodePointOrder.INSTANCE);
+        rest.addAll(names);
+        rest.removeAll(others);
+        return rest;
+    }
+
+    private static void writeNames(JsonGenerator json, String property, Collection<String> names) {
+        json.writeName(property).writeStartArray();
+        names.forEach(json::writeString);
+        json.writeEndArray();
+    }
+}

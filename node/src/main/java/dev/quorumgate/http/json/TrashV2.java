@@ -1,0 +1,51 @@
+package dev.quorumgate.http.json;
+
+import dev.quorumgate.gateway.query.TrashQuery;
+import dev.quorumgate.state.command.Outcome;
+import java.time.ZoneOffset;
+import tools.jackson.core.JsonGenerator;
+
+/** Writes deletions and the results of restores for {@code /api/v2}. */
+public final class TrashV2 {
+    private static final int NAMED_MAX = 10;
+
+    private TrashV2() {}
+
+    public static JsonDocument list(TrashQuery.Found found) {
+        Timestamps times = new Timestamps(ZoneOffset.UTC);
+        return JsonDocument.of(json -> {
+            json.writeStartObject();
+            json.writeName("deletions").writeStartArray();
+            found.deletions().stream().limit(TrashQuery.LISTED_MAX).forEach(deletion -> write(json, deletion, times));
+            json.writeEndArray();
+            json.writeNumberProperty("group_count", found.groups().size());
+            json.writeEndObject();
+        });
+    }
+
+    public static JsonDocument restored(Outcome.Restored result, int pushedAgain) {
+        return JsonDocument.of(json -> {
+            json.writeStartObject();
+            json.writeNumberProperty("restored", result.groups());
+            json.writeNumberProperty("pushed_again", pushedAgain);
+            json.writeNumberProperty("skipped", result.skipped());
+            json.writeStringProperty("reason", result.reason());
+            json.writeEndObject();
+        });
+    }
+
+    private static void write(JsonGenerator json, TrashQuery.Deletion deletion, Timestamps times) {
+        json.writeStartObject();
+        json.writeNumberProperty("id", deletion.id());
+        json.writeStringProperty("time", times.format(deletion.timeNanos()));
+        json.writeNumberProperty("group_count", deletion.groups().size());
+        json.writeName("groups").writeStartArray();
+        deletion.groups().stream().limit(NAMED_MAX).forEach(key -> {
+            json.writeStartObject();
+            MetricJson.writeLabels(json, key.labels());
+            json.writeEndObject();
+        });
+        json.writeEndArray();
+        json.writeEndObject();
+    }
+}

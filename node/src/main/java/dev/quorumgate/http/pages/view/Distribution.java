@@ -1,0 +1,96 @@
+package dev.quorumgate.http.pages.view;
+
+import dev.quorumgate.http.json.NativeBucketRows;
+import dev.quorumgate.http.json.Numbers;
+import dev.quorumgate.metrics.write.StoredDistribution;
+import dev.quorumgate.proto.client.Histogram;
+import dev.quorumgate.proto.client.Quantile;
+import java.util.ArrayList;
+import java.util.DoubleSummaryStatistics;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+
+/**
+ * The distribution of a summary or histogram.
+ *
+ * @param kind short name of the kind
+ * @param mean empty if there are no observations, or if their sum is not a number
+ * @param rows quantiles, or buckets with their own counts
+ * @param chart of the buckets; empty for quantiles, and without buckets
+ * @param more number of omitted rows
+ */
+public record Distribution(
+        String kind, String count, String sum, String mean, List<Row> rows, Optional<BarChart> chart, int more) {
+    private static final int ROWS_MAX = 200;
+
+    /** A row of a table. The length of its bar is a percentage of the longest one. */
+    public record Row(String name, String value, String percent) {}
+
+    static Distribution ofSummary(StoredDistribution stored) {
+        Histogram summary = stored.numbers();
+        double most = quantiles(stored)
+                .mapToDouble(Quantile::getValue)
+                .map(Math::abs)
+                .filter(Double::isFinite)
+                .max()
+                .orElse(0);
+        List<Row> rows = quantiles(stored)
+                .limit(ROWS_MAX)
+                .map(quantile -> new Row(
+                        Numbers.format(quantile.getQuantile()),
+                        Format.value(quantile.getValue()),
+                        BarChart.percent(quantile.getValue(), most)))
+                .toList();
+        return new Distribution(
+                "summary",
+                Long.toUnsignedString(summary.getSampleCount()),
+                Format.value(summary.getSampleSum()),
+                mean(summary.getSampleSum(), Bucket.count(0, summary.getSampleCount())),
+                rows,
+                Optional.empty(),
+                (int) quantiles(stored).count() - rows.size());
+    }
+
+    private static Stream<Quantile> quantiles(StoredDistribution summary) {
+        return StreamSupport.stream(summary.quantiles().spliterator(), false);
+    }
+
+    static Distribution ofHistogram(StoredDistribution stored) {
+        Histogram histogram = stored.numbers();
+        List<Bucket> first = new ArrayList<>();
+        DoubleSummaryStatistics counts = new DoubleSummaryStatistics();
+        Bucket.forEach(stored, bucket -> {
+            counts.accept(bucket.count());
+            if (first.size() < ROWS_MAX) {
+                first.add(bucket);
+            }
+        });
+        int buckets = (int) counts.getCount();
+        double most = counts.getMax();
+        List<Row> rows = first.stream()
+                .map(bucket ->
+                        new Row(bucket.bounds(), Format.value(bucket.count()), BarChart.percent(bucket.count(), most)))
+                .toList();
+        boolean isNative = NativeBucketRows.isNative(stored);
+        return new Distribution(
+                isNative ? "native histogram, resolution " + histogram.getSchema() : "histogram",
+                Numbers.formatCount(histogram.getSampleCountFloat(), histogram.getSampleCount()),
+                Format.value(histogram.getSampleSum()),
+                mean(
+                        histogram.getSampleSum(),
+                        Bucket.count(histogram.getSampleCountFloat(), histogram.getSampleCount())),
+                rows,
+                buckets == 0 ? Optional.empty() : Optional.of(BarChart.of(stored, buckets)),
+                buckets - rows.size());
+    }
+
+    private static String mean(double sum, double count) {
+        return count > 0 && Double.isFinite(sum) ? Format.rounded(sum / count) : "";
+    }
+
+    public boolean isSummary() {
+        return kind.equals("summary");
+    }
+}

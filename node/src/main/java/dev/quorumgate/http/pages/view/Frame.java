@@ -1,0 +1,93 @@
+package dev.quorumgate.http.pages.view;
+
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.rules.Permissions;
+import dev.quorumgate.state.rules.Right;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The frame that all pages share.
+ *
+ * @param tab the current page
+ * @param node this node
+ * @param role of this node
+ * @param theme {@code light} or {@code dark} if the user has chosen one; {@code auto} for the preference of the browser
+ * @param base address of this node for users, without a slash at the end
+ * @param prometheus address of Prometheus, if it is configured
+ * @param now time at which the page is rendered
+ */
+public record Frame(
+        Tab tab,
+        String node,
+        String role,
+        String theme,
+        String base,
+        Optional<String> prometheus,
+        Health health,
+        Instant now,
+        List<Notice> notices,
+        Permissions user) {
+    /** The pages. */
+    public enum Tab {
+        JOBS("./", "Jobs"),
+        GROUPS("groups", "Groups"),
+        REFUSED("refused", "Refused pushes"),
+        TRASH("trash", "Trash"),
+        CLUSTER("cluster", "Cluster"),
+        STATUS("status", "Status"),
+        DOCS("docs", "Docs");
+
+        private final String href;
+        private final String title;
+
+        Tab(String href, String title) {
+            this.href = href;
+            this.title = title;
+        }
+
+        /** Relative, because the node does not know the path under which a proxy exposes it. */
+        public String href() {
+            return href;
+        }
+
+        public String title() {
+            return title;
+        }
+    }
+
+    public Frame {
+        notices = List.copyOf(notices);
+    }
+
+    /** The pages that the user may open. */
+    public List<Tab> tabs() {
+        return Stream.of(Tab.values())
+                .filter(each -> user.mayAll(Right.ADMIN) || (each != Tab.CLUSTER && each != Tab.STATUS))
+                .toList();
+    }
+
+    public @Nullable String clusterLink() {
+        return user.mayAll(Right.ADMIN) ? Tab.CLUSTER.href : null;
+    }
+
+    public boolean mayDelete(GroupingKey key) {
+        return user.may(Right.DELETE, key);
+    }
+
+    public String nowMillis() {
+        return Long.toString(now.toEpochMilli());
+    }
+
+    /** The severity of the worst notice, as a CSS class. */
+    public String mood() {
+        return notices.stream()
+                .map(Notice::level)
+                .max(Enum::compareTo)
+                .map(Notice.Level::word)
+                .orElse("fine");
+    }
+}

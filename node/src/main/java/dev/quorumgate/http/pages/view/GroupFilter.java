@@ -1,0 +1,75 @@
+package dev.quorumgate.http.pages.view;
+
+import dev.quorumgate.gateway.query.GroupOrder;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * What a user has chosen on the list of groups, and the links that change it.
+ *
+ * @param search as it was typed
+ */
+public record GroupFilter(String search, boolean isFailingOnly, GroupOrder order) {
+    private static final GroupOrder NEWEST_FIRST = new GroupOrder(GroupOrder.Sort.AGE, GroupOrder.Direction.ASC);
+
+    /** A column to order by. */
+    public record Column(String title, GroupOrder.Sort sort, GroupOrder.Direction first, boolean isNumber) {}
+
+    public static final List<Column> SORTED_COLUMNS = List.of(
+            new Column("Group", GroupOrder.Sort.KEY, GroupOrder.Direction.ASC, false),
+            new Column("Last push", GroupOrder.Sort.AGE, GroupOrder.Direction.ASC, false),
+            new Column("Storage", GroupOrder.Sort.SIZE, GroupOrder.Direction.DESC, true));
+
+    public boolean showsAll() {
+        return search.isEmpty() && !isFailingOnly;
+    }
+
+    public boolean isSortedBy(Column column) {
+        return order.sort() == column.sort;
+    }
+
+    /** The order for screen readers. Ages count as points in time, so the youngest is the highest. */
+    public String ariaSort(Column column) {
+        if (!isSortedBy(column)) {
+            return "none";
+        }
+        boolean ascending = (order.direction() == GroupOrder.Direction.ASC) != (column.sort == GroupOrder.Sort.AGE);
+        return ascending ? "ascending" : "descending";
+    }
+
+    /** A link that orders the list by a column, or reverses that order. */
+    public String sortedBy(Column column) {
+        GroupOrder.Direction direction = !isSortedBy(column)
+                ? column.first
+                : order.direction() == GroupOrder.Direction.ASC ? GroupOrder.Direction.DESC : GroupOrder.Direction.ASC;
+        return new GroupFilter(search, isFailingOnly, new GroupOrder(column.sort, direction)).at(Optional.empty());
+    }
+
+    public String failingOnly() {
+        return new GroupFilter(search, true, order).at(Optional.empty());
+    }
+
+    public String at(Optional<String> cursor) {
+        List<String> parameters = new ArrayList<>(List.of("q", search));
+        kept().forEach((name, value) -> parameters.addAll(List.of(name, value)));
+        parameters.addAll(List.of("cursor", cursor.orElse("")));
+        return Links.to("groups", parameters.toArray(String[]::new));
+    }
+
+    /** The parameters that a new search keeps. */
+    public Map<String, String> kept() {
+        Map<String, String> parameters = new LinkedHashMap<>();
+        if (isFailingOnly) {
+            parameters.put("failing", "true");
+        }
+        if (!order.equals(NEWEST_FIRST)) {
+            parameters.put("sort", order.sort().name().toLowerCase(Locale.ROOT));
+            parameters.put("order", order.direction().name().toLowerCase(Locale.ROOT));
+        }
+        return parameters;
+    }
+}

@@ -1,0 +1,88 @@
+package dev.quorumgate.http.pages.view;
+
+import dev.quorumgate.gateway.jobs.FailingGroups;
+import dev.quorumgate.gateway.query.GroupSize;
+import dev.quorumgate.metrics.format.NameRules;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Label;
+import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.Groups;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * A group in a list.
+ *
+ * @param id stable for the same group, and valid as an HTML attribute
+ * @param labels with the job first
+ * @param pushed time of the last successful push; empty for never
+ * @param failure why the latest push was refused; empty if it succeeded
+ * @param preview the first families, with one series each
+ */
+public record GroupRow(
+        String id,
+        GroupingKey key,
+        boolean isExpired,
+        GroupAddress address,
+        List<Label> labels,
+        Optional<Instant> pushed,
+        Optional<Failure> failure,
+        int families,
+        GroupSize size,
+        List<FamilyView> preview) {
+    /** A refused push: its time, reason and source. */
+    public record Failure(Instant time, String reason, String source) {
+        static Failure of(Group.Failure failure) {
+            return new Failure(Format.instant(failure.timeNanos()), Format.reason(failure.reason()), failure.source());
+        }
+    }
+
+    private static final int LABELS_MAX = 12;
+    private static final int TITLE_LENGTH_MAX = 80;
+
+    /** Longer paths appear only on the page of the group. */
+    private static final int PATH_LENGTH_MAX = 2000;
+
+    /** The labels that the list shows. */
+    public List<Label> firstLabels() {
+        return labels.subList(0, Math.min(LABELS_MAX, labels.size()));
+    }
+
+    static List<Label> firstLabels(GroupingKey key) {
+        return GroupAddress.jobFirst(key).stream().limit(LABELS_MAX).toList();
+    }
+
+    public int furtherLabels() {
+        return labels.size() - firstLabels().size();
+    }
+
+    /** A short name. */
+    public String title() {
+        return Format.label(labels.get(0).value(), TITLE_LENGTH_MAX);
+    }
+
+    /** The path that the list uses to delete the group. */
+    public Optional<String> shortPath() {
+        return address.path().filter(path -> path.length() <= PATH_LENGTH_MAX);
+    }
+
+    static GroupRow of(Groups view, Group group, FailingGroups failing, int previewed, NameRules names) {
+        return new GroupRow(
+                Long.toHexString(group.key().hash64()),
+                group.key(),
+                group.isExpired(),
+                GroupAddress.of(group.key(), names),
+                GroupAddress.jobFirst(group.key()),
+                Format.instantOrNever(group.pushTimeNanos()),
+                failing.of(group).map(Failure::of),
+                group.families().size(),
+                GroupSize.of(group),
+                group.familyNames().stream()
+                        .limit(previewed)
+                        .map(name -> Objects.requireNonNull(group.family(name)))
+                        .map(held -> FamilyView.of(view, held, group.key(), 1))
+                        .toList());
+    }
+}

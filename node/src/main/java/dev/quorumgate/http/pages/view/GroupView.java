@@ -1,0 +1,105 @@
+package dev.quorumgate.http.pages.view;
+
+import dev.quorumgate.gateway.jobs.FailingGroups;
+import dev.quorumgate.metrics.format.ByteBuilder;
+import dev.quorumgate.metrics.format.NameRules;
+import dev.quorumgate.metrics.model.FamilyMetadata;
+import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.metrics.write.TextDialect;
+import dev.quorumgate.metrics.write.TextEncoder;
+import dev.quorumgate.state.command.TimeFamilies;
+import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.GroupFamily;
+import dev.quorumgate.state.view.Groups;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The details of a group.
+ *
+ * @param lastFailure the last refused push, even if a later one succeeded
+ * @param times the two metrics that the gateway adds
+ * @param lastSource host that replaced the group last; empty if unknown
+ * @param rival another host that keeps replacing the group
+ * @param families the families shown
+ * @param text the group in the text format, as far as it is shown
+ * @param textIsWhole whether {@code text} is complete
+ */
+public record GroupView(
+        GroupRow row,
+        Optional<GroupRow.Failure> lastFailure,
+        List<FamilyView> times,
+        String lastSource,
+        Optional<String> rival,
+        List<FamilyView> families,
+        String text,
+        boolean textIsWhole) {
+    private static final int FAMILIES_MAX = 150;
+
+    /** The number of series, quantiles and buckets, which make a page long. */
+    private static final int LINES_MAX = 350;
+
+    private static final int LINES_PER_FAMILY_MAX = 200;
+    private static final int SMALL_FAMILIES = 4;
+    private static final int SMALL_SERIES = 20;
+    private static final int TEXT_BYTES_MAX = 16 << 10;
+
+    static GroupView of(Groups view, Group group, FailingGroups failing, NameRules names) {
+        List<FamilyView> families = new ArrayList<>();
+        int room = LINES_MAX;
+        List<GroupFamily> held = group.families().all();
+        for (GroupFamily each : held.subList(0, Math.min(held.size(), FAMILIES_MAX))) {
+            FamilyView family = FamilyView.of(view, each, group.key(), Math.min(room, LINES_PER_FAMILY_MAX));
+            room -= family.lines();
+            families.add(family);
+        }
+        ByteBuilder text = new ByteBuilder(TEXT_BYTES_MAX);
+        boolean whole = appendText(text, held, TEXT_BYTES_MAX);
+        return new GroupView(
+                GroupRow.of(view, group, failing, 0, names),
+                failing.of(group)
+                        .or(() -> Optional.of(group.failure()).filter(earlier -> earlier.timeNanos() != 0))
+                        .map(GroupRow.Failure::of),
+                Stream.of(TimeFamilies.PUSH_TIME, TimeFamilies.FAILURE_TIME)
+                        .flatMap(time -> view.family(group.key(), time.name()).stream())
+                        .map(time -> FamilyView.of(view, time, group.key(), 1))
+                        .toList(),
+                group.sources().last(),
+                group.sources().rival(),
+                families,
+                new String(text.array(), 0, text.length(), StandardCharsets.UTF_8),
+                whole);
+    }
+
+    /** Appends whole families while they fit into the given number of bytes. Returns false if some are missing. */
+    private static boolean appendText(ByteBuilder text, List<GroupFamily> families, int bytesMax) {
+        for (GroupFamily held : families) {
+            MetricFamily family = held.family();
+            FamilyMetadata metadata = family.metadata();
+            int before = text.length();
+            if ((long) before + family.metrics().length > bytesMax) {
+                return false; // decided without rendering: the stored form is shorter than its text
+            }
+            TextDialect.PROMETHEUS.appendHeader(
+                    text, metadata.name(), metadata.help(), metadata.unit(), metadata.type());
+            new TextEncoder(text, metadata.name(), TextDialect.PROMETHEUS).append(family);
+            if (text.length() > bytesMax) {
+                text.cutTo(before);
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Whether the group is small enough to show all of it at once. */
+    public boolean isSmall() {
+        return row.families() <= SMALL_FAMILIES && row.size().series() <= SMALL_SERIES;
+    }
+
+    public int hiddenFamilies() {
+        return row.families() - families.size();
+    }
+}

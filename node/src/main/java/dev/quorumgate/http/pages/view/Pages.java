@@ -1,0 +1,83 @@
+package dev.quorumgate.http.pages.view;
+
+import dev.quorumgate.http.pages.templates.JteclusterGenerated;
+import dev.quorumgate.http.pages.templates.JtefailureGenerated;
+import dev.quorumgate.http.pages.templates.JtegroupGenerated;
+import dev.quorumgate.http.pages.templates.JtegroupsGenerated;
+import dev.quorumgate.http.pages.templates.JteinvalidGenerated;
+import dev.quorumgate.http.pages.templates.JtejobsGenerated;
+import dev.quorumgate.http.pages.templates.JtemanualGenerated;
+import dev.quorumgate.http.pages.templates.JterefusedGenerated;
+import dev.quorumgate.http.pages.templates.JtestatusGenerated;
+import dev.quorumgate.http.pages.templates.JtetrashGenerated;
+import dev.quorumgate.metrics.format.NameRules;
+import dev.quorumgate.state.view.Group;
+import gg.jte.html.HtmlTemplateOutput;
+import gg.jte.html.OwaspHtmlTemplateOutput;
+import gg.jte.output.StringOutput;
+import java.nio.charset.StandardCharsets;
+import java.util.function.Consumer;
+
+/**
+ * Renders the pages as UTF-8. The templates escape all values for the place where they appear. Each page is small enough to
+ * be built in memory.
+ */
+public final class Pages {
+    private Pages() {}
+
+    /**
+     * The list of jobs. An empty one shows example commands.
+     *
+     * @param telemetryPath of the scrape, with its leading slash
+     */
+    public static byte[] jobs(Frame frame, JobsPage page, String telemetryPath) {
+        return rendered(out -> JtejobsGenerated.render(out, null, frame, page, telemetryPath));
+    }
+
+    /** Like {@link #jobs}, for groups. */
+    public static byte[] groups(Frame frame, GroupsPage page, String telemetryPath) {
+        return rendered(out -> JtegroupsGenerated.render(out, null, frame, page, telemetryPath));
+    }
+
+    /** The details of one group. */
+    public static byte[] group(Frame frame, PageData data, Group group, NameRules names) {
+        GroupView opened = GroupView.of(data.groups(), group, data.failing(), names);
+        return rendered(out -> JtegroupGenerated.render(out, null, frame, opened));
+    }
+
+    public static byte[] refused(Frame frame, RefusedPage page) {
+        return rendered(out -> JterefusedGenerated.render(out, null, frame, page));
+    }
+
+    public static byte[] trash(Frame frame, TrashPage page) {
+        return rendered(out -> JtetrashGenerated.render(out, null, frame, page));
+    }
+
+    /** Takes the place of any list whose search or parameters are invalid. */
+    public static byte[] invalid(Frame frame, String search, String mistake) {
+        return rendered(out -> JteinvalidGenerated.render(out, null, frame, search, mistake));
+    }
+
+    public static byte[] manual(Frame frame, ManualPage page) {
+        return rendered(out -> JtemanualGenerated.render(out, null, frame, page));
+    }
+
+    public static byte[] cluster(Frame frame, ClusterPage page) {
+        return rendered(out -> JteclusterGenerated.render(out, null, frame, page));
+    }
+
+    public static byte[] status(Frame frame, StatusPage page) {
+        return rendered(out -> JtestatusGenerated.render(out, null, frame, page));
+    }
+
+    /** Explains why the page does not exist. */
+    public static byte[] failure(Frame frame, String title, String text) {
+        return rendered(out -> JtefailureGenerated.render(out, null, frame, title, text));
+    }
+
+    private static byte[] rendered(Consumer<HtmlTemplateOutput> template) {
+        StringOutput out = new StringOutput(32 << 10);
+        template.accept(new OwaspHtmlTemplateOutput(out));
+        return out.toString().getBytes(StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,30 @@
+package dev.quorumgate.http.pages.view;
+
+import dev.quorumgate.cluster.model.RefusedPush;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Hash64;
+import dev.quorumgate.metrics.model.Label;
+import java.util.List;
+
+/**
+ * The pushes that the members have refused, the latest first.
+ *
+ * @param search as it was typed
+ * @param unreachable members whose pushes are missing
+ */
+public record RefusedPage(String search, List<RefusedPush> rows, Paging paging, List<String> unreachable) {
+    public static RefusedPage of(String search, List<RefusedPush> found, long offset, List<String> unreachable) {
+        Paging paging = new Paging(offset, found.size());
+        return new RefusedPage(search, paging.of(found), paging, unreachable);
+    }
+
+    public static List<Label> labels(RefusedPush push) {
+        return push.key().map(GroupRow::firstLabels).orElse(List.of());
+    }
+
+    /** Stable while a client repeats its mistake. */
+    public static String id(RefusedPush push) {
+        return push.node() + "-" + push.status() + "-"
+                + Long.toHexString(push.key().map(GroupingKey::hash64).orElse(Hash64.of(push.request())));
+    }
+}

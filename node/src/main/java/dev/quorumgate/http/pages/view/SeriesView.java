@@ -1,0 +1,56 @@
+package dev.quorumgate.http.pages.view;
+
+import dev.quorumgate.http.json.Numbers;
+import dev.quorumgate.metrics.model.Hash64;
+import dev.quorumgate.metrics.model.Label;
+import dev.quorumgate.metrics.model.MetricCursor;
+import dev.quorumgate.metrics.model.MetricType;
+import dev.quorumgate.metrics.write.StoredDistribution;
+import dev.quorumgate.metrics.write.StoredMetric;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * One series.
+ *
+ * @param labels beyond those of the group
+ * @param number value of a counter, gauge or untyped metric; NaN for others
+ * @param value the number as text, or a short description of a distribution
+ * @param exact the number as the API shows it
+ * @param distribution of a summary or histogram
+ */
+public record SeriesView(
+        List<Label> labels, double number, String value, String exact, Optional<Distribution> distribution) {
+    static SeriesView of(MetricType type, List<Label> labels, MetricCursor metric) {
+        return switch (type) {
+            case COUNTER, GAUGE, UNTYPED -> plain(labels, StoredMetric.number(type, StoredMetric.decode(metric)));
+            case SUMMARY -> distributed(labels, Distribution.ofSummary(new StoredDistribution(type, metric)));
+            case HISTOGRAM, GAUGE_HISTOGRAM ->
+                distributed(labels, Distribution.ofHistogram(new StoredDistribution(type, metric)));
+        };
+    }
+
+    private static SeriesView plain(List<Label> labels, double value) {
+        return new SeriesView(labels, value, Format.value(value), Numbers.format(value), Optional.empty());
+    }
+
+    private static SeriesView distributed(List<Label> labels, Distribution distribution) {
+        String value = distribution.count() + " observations"
+                + (distribution.mean().isEmpty() ? "" : ", mean " + distribution.mean());
+        return new SeriesView(labels, Double.NaN, value, "", Optional.of(distribution));
+    }
+
+    /** A hash of the labels, which distinguishes it from other series of its family. */
+    public String key() {
+        long hash = labels.size();
+        for (Label label : labels) {
+            hash = Hash64.mix(Hash64.mix(hash, Hash64.of(label.name())), Hash64.of(label.value()));
+        }
+        return Long.toHexString(hash);
+    }
+
+    /** The number of lines that it takes: one, and one for each quantile or bucket. */
+    int lines() {
+        return 1 + distribution.map(it -> it.rows().size()).orElse(0);
+    }
+}

@@ -1,0 +1,45 @@
+package dev.quorumgate.http.webconfig;
+
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import java.util.List;
+import javax.net.ssl.SSLContext;
+
+/** The cipher suites that the file may name, which are those of Go. The JDK uses the same registered names. */
+final class CipherSuites {
+    /** The suites that Go always offers with TLS 1.3, whatever the file says. */
+    static final List<String> OF_TLS13 =
+            List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
+
+    static final List<String> KNOWN = List.of(
+            "TLS_AES_128_GCM_SHA256",
+            "TLS_AES_256_GCM_SHA384",
+            "TLS_CHACHA20_POLY1305_SHA256",
+            "TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA",
+            "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256",
+            "TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA",
+            "TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384",
+            "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256",
+            "TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA",
+            "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256",
+            "TLS_ECDHE_RSA_WITH_AES_256_CBC_SHA",
+            "TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384",
+            "TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256",
+            "TLS_RSA_WITH_AES_128_CBC_SHA",
+            "TLS_RSA_WITH_AES_128_GCM_SHA256",
+            "TLS_RSA_WITH_AES_256_CBC_SHA",
+            "TLS_RSA_WITH_AES_256_GCM_SHA384");
+
+    private CipherSuites() {}
+
+    /** Whether this version of Java supports the suite. Newer versions disable some that Go has. */
+    static boolean isSupported(String name) {
+        try {
+            return Arrays.asList(
+                            SSLContext.getDefault().getSupportedSSLParameters().getCipherSuites())
+                    .contains(name);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("this version of Java does not support TLS", e);
+        }
+    }
+}

@@ -1,0 +1,50 @@
+package dev.quorumgate.http.webconfig;
+
+import java.lang.reflect.InvocationTargetException;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import javax.net.ssl.SSLParameters;
+
+/**
+ * Elliptic curves for the key exchange, with the names of Go. From version 20 on, Java can choose them for each server.
+ * Older versions have only a system property for the whole process.
+ */
+public final class Curves {
+    private static final String PROPERTY = "jdk.tls.namedGroups";
+    private static final int FIRST_TO_CHOOSE = 20;
+
+    static final SortedMap<String, String> JDK_NAMES = new TreeMap<>(Map.of(
+            "CurveP256", "secp256r1",
+            "CurveP384", "secp384r1",
+            "CurveP521", "secp521r1",
+            "X25519", "x25519"));
+
+    private Curves() {}
+
+    /** Whether these curves (by their JDK names) are available; {@link #unsupported} explains what to do if not. */
+    static boolean areSupported(List<String> curves) {
+        return Runtime.version().feature() >= FIRST_TO_CHOOSE
+                || String.join(",", curves).equals(System.getProperty(PROPERTY));
+    }
+
+    static String unsupported(List<String> curves) {
+        return "Java " + Runtime.version().feature() + " cannot set curves for a single server; use Java "
+                + FIRST_TO_CHOOSE + " or newer, or set them for the whole process with QUORUMGATE_JAVA_OPTS=-D"
+                + PROPERTY + "=" + String.join(",", curves) + ", or leave this out";
+    }
+
+    /** Restricts these parameters to the curves. Where Java cannot do that, the process already uses them. */
+    public static void choose(SSLParameters parameters, List<String> curves) {
+        if (curves.isEmpty() || Runtime.version().feature() < FIRST_TO_CHOOSE) {
+            return;
+        }
+        try {
+            SSLParameters.class.getMethod("setNamedGroups", String[].class).invoke(parameters, (Object)
+                    curves.toArray(String[]::new));
+        } catch (NoSuchMethodException | IllegalAccessException | InvocationTargetException e) {
+            throw new IllegalStateException("this version of Java does not support a choice of curves", e);
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package dev.quorumgate.http.webconfig;
+
+import dev.quorumgate.common.tls.InvalidPemException;
+import dev.quorumgate.common.tls.SmallFile;
+import dev.quorumgate.common.yaml.Findings;
+import dev.quorumgate.common.yaml.Place;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * The source of certificates or a key.
+ *
+ * @param place of the key in the configuration
+ * @param file empty if the configuration itself contains the PEM
+ * @param inline the PEM; empty if it is in a file
+ */
+public record PemSource(Place place, Optional<Path> file, Secret inline) {
+    interface Reading<T> {
+        T read(String pem) throws InvalidPemException;
+    }
+
+    static PemSource inFile(Place place, Path file) {
+        return new PemSource(place, Optional.of(file), new Secret(""));
+    }
+
+    static PemSource inline(Place place, String pem) {
+        return new PemSource(place, Optional.empty(), new Secret(pem));
+    }
+
+    /** Reads the PEM. Returns nothing if it is invalid; {@code findings} then explain why. */
+    <T> Optional<T> read(Reading<T> reading, Findings findings) {
+        try {
+            return Optional.of(reading.read(file.isPresent() ? SmallFile.text(file.get()) : inline.text()));
+        } catch (InvalidPemException e) {
+            findings.problem(place, file.map(path -> "file '" + path + "' ").orElse("the text here ") + e.getMessage());
+        } catch (IOException e) {
+            findings.problem(place, String.valueOf(e.getMessage()));
+        }
+        return Optional.empty();
+    }
+}

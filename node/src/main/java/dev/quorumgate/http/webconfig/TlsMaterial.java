@@ -1,0 +1,39 @@
+package dev.quorumgate.http.webconfig;
+
+import dev.quorumgate.common.tls.Credentials;
+import dev.quorumgate.common.tls.InvalidPemException;
+import dev.quorumgate.common.tls.Pem;
+import dev.quorumgate.common.yaml.Findings;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The certificates and the key that the TLS configuration names.
+ *
+ * @param clientAuthorities authorities that must have signed client certificates; those of the system if empty
+ */
+public record TlsMaterial(Credentials credentials, List<X509Certificate> clientAuthorities) {
+    public TlsMaterial {
+        clientAuthorities = List.copyOf(clientAuthorities);
+    }
+
+    /** Reads all of them. Returns nothing if that fails; {@code findings} then explain why. */
+    static Optional<TlsMaterial> load(WebConfig.Tls tls, Findings findings) {
+        Optional<List<X509Certificate>> chain = tls.certificate().read(Pem::certificates, findings);
+        Optional<PrivateKey> key = tls.key().read(Pem::privateKey, findings);
+        Optional<List<X509Certificate>> authorities = tls.clientCa().isEmpty()
+                ? Optional.of(List.of())
+                : tls.clientCa().get().read(Pem::certificates, findings);
+        if (chain.isEmpty() || key.isEmpty() || authorities.isEmpty()) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(new TlsMaterial(Credentials.of(chain.get(), key.get()), authorities.get()));
+        } catch (InvalidPemException e) {
+            findings.problem(tls.key().place(), String.valueOf(e.getMessage()));
+            return Optional.empty();
+        }
+    }
+}

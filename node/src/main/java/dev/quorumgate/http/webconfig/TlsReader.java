@@ -1,0 +1,159 @@
+package dev.quorumgate.http.webconfig;
+
+import dev.quorumgate.common.yaml.Findings;
+import dev.quorumgate.common.yaml.Place;
+import dev.quorumgate.common.yaml.Section;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Reads {@code tls_server_config}. */
+record TlsReader(Section section, Findings findings) {
+    /** The protocol versions from old to new, which is also their alphabetical order. */
+    private static final List<String> VERSIONS = List.of("TLS10", "TLS11", "TLS12", "TLS13");
+
+    /** The JDK's names of the versions, by those in the file. Java has disabled TLS 1.0 and 1.1 for good. */
+    private static final SortedMap<String, String> PROTOCOLS =
+            new TreeMap<>(Map.of("TLS12", "TLSv1.2", "TLS13", "TLSv1.3"));
+
+    /**
+     * The TLS configuration. Empty if the section is empty, or if the certificate or the key is missing, which is a mistake.
+     */
+    Optional<WebConfig.Tls> read() {
+        Optional<PemSource> certificate = pem("cert_file", "cert");
+        Optional<PemSource> key = pem("key_file", "key");
+        Optional<PemSource> clientCa = pem("client_ca_file", "client_ca");
+        ClientAuth clientAuth =
+                section.text("client_auth_type").map(TlsReader::clientAuth).orElse(ClientAuth.NONE);
+        List<Section.Text> names = section.list("client_allowed_sans");
+        List<String> protocols = protocols();
+        List<String> suites = cipherSuites(protocols);
+        List<String> curves = curves();
+        boolean serverOrder = section.bool("prefer_server_cipher_suites", true);
+        section.refuseOthers();
+        if (section.isEmpty()) {
+            return Optional.empty();
+        }
+        if (clientCa.isPresent() && !clientAuth.asks()) {
+            findings.problem(
+                    clientCa.get().place(),
+                    "client CA's have been configured without a Client Auth Policy; set client_auth_type,"
+                            + " to RequireAndVerifyClientCert for example");
+        }
+        if (!names.isEmpty() && !clientAuth.asks()) {
+            section.refuse("client_allowed_sans", "without client_auth_type, clients need no certificate");
+        }
+        if (certificate.isEmpty()) {
+            findings.problem(section.place(), "missing one of cert or cert_file: TLS needs a certificate");
+        }
+        if (key.isEmpty()) {
+            findings.problem(section.place(), "missing one of key or key_file: TLS needs the certificate's key");
+        }
+        if (certificate.isEmpty() || key.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(new WebConfig.Tls(
+                certificate.get(),
+                key.get(),
+                clientCa,
+                clientAuth,
+                names.stream().map(Section.Text::value).toList(),
+                protocols,
+                suites,
+                curves,
+                serverOrder));
+    }
+
+    /** The file wins if both are given. */
+    private Optional<PemSource> pem(String fileKey, String inlineKey) {
+        Optional<Section.Text> inline = section.text(inlineKey);
+        Optional<Section.Text> name = section.text(fileKey);
+        if (name.isEmpty()) {
+            return inline.map(text -> PemSource.inline(text.place(), text.value()));
+        }
+        Place place = name.get().place();
+        try {
+            Path path = place.file().toAbsolutePath().resolveSibling(name.get().value());
+            return Optional.of(PemSource.inFile(place, path));
+        } catch (InvalidPathException e) {
+            name.get().refuse("not a file name");
+            return Optional.empty();
+        }
+    }
+
+    private static ClientAuth clientAuth(Section.Text text) {
+        if (text.value().equals("RequireClientCert")) { // older files have this spelling
+            return ClientAuth.REQUIRE_ANY;
+        }
+        return Optional.of(text)
+                .filter(word -> word.isOneOf(ClientAuth.WORDS))
+                .flatMap(word -> ClientAuth.of(word.value()))
+                .orElse(ClientAuth.REQUIRE_AND_VERIFY); // so that an unknown word causes no further findings
+    }
+
+    private List<String> protocols() {
+        String min = version("min_version", PROTOCOLS.firstKey());
+        String max = version("max_version", PROTOCOLS.lastKey());
+        if (max.compareTo(PROTOCOLS.firstKey()) < 0) {
+            section.refuse("max_version", "Java does not support TLS 1.0 and 1.1; expected TLS12 or TLS13");
+        } else if (min.compareTo(max) > 0) {
+            section.refuse("min_version", "is newer than max_version, " + max);
+        } else if (min.compareTo(PROTOCOLS.firstKey()) < 0) {
+            findings.warning(
+                    section.placeOf("min_version"),
+                    "min_version: Java does not support TLS 1.0 and 1.1; clients need TLS 1.2");
+        }
+        return PROTOCOLS.entrySet().stream()
+                .filter(each ->
+                        each.getKey().compareTo(min) >= 0 && each.getKey().compareTo(max) <= 0)
+                .map(Map.Entry::getValue)
+                .toList();
+    }
+
+    private String version(String key, String otherwise) {
+        return section.text(key)
+                .filter(text -> text.isOneOf(VERSIONS))
+                .map(Section.Text::value)
+                .orElse(otherwise);
+    }
+
+    private List<String> cipherSuites(List<String> protocols) {
+        List<Section.Text> words = section.list("cipher_suites").stream()
+                .filter(text -> text.isOneOf(CipherSuites.KNOWN))
+                .toList();
+        List<String> suites = new ArrayList<>();
+        if (words.isEmpty()) {
+            return suites;
+        }
+        if (protocols.contains(PROTOCOLS.get("TLS13"))) {
+            suites.addAll(CipherSuites.OF_TLS13); // Go does not let anybody choose among these
+        }
+        for (Section.Text word : words) {
+            if (!CipherSuites.isSupported(word.value())) {
+                findings.warning(word.place(), "cipher_suites: this version of Java does not support " + word.value());
+            } else if (!CipherSuites.OF_TLS13.contains(word.value())) {
+                suites.add(word.value());
+            }
+        }
+        if (suites.isEmpty()) {
+            section.refuse("cipher_suites", "none of these can be used");
+        }
+        return suites;
+    }
+
+    private List<String> curves() {
+        List<String> curves = section.list("curve_preferences").stream()
+                .filter(text -> text.isOneOf(Curves.JDK_NAMES.keySet()))
+                .map(text -> Curves.JDK_NAMES.get(text.value()))
+                .toList();
+        if (!curves.isEmpty() && !Curves.areSupported(curves)) {
+            section.refuse("curve_preferences", Curves.unsupported(curves));
+        }
+        return curves;
+    }
+}

@@ -1,0 +1,173 @@
+package dev.quorumgate.http.webconfig;
+
+import dev.quorumgate.common.concurrent.OwnerThread;
+import dev.quorumgate.common.tls.FileWatcher;
+import dev.quorumgate.common.tls.SmallFile;
+import dev.quorumgate.common.yaml.Findings;
+import dev.quorumgate.common.yaml.Place;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The current web configuration. It reads the file and the PEM files that it names again when they change. Any thread may
+ * ask for the {@link #state}.
+ */
+public final class WebConfigFile implements Closeable {
+    private static final Logger logger = LoggerFactory.getLogger(WebConfigFile.class);
+
+    private final Optional<Path> file;
+    private final List<Consumer<State>> listeners = new ArrayList<>();
+    private final FileWatcher watcher = new FileWatcher(this::reload);
+    private final OwnerThread thread = new OwnerThread("web-config");
+
+    private volatile State state = new State(WebConfig.NONE, Optional.empty(), false);
+    private volatile Optional<String> problem = Optional.empty();
+
+    /**
+     * The current state.
+     *
+     * @param tls the certificates and keys of {@code config.tls()}, if there are any
+     * @param isBroken whether the file has become unusable; {@code config} is the last valid one then
+     */
+    public record State(WebConfig config, Optional<TlsMaterial> tls, boolean isBroken) {
+        private State broken() {
+            return new State(config, tls, true);
+        }
+    }
+
+    private WebConfigFile(Optional<Path> file) {
+        this.file = file;
+    }
+
+    /**
+     * Reads the file and the files that it names.
+     *
+     * @param file without one, there are neither TLS nor passwords
+     * @throws InvalidWebConfigException with all mistakes
+     */
+    public static WebConfigFile open(Optional<Path> file) throws InvalidWebConfigException {
+        WebConfigFile opened = new WebConfigFile(file);
+        if (file.isPresent()) {
+            Findings findings = new Findings();
+            WebConfig config = opened.config(file.get(), findings);
+            Optional<TlsMaterial> material = opened.material(config, findings);
+            if (findings.hasProblems()) {
+                throw new InvalidWebConfigException(findings.problems());
+            }
+            config.warnings().forEach(logger::warn);
+            opened.state = new State(config, material, false);
+        }
+        return opened;
+    }
+
+    public State state() {
+        return state;
+    }
+
+    /** Why the current files are unusable; empty if they are fine. */
+    public Optional<String> problem() {
+        return problem;
+    }
+
+    /** Calls {@code listener} with each new state. Add it before {@link #follow}. */
+    public void onChange(Consumer<State> listener) {
+        listeners.add(listener);
+    }
+
+    /** Watches for changes until it is closed. */
+    public void follow() {
+        if (file.isPresent()) {
+            thread.every(FileWatcher.PERIOD_MILLIS, watcher::look);
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.close();
+    }
+
+    private void reload() {
+        Path changed = file.orElseThrow();
+        State before = state;
+        Findings findings = new Findings();
+        WebConfig config = config(changed, findings);
+        Optional<String> found = problem(findings);
+        if (!before.config().passwords().isEmpty() && config.passwords().isEmpty() && !findings.hasProblems()) {
+            findings.problem(
+                    Place.beginOf(changed),
+                    "basic_auth_users has no users any more; restart the node to give everybody access");
+        }
+        if (findings.hasProblems()) {
+            problem = found;
+            state = before.broken();
+            logger.error(
+                    "the web configuration is invalid, and requests are answered with 500 until it is"
+                            + " repaired: {}",
+                    findings);
+            return;
+        }
+        warnOfRestart(before.config(), config);
+        Optional<TlsMaterial> material = material(config, findings);
+        if (findings.hasProblems()) {
+            logger.error("the new certificates are unusable; the node keeps the old ones: {}", findings);
+        }
+        problem = problem(findings);
+        boolean keepsTls = findings.hasProblems() || config.tls().isEmpty();
+        State next = keepsTls
+                ? new State(withTls(config, before.config().tls()), before.tls(), false)
+                : new State(config, material, false);
+        if (!next.equals(before)) {
+            config.warnings().forEach(logger::warn);
+            state = next;
+            listeners.forEach(listener -> listener.accept(next));
+            logger.atInfo().addKeyValue("file", changed).log("web configuration reloaded");
+        }
+    }
+
+    private static Optional<String> problem(Findings findings) {
+        return findings.hasProblems() ? Optional.of(findings.toString()) : Optional.empty();
+    }
+
+    private static WebConfig withTls(WebConfig config, Optional<WebConfig.Tls> tls) {
+        return new WebConfig(
+                tls, config.http2(), config.headers(), config.rateLimit(), config.passwords(), config.warnings());
+    }
+
+    private static void warnOfRestart(WebConfig before, WebConfig config) {
+        if (before.tls().isPresent() != config.tls().isPresent()) {
+            logger.warn("to turn TLS on or off, restart the node");
+        }
+        if (before.http2() != config.http2() || !before.rateLimit().equals(config.rateLimit())) {
+            logger.warn("to change http2 or rate_limit, restart the node");
+        }
+    }
+
+    private WebConfig config(Path path, Findings findings) {
+        watcher.watch(List.of(path));
+        try {
+            return WebConfigReader.read(SmallFile.text(path), path, findings);
+        } catch (IOException e) {
+            findings.problem(Place.beginOf(path), String.valueOf(e.getMessage()));
+            return WebConfig.NONE;
+        }
+    }
+
+    /** Also watches files that are unusable, because they may be written or repaired later. */
+    private Optional<TlsMaterial> material(WebConfig config, Findings findings) {
+        return config.tls().flatMap(tls -> {
+            watcher.watch(Stream.of(Optional.of(tls.certificate()), Optional.of(tls.key()), tls.clientCa())
+                    .flatMap(Optional::stream)
+                    .flatMap(source -> source.file().stream())
+                    .toList());
+            return TlsMaterial.load(tls, findings);
+        });
+    }
+}

@@ -1,0 +1,136 @@
+package dev.quorumgate.http.webconfig;
+
+import dev.quorumgate.common.text.Quantities;
+import dev.quorumgate.common.yaml.Findings;
+import dev.quorumgate.common.yaml.Section;
+import dev.quorumgate.common.yaml.YamlFile;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Reads the file of {@code --web.config.file}. Source: {@code docs/pushgateway.md}, "Web configuration file". */
+record WebConfigReader(Findings findings) {
+    /** The headers that the file may set, with their allowed values; any if there are none. */
+    private static final SortedMap<String, List<String>> HEADERS = new TreeMap<>(Map.of(
+            "Strict-Transport-Security", List.of(),
+            "X-Content-Type-Options", List.of("nosniff"),
+            "X-Frame-Options", List.of("deny", "sameorigin"),
+            "X-XSS-Protection", List.of(),
+            "Content-Security-Policy", List.of()));
+
+    private static final Pattern HEADER_VALUE = Pattern.compile("[\\t\\x20-\\x7E]*");
+
+    /** zsh shows a percent sign after output without a final line feed, and people copy it. */
+    private static final Pattern BCRYPT = Pattern.compile("(\\$2[aby]\\$(\\d\\d)\\$[./A-Za-z0-9]{53})%?\\s*");
+
+    private static final int BCRYPT_COST_MIN = 4;
+    /** Each step doubles the work. A check at this cost takes about three seconds. */
+    private static final int BCRYPT_COST_MAX = 16;
+
+    private static final int DURATION_LENGTH_MAX = 40;
+    private static final int BURST_MAX = 1_000_000;
+
+    /**
+     * Parses a text. The result is only valid if {@code findings} have no problems.
+     *
+     * @param file that contained the text: the files that it names are relative to its folder
+     */
+    static WebConfig read(String text, Path file, Findings findings) {
+        return YamlFile.root(text, file, "basic_auth_users", findings)
+                .map(root -> new WebConfigReader(findings).config(root))
+                .orElse(WebConfig.NONE);
+    }
+
+    private WebConfig config(Section root) {
+        Optional<WebConfig.Tls> tls =
+                root.section("tls_server_config").flatMap(section -> new TlsReader(section, findings).read());
+        Optional<Section> http = root.section("http_server_config");
+        boolean http2 = http.map(section -> section.bool("http2", true)).orElse(true);
+        SortedMap<String, String> headers = http.map(this::headers).orElseGet(TreeMap::new);
+        Optional<WebConfig.RateLimit> rateLimit = root.section("rate_limit").flatMap(this::rateLimit);
+        Map<String, Secret> passwords =
+                root.section("basic_auth_users").map(this::passwords).orElse(Map.of());
+        http.ifPresent(Section::refuseOthers);
+        root.refuseOthers();
+        return new WebConfig(tls, http2, headers, rateLimit, passwords, findings.warnings());
+    }
+
+    private SortedMap<String, String> headers(Section http) {
+        SortedMap<String, String> headers = new TreeMap<>();
+        Optional<Section> section = http.section("headers");
+        section.map(Section::texts).orElse(Map.of()).forEach((name, text) -> {
+            List<String> allowed = HEADERS.get(name);
+            if (allowed == null) {
+                findings.problem(
+                        section.get().placeOf(name),
+                        "the header " + Findings.shown(name) + " cannot be set here; "
+                                + Findings.guess(name, HEADERS.keySet()) + " Possible are " + HEADERS.keySet());
+            } else if (!HEADER_VALUE.matcher(text.value()).matches()) {
+                text.refuse("expected one line of ASCII characters");
+            } else if (!allowed.isEmpty() && !text.value().isEmpty() && !allowed.contains(text.value())) {
+                text.refuse("expected " + String.join(" or ", allowed) + ", got " + Findings.shown(text.value()));
+            } else if (!text.value().isEmpty()) {
+                headers.put(name, text.value());
+            }
+        });
+        return headers;
+    }
+
+    private Optional<WebConfig.RateLimit> rateLimit(Section section) {
+        Optional<Duration> interval = section.text("interval")
+                .flatMap(text -> text.parsed(WebConfigReader::duration, "a duration with a unit, such as 100ms or 1s"))
+                .filter(duration -> !duration.isZero());
+        Optional<Section.Text> burst = section.text("burst");
+        // An invalid burst counts as 1, so that it causes no further findings.
+        int atOnce = burst.flatMap(text -> text.parsed(WebConfigReader::burst, "a number from 0 to " + BURST_MAX))
+                .orElse(burst.isEmpty() ? 0 : 1);
+        section.refuseOthers();
+        if (interval.isPresent() && atOnce == 0) {
+            findings.problem(
+                    burst.map(Section.Text::place).orElse(section.place()),
+                    "burst: expected at least 1; without one every request would be refused");
+        }
+        return interval.map(each -> new WebConfig.RateLimit(each, atOnce));
+    }
+
+    private static Optional<Duration> duration(String text) {
+        return text.length() > DURATION_LENGTH_MAX ? Optional.empty() : Quantities.duration(text);
+    }
+
+    private static Optional<Integer> burst(String text) {
+        return Optional.of(text)
+                .filter(digits -> digits.matches("\\d{1,7}"))
+                .map(Integer::valueOf)
+                .filter(burst -> burst <= BURST_MAX);
+    }
+
+    private Map<String, Secret> passwords(Section users) {
+        Map<String, Secret> passwords = new HashMap<>();
+        users.texts().forEach((name, hash) -> {
+            Matcher matcher = BCRYPT.matcher(hash.value());
+            int cost = matcher.matches() ? Integer.parseInt(matcher.group(2)) : 0;
+            if (name.isEmpty() || name.contains(":")) {
+                findings.problem(users.placeOf(name), "a user's name must not be empty or have a colon in it");
+            } else if (cost < BCRYPT_COST_MIN) {
+                findings.problem(
+                        hash.place(),
+                        "the value is not a bcrypt hash ($2y$…, $2a$… or $2b$…); 'htpasswd -nBC 10 \"\"' makes one");
+            } else if (cost > BCRYPT_COST_MAX) {
+                findings.problem(
+                        hash.place(),
+                        "a bcrypt hash of cost " + cost + " takes too long to check; use one of at most "
+                                + BCRYPT_COST_MAX);
+            } else {
+                passwords.put(name, new Secret(matcher.group(1)));
+            }
+        });
+        return passwords;
+    }
+}

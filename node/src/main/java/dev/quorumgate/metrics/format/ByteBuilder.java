@@ -1,0 +1,161 @@
+package dev.quorumgate.metrics.format;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** An array of bytes that grows, or that passes its content on when it is full. Used by one thread. */
+public final class ByteBuilder {
+    /** The number of characters that are encoded at a time. */
+    private static final int CHARS_MAX = 4096;
+
+    private final @Nullable Consumer<ByteBuilder> drain;
+    private byte[] bytes;
+    private int length;
+
+    public ByteBuilder(int capacity) {
+        this(capacity, null);
+    }
+
+    private ByteBuilder(int capacity, @Nullable Consumer<ByteBuilder> drain) {
+        this.bytes = new byte[capacity];
+        this.drain = drain;
+    }
+
+    /**
+     * Creates a builder of a fixed size. When an append does not fit, {@code drain} receives the content first, and the builder is cleared. The
+     * same appends to an empty builder always result in the same parts.
+     */
+    public static ByteBuilder draining(int capacity, Consumer<ByteBuilder> drain) {
+        return new ByteBuilder(capacity, drain);
+    }
+
+    /** Passes the content of a {@linkplain #draining draining} builder on, if there is any. */
+    public void drain() {
+        if (length > 0) {
+            Objects.requireNonNull(drain).accept(this);
+            length = 0;
+        }
+    }
+
+    /** The array; only the first {@link #length} bytes count, and the next append may replace it. */
+    public byte[] array() {
+        return bytes;
+    }
+
+    public int length() {
+        return length;
+    }
+
+    public byte[] toByteArray() {
+        return Arrays.copyOf(bytes, length);
+    }
+
+    public void clear() {
+        length = 0;
+    }
+
+    public ByteBuilder append(byte value) {
+        reserve(1);
+        bytes[length++] = value;
+        return this;
+    }
+
+    public ByteBuilder append(char ascii) {
+        return append((byte) ascii);
+    }
+
+    public ByteBuilder append(byte[] source) {
+        return append(source, 0, source.length);
+    }
+
+    public ByteBuilder append(byte[] source, int from, int to) {
+        if (drain != null && to - from > bytes.length) {
+            for (int at = from; at < to; at += bytes.length) {
+                append(source, at, at + Math.min(bytes.length, to - at));
+            }
+            return this;
+        }
+        reserve(to - from);
+        System.arraycopy(source, from, bytes, length, to - from);
+        length += to - from;
+        return this;
+    }
+
+    /** Appends what is left in a buffer. */
+    public ByteBuilder append(ByteBuffer source) {
+        int size = source.remaining();
+        reserve(size);
+        source.get(bytes, length, size);
+        length += size;
+        return this;
+    }
+
+    public ByteBuilder append(String text) {
+        if (text.length() <= CHARS_MAX) {
+            return append(text.getBytes(StandardCharsets.UTF_8));
+        }
+        inUtf8(text, this::append);
+        return this;
+    }
+
+    /** Encodes a text in small parts, so that a long one is never copied as a whole. */
+    public static void inUtf8(String text, Consumer<byte[]> parts) {
+        int from = 0;
+        while (from < text.length()) {
+            int to = Math.min(from + CHARS_MAX, text.length());
+            to += to < text.length() && Character.isLowSurrogate(text.charAt(to)) ? 1 : 0;
+            parts.accept(text.substring(from, to).getBytes(StandardCharsets.UTF_8));
+            from = to;
+        }
+    }
+
+    /** Removes the last byte. */
+    public void dropLast() {
+        length--;
+    }
+
+    /** Keeps only the first bytes. */
+    public void cutTo(int bytes) {
+        length = bytes;
+    }
+
+    /** Appends a number as the text formats show it. */
+    public ByteBuilder append(double value) {
+        reserve(Decimals.LENGTH_MAX);
+        length = Decimals.write(value, bytes, length);
+        return this;
+    }
+
+    /** Appends a protobuf varint. */
+    public ByteBuilder appendVarint(long value) {
+        reserve(10);
+        long rest = value;
+        while ((rest & ~0x7FL) != 0) {
+            bytes[length++] = (byte) ((rest & 0x7F) | 0x80);
+            rest >>>= 7;
+        }
+        bytes[length++] = (byte) rest;
+        return this;
+    }
+
+    /** Makes room, so that the next appends of this size follow the current content in the {@link #array}, or begin it. */
+    public void reserve(int more) {
+        if (more > bytes.length - length) {
+            makeRoom(more);
+        }
+    }
+
+    private void makeRoom(int more) {
+        if (drain != null) {
+            drain();
+        }
+        int needed = Math.addExact(length, more);
+        if (needed > bytes.length) {
+            bytes = Arrays.copyOf(bytes, (int) Math.min(Math.max(needed, bytes.length * 2L), Integer.MAX_VALUE - 8));
+        }
+    }
+}

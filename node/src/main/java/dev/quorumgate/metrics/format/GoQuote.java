@@ -1,0 +1,112 @@
+package dev.quorumgate.metrics.format;
+
+import java.nio.charset.StandardCharsets;
+
+/**
+ * Quotes input for error messages as Go's {@code %q} does: unprintable characters and malformed bytes are escaped. Long input is cut off,
+ * since a body may have a token of megabytes.
+ */
+public final class GoQuote {
+    /** The most characters between the quotes. */
+    static final int LENGTH_MAX = 200;
+
+    /** For text without quotes. */
+    private static final char NO_QUOTE = 0;
+
+    private GoQuote() {}
+
+    public static String quote(String text) {
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        return quote(bytes, 0, bytes.length);
+    }
+
+    public static String quote(byte[] bytes, int from, int to) {
+        StringBuilder quoted = new StringBuilder("\"");
+        for (int at = from; at < to; ) {
+            if (quoted.length() > LENGTH_MAX) {
+                quoted.append('…');
+                break;
+            }
+            at += appendAt(quoted, bytes, at, to, '"');
+        }
+        return quoted.append('"').toString();
+    }
+
+    /** Appends the character at a position, or the byte if it is malformed, and escapes it if necessary. Returns its size in bytes. */
+    public static int appendAt(StringBuilder out, byte[] bytes, int at, int to) {
+        return appendAt(out, bytes, at, to, NO_QUOTE);
+    }
+
+    private static int appendAt(StringBuilder out, byte[] bytes, int at, int to, char quote) {
+        int codePoint = Utf8.codePointAt(bytes, at, to);
+        if (codePoint < 0) {
+            appendByte(out, bytes[at]);
+            return 1;
+        }
+        append(out, codePoint, quote);
+        return Utf8.length(codePoint);
+    }
+
+    /** Quotes a byte as a character, by the code point of the same number, as Go does. */
+    public static String quoteByte(byte b) {
+        StringBuilder quoted = new StringBuilder("'");
+        append(quoted, b & 0xFF, '\'');
+        return quoted.append('\'').toString();
+    }
+
+    private static void append(StringBuilder quoted, int codePoint, char quote) {
+        if (quote != NO_QUOTE && (codePoint == quote || codePoint == '\\')) {
+            quoted.append('\\').append((char) codePoint);
+        } else if (isPrintable(codePoint)) {
+            quoted.appendCodePoint(codePoint);
+        } else {
+            appendEscape(quoted, codePoint);
+        }
+    }
+
+    private static void appendEscape(StringBuilder quoted, int codePoint) {
+        switch (codePoint) {
+            case 0x07 -> quoted.append("\\a");
+            case '\b' -> quoted.append("\\b");
+            case '\f' -> quoted.append("\\f");
+            case '\n' -> quoted.append("\\n");
+            case '\r' -> quoted.append("\\r");
+            case '\t' -> quoted.append("\\t");
+            case 0x0B -> quoted.append("\\v");
+            default -> {
+                if (codePoint < 0x80) {
+                    appendByte(quoted, (byte) codePoint);
+                } else if (codePoint <= Character.MAX_VALUE) {
+                    appendHex(quoted.append("\\u"), codePoint, 4);
+                } else {
+                    appendHex(quoted.append("\\U"), codePoint, 8);
+                }
+            }
+        }
+    }
+
+    private static void appendByte(StringBuilder quoted, byte b) {
+        appendHex(quoted.append("\\x"), b & 0xFF, 2);
+    }
+
+    private static void appendHex(StringBuilder quoted, int number, int digits) {
+        for (int shift = 4 * (digits - 1); shift >= 0; shift -= 4) {
+            quoted.append(Character.forDigit((number >> shift) & 0xF, 16));
+        }
+    }
+
+    /** As in Go: letters, marks, numbers, punctuation, symbols and the ASCII blank. */
+    private static boolean isPrintable(int codePoint) {
+        return switch (Character.getType(codePoint)) {
+            case Character.CONTROL,
+                    Character.FORMAT,
+                    Character.SURROGATE,
+                    Character.PRIVATE_USE,
+                    Character.UNASSIGNED,
+                    Character.LINE_SEPARATOR,
+                    Character.PARAGRAPH_SEPARATOR -> false;
+            case Character.SPACE_SEPARATOR -> codePoint == ' ';
+            default -> true;
+        };
+    }
+}

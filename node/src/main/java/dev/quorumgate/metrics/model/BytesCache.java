@@ -1,0 +1,36 @@
+package dev.quorumgate.metrics.model;
+
+import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Caches the decoded values of short byte sequences, because jobs push the same names and HELP texts repeatedly. A new entry
+ * replaces the one in its slot, so the cache never takes more than about two megabytes. Calls may overlap.
+ */
+public final class BytesCache<V> {
+    private static final int SLOTS = 2048;
+    private static final int BYTES_MAX = 512;
+
+    private final AtomicReferenceArray<Entry<V>> slots = new AtomicReferenceArray<>(SLOTS);
+
+    @SuppressWarnings("ArrayRecordComponent") // never changed or compared
+    private record Entry<V>(byte[] bytes, V value) {}
+
+    /** Returns the value for this part of an array; null if it is not known. */
+    public @Nullable V get(byte[] bytes, int from, int to) {
+        Entry<V> known = to - from > BYTES_MAX ? null : slots.get(slot(bytes, from, to));
+        return known != null && Arrays.equals(known.bytes, 0, known.bytes.length, bytes, from, to) ? known.value : null;
+    }
+
+    /** Keeps a value, which must be immutable and depend on these bytes alone. */
+    public void put(byte[] bytes, int from, int to, V value) {
+        if (to - from <= BYTES_MAX) {
+            slots.lazySet(slot(bytes, from, to), new Entry<>(Arrays.copyOfRange(bytes, from, to), value));
+        }
+    }
+
+    private static int slot(byte[] bytes, int from, int to) {
+        return (int) Hash64.of(bytes, from, to) & (SLOTS - 1);
+    }
+}

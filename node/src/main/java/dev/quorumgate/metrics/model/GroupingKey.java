@@ -1,0 +1,215 @@
+package dev.quorumgate.metrics.model;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * The labels in the path of a push: {@code job} and any number of others. Two keys are equal if their labels are, whatever their
+ * order and spelling in the path. Keys are sorted by job first, then by the other labels in the order of their names.
+ *
+ * <p>Source: {@code docs/pushgateway.md}, "Grouping key".
+ */
+public final class GroupingKey implements Comparable<GroupingKey> {
+    /** The label that every grouping key has. */
+    public static final String JOB = "job";
+
+    /** Maximum number of labels. Keys are copied, compared and added to each metric, and real keys have few labels. */
+    public static final int LABELS_MAX = 1000;
+
+    private static final Label NO_INSTANCE = new Label("instance", "");
+    private static final byte ESCAPE = 0;
+    private static final byte END = 1;
+    private static final byte ESCAPED_NUL = (byte) 0xFF;
+
+    private final List<Label> labels;
+    private final byte[] encoded;
+    private final long hash;
+
+    private GroupingKey(List<Label> labels, byte[] encoded) {
+        this.labels = labels;
+        this.encoded = encoded;
+        this.hash = Hash64.of(encoded);
+    }
+
+    /**
+     * Returns the key with these labels, in any order.
+     *
+     * @throws IllegalArgumentException if a name occurs twice, or {@code job} is missing or empty
+     */
+    public static GroupingKey of(Collection<Label> labels) {
+        List<Label> sorted = new ArrayList<>(labels);
+        sorted.sort(Label.BY_NAME);
+        String job = null;
+        for (int i = 0; i < sorted.size(); i++) {
+            String name = sorted.get(i).name();
+            if (i > 0 && name.equals(sorted.get(i - 1).name())) {
+                throw new IllegalArgumentException("grouping label '" + name + "' occurs twice");
+            }
+            if (name.equals(JOB)) {
+                job = sorted.get(i).value();
+            }
+        }
+        if (job == null || job.isEmpty()) {
+            throw new IllegalArgumentException("a grouping key needs a job: " + Label.format(sorted));
+        }
+        return new GroupingKey(List.copyOf(sorted), encode(job, sorted));
+    }
+
+    /** Like {@link #of(Collection)}, with a map from names to values. */
+    public static GroupingKey of(Map<String, String> labels) {
+        List<Label> pairs = new ArrayList<>(labels.size());
+        new TreeMap<>(labels).forEach((name, value) -> pairs.add(new Label(name, value)));
+        return of(pairs);
+    }
+
+    /** Returns the key without further labels, which is the lowest one of its job. */
+    public static GroupingKey ofJob(String job) {
+        return of(List.of(new Label(JOB, job)));
+    }
+
+    /** Reads the result of {@link #encoded}. */
+    public static GroupingKey decode(byte[] encoded) {
+        List<String> parts = new ArrayList<>();
+        ByteArrayOutputStream part = new ByteArrayOutputStream();
+        for (int i = 0; i < encoded.length; i++) {
+            if (encoded[i] != ESCAPE) {
+                part.write(encoded[i]);
+            } else if (++i < encoded.length && encoded[i] == ESCAPED_NUL) {
+                part.write(0);
+            } else {
+                parts.add(part.toString(StandardCharsets.UTF_8));
+                part.reset();
+            }
+        }
+        if (parts.size() % 2 == 0) {
+            throw new IllegalArgumentException("not an encoded grouping key: " + Arrays.toString(encoded));
+        }
+        List<Label> labels = new ArrayList<>();
+        labels.add(new Label(JOB, parts.get(0)));
+        for (int i = 1; i < parts.size(); i += 2) {
+            labels.add(new Label(parts.get(i), parts.get(i + 1)));
+        }
+        return of(labels);
+    }
+
+    /** Returns all labels including {@code job}, sorted by name. */
+    public List<Label> labels() {
+        return labels;
+    }
+
+    /** Returns the value of {@code job}. */
+    public String job() {
+        for (Label label : labels) {
+            if (label.name().equals(JOB)) {
+                return label.value();
+            }
+        }
+        throw new IllegalStateException("a key without a job: " + this);
+    }
+
+    /** Returns the sorted label names, including {@code job}. */
+    public List<String> names() {
+        return labels.stream().map(Label::name).toList();
+    }
+
+    /**
+     * Returns the keys that this one can mean, itself first, because an empty value can mean an absent label. Series of a group
+     * without an instance have {@code instance=""}, so the key without that label comes before the one without any empty label.
+     */
+    public List<GroupingKey> readings() {
+        List<Label> withoutInstance =
+                labels.stream().filter(label -> !label.equals(NO_INSTANCE)).toList();
+        List<Label> stated =
+                labels.stream().filter(label -> !label.value().isEmpty()).toList();
+        return Stream.of(labels, withoutInstance, stated)
+                .distinct()
+                .map(GroupingKey::of)
+                .toList();
+    }
+
+    /** Returns the labels as a map. */
+    public SortedMap<String, String> asMap() {
+        SortedMap<String, String> map = new TreeMap<>();
+        labels.forEach(label -> map.put(label.name(), label.value()));
+        return map;
+    }
+
+    /** Returns whether the key has a label with this name. */
+    public boolean has(String name) {
+        return Collections.binarySearch(labels, new Label(name, ""), Label.BY_NAME) >= 0;
+    }
+
+    /**
+     * Returns the key as bytes whose unsigned order is the order of keys: the job, then name and value of each other label. Each
+     * string is in UTF-8, with 00 written as 00 FF, and ends with 00 01. The caller must not change the array.
+     */
+    public byte[] encoded() {
+        return encoded;
+    }
+
+    /** Returns the {@link Hash64} of the encoded key. */
+    public long hash64() {
+        return hash;
+    }
+
+    @Override
+    public int compareTo(GroupingKey other) {
+        return Arrays.compareUnsigned(encoded, other.encoded);
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return this == other
+                || (other instanceof GroupingKey key && hash == key.hash && Arrays.equals(encoded, key.encoded));
+    }
+
+    @Override
+    public int hashCode() {
+        return Long.hashCode(hash);
+    }
+
+    /** Returns a text for people: {@code {job="a",zone="eu"}}. */
+    @Override
+    public String toString() {
+        return Label.format(labels);
+    }
+
+    private static byte[] encode(String job, List<Label> sorted) {
+        int characters = 0;
+        for (Label label : sorted) {
+            characters += label.name().length() + label.value().length();
+        }
+        // at most three bytes for a character, and two at the end of each part
+        byte[] out = new byte[3 * characters + 4 * sorted.size()];
+        int length = writePart(job, out, 0);
+        for (Label label : sorted) {
+            if (!label.name().equals(JOB)) {
+                length = writePart(label.value(), out, writePart(label.name(), out, length));
+            }
+        }
+        return Arrays.copyOf(out, length);
+    }
+
+    /** Returns the position after the part. */
+    private static int writePart(String part, byte[] out, int from) {
+        int at = from;
+        for (byte b : part.getBytes(StandardCharsets.UTF_8)) {
+            out[at++] = b;
+            if (b == 0) {
+                out[at++] = ESCAPED_NUL;
+            }
+        }
+        out[at++] = ESCAPE;
+        out[at++] = END;
+        return at;
+    }
+}

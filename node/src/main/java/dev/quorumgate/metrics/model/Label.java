@@ -1,0 +1,56 @@
+package dev.quorumgate.metrics.model;
+
+import dev.quorumgate.common.text.CodePointOrder;
+import dev.quorumgate.common.text.Utf16;
+import java.util.Comparator;
+import java.util.List;
+
+/** A label name and its value, both {@linkplain Utf16#isWellFormed well-formed}. An empty value differs from an absent label. */
+public record Label(String name, String value) {
+    /** Sorts by name, as labels are stored and exposed. */
+    public static final Comparator<Label> BY_NAME = (a, b) -> CodePointOrder.compare(a.name, b.name);
+
+    /** Maximum length of the result of {@link #format} in characters, because a label value may have megabytes. */
+    private static final int FORMAT_LENGTH_MAX = 1000;
+
+    public Label {
+        Utf16.requireWellFormed(name);
+        Utf16.requireWellFormed(value);
+    }
+
+    /** Returns a label set in its usual notation, {@code {job="a",zone="eu"}}. A long text is cut. */
+    public static String format(List<Label> labels) {
+        StringBuilder text = new StringBuilder("{");
+        for (Label label : labels) {
+            if (text.length() > 1) {
+                text.append(',');
+            }
+            text.append(label.name).append("=\"");
+            appendEscaped(text, label.value);
+            text.append('"');
+            if (text.length() > FORMAT_LENGTH_MAX) {
+                break;
+            }
+        }
+        if (text.length() > FORMAT_LENGTH_MAX) {
+            int end = Character.isHighSurrogate(text.charAt(FORMAT_LENGTH_MAX - 1))
+                    ? FORMAT_LENGTH_MAX - 1
+                    : FORMAT_LENGTH_MAX;
+            text.setLength(end);
+            return text.append("…}").toString();
+        }
+        return text.append('}').toString();
+    }
+
+    private static void appendEscaped(StringBuilder text, String value) {
+        for (int i = 0; i < value.length() && text.length() <= FORMAT_LENGTH_MAX; i++) {
+            char c = value.charAt(i);
+            switch (c) {
+                case '\\' -> text.append("\\\\");
+                case '"' -> text.append("\\\"");
+                case '\n' -> text.append("\\n");
+                default -> text.append(c);
+            }
+        }
+    }
+}

@@ -1,0 +1,219 @@
+package dev.quorumgate.metrics.model;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Iterates over metrics in canonical form without decoding them: call {@link #nextMetric}, then {@link #nextLabel} for each
+ * label. Positions are offsets into {@link #bytes}. For one thread.
+ */
+public final class MetricCursor {
+    private static final int LABEL = (1 << 3) | 2;
+
+    private byte[] bytes;
+    private int position;
+    private int metricStart;
+    private int labelsStart;
+    private int valueStart;
+    private int metricEnd;
+    private int labelPosition;
+    private int nameStart;
+    private int nameEnd;
+    private int labelValueStart;
+    private int labelValueEnd;
+
+    public MetricCursor(byte[] bytes) {
+        this.bytes = bytes;
+    }
+
+    /** Creates a cursor without metrics, for {@link #restart}. */
+    public MetricCursor() {
+        this(new byte[0]);
+    }
+
+    /** Moves before the first metric of another family. A cursor for each family would be half of the garbage of a scrape. */
+    public MetricCursor restart(MetricFamily family) {
+        bytes = family.metrics();
+        metricEnd = 0;
+        return this;
+    }
+
+    /** Moves to the metric with this {@link #metricStart}, before its first label. */
+    public void moveTo(int start) {
+        metricEnd = start;
+        nextMetric();
+    }
+
+    /** Returns whether two equally long lists of metrics have the same labels. Each push asks this, so it creates no cursors. */
+    public static boolean haveSameLabels(byte[] a, byte[] b) {
+        int inA = 0;
+        int inB = 0;
+        while (inA < a.length) {
+            int labelsOfA = afterVarint(a, inA + 1);
+            int labelsOfB = afterVarint(b, inB + 1);
+            inA = labelsOfA + varintAt(a, inA + 1);
+            inB = labelsOfB + varintAt(b, inB + 1);
+            if (!Arrays.equals(
+                    a, labelsOfA, afterLabels(a, labelsOfA, inA), b, labelsOfB, afterLabels(b, labelsOfB, inB))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Moves to the next metric, before its first label. Returns false if there is none. */
+    public boolean nextMetric() {
+        if (metricEnd == bytes.length) {
+            return false;
+        }
+        metricStart = metricEnd;
+        position = metricStart + 1;
+        int size = readVarint();
+        labelsStart = position;
+        if (size < 0 || size > bytes.length - position) {
+            throw new IllegalArgumentException(
+                    "a metric of " + size + " bytes at " + metricStart + " of " + bytes.length);
+        }
+        metricEnd = position + size;
+        valueStart = afterLabels(bytes, labelsStart, metricEnd);
+        labelPosition = labelsStart;
+        return true;
+    }
+
+    /** Moves to the next label of the metric. Returns false if there is none. */
+    public boolean nextLabel() {
+        if (labelPosition == valueStart) {
+            return false;
+        }
+        position = labelPosition + 1;
+        readVarint(); // size of the pair
+        position++; // tag of the name
+        int nameSize = readVarint();
+        nameStart = position;
+        nameEnd = nameStart + nameSize;
+        position = nameEnd + 1; // tag of the value
+        int valueSize = readVarint();
+        labelValueStart = position;
+        labelValueEnd = labelValueStart + valueSize;
+        labelPosition = labelValueEnd;
+        return true;
+    }
+
+    /** Returns the array to which all positions refer. */
+    public byte[] bytes() {
+        return bytes;
+    }
+
+    /** Returns the start of the metric, with its tag and length. */
+    public int metricStart() {
+        return metricStart;
+    }
+
+    /** Returns the end of the metric. */
+    public int metricEnd() {
+        return metricEnd;
+    }
+
+    /** Returns the start of the encoded labels. They end where the value begins. */
+    public int labelsStart() {
+        return labelsStart;
+    }
+
+    /** Returns the start of the fields after the labels. They end with the metric. */
+    public int valueStart() {
+        return valueStart;
+    }
+
+    public int labelNameStart() {
+        return nameStart;
+    }
+
+    public int labelNameEnd() {
+        return nameEnd;
+    }
+
+    public int labelValueStart() {
+        return labelValueStart;
+    }
+
+    public int labelValueEnd() {
+        return labelValueEnd;
+    }
+
+    /** Returns all decoded labels of the metric. This does not affect {@link #nextLabel}. */
+    public List<Label> labels() {
+        int before = labelPosition;
+        labelPosition = labelsStart;
+        List<Label> labels = new ArrayList<>();
+        while (nextLabel()) {
+            labels.add(new Label(
+                    new String(bytes, nameStart, nameEnd - nameStart, StandardCharsets.UTF_8),
+                    new String(bytes, labelValueStart, labelValueEnd - labelValueStart, StandardCharsets.UTF_8)));
+        }
+        labelPosition = before;
+        return labels;
+    }
+
+    /** Returns whether the metric has the same labels as the current one of {@code other}. */
+    public boolean hasLabelsOf(MetricCursor other) {
+        return Arrays.equals(bytes, labelsStart, valueStart, other.bytes, other.labelsStart, other.valueStart);
+    }
+
+    /** Compares the current metrics like {@link PushedMetric#EXPOSITION_ORDER}. This moves both cursors among their labels. */
+    public int compareLabels(MetricCursor other) {
+        labelPosition = labelsStart;
+        other.labelPosition = other.labelsStart;
+        int byValue = 0;
+        int byName = 0;
+        while (nextLabel()) {
+            if (!other.nextLabel()) {
+                return 1;
+            }
+            if (byValue == 0) {
+                byValue = Arrays.compareUnsigned(
+                        bytes, labelValueStart, labelValueEnd, other.bytes, other.labelValueStart, other.labelValueEnd);
+            }
+            if (byName == 0) {
+                byName = Arrays.compareUnsigned(bytes, nameStart, nameEnd, other.bytes, other.nameStart, other.nameEnd);
+            }
+        }
+        if (other.nextLabel()) {
+            return -1;
+        }
+        return byValue != 0 ? byValue : byName;
+    }
+
+    private int readVarint() {
+        int value = varintAt(bytes, position);
+        position = afterVarint(bytes, position);
+        return value;
+    }
+
+    private static int afterLabels(byte[] bytes, int labelsStart, int metricEnd) {
+        int at = labelsStart;
+        while (at < metricEnd && bytes[at] == LABEL) {
+            at = afterVarint(bytes, at + 1) + varintAt(bytes, at + 1);
+        }
+        return at;
+    }
+
+    private static int varintAt(byte[] bytes, int start) {
+        int value = 0;
+        for (int at = start, shift = 0; ; at++, shift += 7) {
+            value |= (bytes[at] & 0x7F) << shift;
+            if (bytes[at] >= 0) {
+                return value;
+            }
+        }
+    }
+
+    private static int afterVarint(byte[] bytes, int start) {
+        int at = start;
+        while (bytes[at] < 0) {
+            at++;
+        }
+        return at + 1;
+    }
+}

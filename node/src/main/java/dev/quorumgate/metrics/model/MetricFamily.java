@@ -1,0 +1,212 @@
+package dev.quorumgate.metrics.model;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * One metric family of one group, in canonical form. Its metrics are the concatenated {@code metric} fields of an
+ * {@code io.prometheus.client.MetricFamily}, each with tag and length. In each metric, the labels come first: they include the
+ * grouping labels and are sorted by name, and each pair has both strings. The value fields follow as they were pushed. The
+ * metrics are sorted by {@link PushedMetric#EXPOSITION_ORDER}, and no two have the same labels. Immutable.
+ *
+ * <p>{@link MetricCursor} reads the metrics, and {@link Builder} creates them.
+ */
+public final class MetricFamily {
+    private final FamilyMetadata metadata;
+    private final byte[] metrics;
+    private final int metricCount;
+
+    private MetricFamily(FamilyMetadata metadata, byte[] metrics, int metricCount) {
+        this.metadata = metadata;
+        this.metrics = metrics;
+        this.metricCount = metricCount;
+    }
+
+    /** Creates a family that uses {@code metrics} directly. They must be in canonical form, and not change afterwards. */
+    public static MetricFamily ofCanonical(FamilyMetadata metadata, byte[] metrics) {
+        int count = 0;
+        for (MetricCursor cursor = new MetricCursor(metrics); cursor.nextMetric(); ) {
+            count++;
+        }
+        return new MetricFamily(metadata, metrics, count);
+    }
+
+    /** Like {@link #ofCanonical(FamilyMetadata, byte[])}, for metrics whose number is known. */
+    public static MetricFamily ofCanonical(FamilyMetadata metadata, byte[] metrics, int metricCount) {
+        return new MetricFamily(metadata, metrics, metricCount);
+    }
+
+    public FamilyMetadata metadata() {
+        return metadata;
+    }
+
+    public String name() {
+        return metadata.name();
+    }
+
+    public MetricType type() {
+        return metadata.type();
+    }
+
+    /** Returns the same values with another type, which must fit this one. */
+    public MetricFamily as(MetricType type) {
+        if (type == type()) {
+            return this;
+        }
+        byte[] typed = metrics.clone();
+        for (MetricCursor metric = new MetricCursor(typed); metric.nextMetric(); ) {
+            if (typed[metric.valueStart()] == type().valueTag()) {
+                typed[metric.valueStart()] = type.valueTag();
+            }
+        }
+        return ofCanonical(new FamilyMetadata(name(), type, metadata.help(), metadata.unit()), typed);
+    }
+
+    /** Returns the metrics in canonical form. The caller must not change the array. */
+    public byte[] metrics() {
+        return metrics;
+    }
+
+    public int metricCount() {
+        return metricCount;
+    }
+
+    /** Returns a cursor before the first metric. */
+    public MetricCursor cursor() {
+        return new MetricCursor(metrics);
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return this == other
+                || (other instanceof MetricFamily family
+                        && metadata.equals(family.metadata)
+                        && Arrays.equals(metrics, family.metrics));
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(metadata, Arrays.hashCode(metrics));
+    }
+
+    @Override
+    public String toString() {
+        return metadata.type().word() + " " + metadata.name() + " (" + metricCount + " metrics)";
+    }
+
+    /** Writes metrics in canonical form. They must be added in order and without duplicates. */
+    public static final class Builder {
+        private static final int METRIC = (4 << 3) | 2;
+        private static final int LABEL = (1 << 3) | 2;
+        private static final int LABEL_NAME = (1 << 3) | 2;
+        private static final int LABEL_VALUE = (2 << 3) | 2;
+
+        private byte[] bytes = new byte[128];
+        private int length;
+        private int metricCount;
+
+        /** Metrics without labels of their own all have the list of the grouping labels, which is thus encoded once. */
+        private List<Label> lastLabels = List.of();
+
+        private byte[] encodedLabels = {};
+
+        /**
+         * Adds a metric.
+         *
+         * @param labels all labels, sorted by name; the list must not change afterwards
+         * @param value the other fields of the {@code io.prometheus.client.Metric}
+         */
+        @SuppressWarnings("ReferenceEquality") // the instance is what matters
+        public Builder add(List<Label> labels, byte[] value) {
+            if (labels != lastLabels) {
+                encodedLabels = encode(labels);
+                lastLabels = labels;
+            }
+            int size = encodedLabels.length + value.length;
+            reserve(1 + varintSize(size) + size);
+            bytes[length] = METRIC;
+            length = writeVarint(size, bytes, length + 1);
+            length = write(value, bytes, write(encodedLabels, bytes, length));
+            metricCount++;
+            return this;
+        }
+
+        private static byte[] encode(List<Label> labels) {
+            byte[][] strings = new byte[labels.size() * 2][];
+            int size = 0;
+            for (int i = 0; i < labels.size(); i++) {
+                byte[] name = labels.get(i).name().getBytes(StandardCharsets.UTF_8);
+                byte[] text = labels.get(i).value().getBytes(StandardCharsets.UTF_8);
+                strings[2 * i] = name;
+                strings[2 * i + 1] = text;
+                int pair = pairSize(name, text);
+                size += 1 + varintSize(pair) + pair;
+            }
+            byte[] out = new byte[size];
+            int at = 0;
+            for (int i = 0; i < strings.length; i += 2) {
+                out[at] = LABEL;
+                at = writeVarint(pairSize(strings[i], strings[i + 1]), out, at + 1);
+                out[at] = LABEL_NAME;
+                at = write(strings[i], out, writeVarint(strings[i].length, out, at + 1));
+                out[at] = LABEL_VALUE;
+                at = write(strings[i + 1], out, writeVarint(strings[i + 1].length, out, at + 1));
+            }
+            return out;
+        }
+
+        /** Adds the current metric of a cursor as it is. */
+        public Builder add(MetricCursor metric) {
+            int size = metric.metricEnd() - metric.metricStart();
+            reserve(size);
+            System.arraycopy(metric.bytes(), metric.metricStart(), bytes, length, size);
+            length += size;
+            metricCount++;
+            return this;
+        }
+
+        /** Returns the family, and begins a new one. */
+        public MetricFamily build(FamilyMetadata metadata) {
+            MetricFamily family = new MetricFamily(metadata, Arrays.copyOf(bytes, length), metricCount);
+            length = 0;
+            metricCount = 0;
+            return family;
+        }
+
+        private static int pairSize(byte[] name, byte[] value) {
+            return 2 + varintSize(name.length) + name.length + varintSize(value.length) + value.length;
+        }
+
+        /** Returns the position after the bytes. */
+        private static int write(byte[] part, byte[] out, int from) {
+            System.arraycopy(part, 0, out, from, part.length);
+            return from + part.length;
+        }
+
+        /** Returns the position after the number. */
+        private static int writeVarint(int value, byte[] out, int from) {
+            int at = from;
+            int rest = value;
+            while (rest >= 0x80) {
+                out[at++] = (byte) (rest | 0x80);
+                rest >>>= 7;
+            }
+            out[at] = (byte) rest;
+            return at + 1;
+        }
+
+        private static int varintSize(int value) {
+            return (31 - Integer.numberOfLeadingZeros(value | 1)) / 7 + 1;
+        }
+
+        private void reserve(int more) {
+            int needed = Math.addExact(length, more);
+            if (needed > bytes.length) {
+                bytes = Arrays.copyOf(bytes, Math.max(needed, (int)
+                        Math.min(bytes.length * 2L, Integer.MAX_VALUE - 8)));
+            }
+        }
+    }
+}

@@ -1,0 +1,126 @@
+package dev.quorumgate.metrics.parse;
+
+import dev.quorumgate.metrics.format.BodyTooLargeException;
+import dev.quorumgate.metrics.format.MalformedPushException;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.zip.CRC32;
+import java.util.zip.DataFormatException;
+import java.util.zip.Inflater;
+
+/**
+ * Decompresses gzip: one or more members, each with its checksum. The JDK's {@code GZIPInputStream} calls itself for each empty member, so
+ * that a small body can overflow the stack, and ignores damaged data behind the first member.
+ *
+ * <p>Source: RFC 1952. The first lines of errors are those of Go's {@code compress/gzip}, which the Pushgateway returns.
+ */
+final class GzipDecoder {
+    private static final int MAGIC_AND_METHOD = 0x08_8B1F;
+    private static final int REST_OF_FIXED_HEADER = 6;
+    private static final int FLAG_HEADER_CHECKSUM = 1 << 1;
+    private static final int FLAG_EXTRA = 1 << 2;
+    private static final int FLAG_NAME = 1 << 3;
+    private static final int FLAG_COMMENT = 1 << 4;
+
+    private static final String DAMAGED = "the gzip data is damaged; nothing was stored";
+
+    private final ByteBuffer in;
+    private final DecodedBytes out;
+    private final byte[] buffer = new byte[8192];
+
+    private GzipDecoder(ByteBuffer in, DecodedBytes out) {
+        this.in = in.order(ByteOrder.LITTLE_ENDIAN);
+        this.out = out;
+    }
+
+    /** @param in has an array */
+    static void decode(ByteBuffer in, DecodedBytes out) throws MalformedPushException, BodyTooLargeException {
+        if (!in.hasRemaining()) {
+            throw new MalformedPushException("EOF", "Content-Encoding is gzip, but the body is empty");
+        }
+        Inflater inflater = new Inflater(true);
+        try {
+            GzipDecoder decoder = new GzipDecoder(in, out);
+            while (in.hasRemaining()) {
+                decoder.readHeader();
+                inflater.reset();
+                decoder.readData(inflater);
+            }
+        } catch (BufferUnderflowException e) {
+            throw new MalformedPushException("unexpected EOF", "the gzip data is incomplete; nothing was stored");
+        } finally {
+            inflater.end();
+        }
+    }
+
+    private void readHeader() throws MalformedPushException {
+        int start = in.position();
+        int fixed = in.getInt();
+        in.position(requireRemaining(REST_OF_FIXED_HEADER));
+        int flags = fixed >>> 24;
+        boolean isGzip = (fixed & 0xFF_FFFF) == MAGIC_AND_METHOD;
+        if (isGzip && (flags & FLAG_EXTRA) != 0) {
+            in.position(requireRemaining(Short.toUnsignedInt(in.getShort())));
+        }
+        if (isGzip && (flags & FLAG_NAME) != 0) {
+            skipText();
+        }
+        if (isGzip && (flags & FLAG_COMMENT) != 0) {
+            skipText();
+        }
+        if (isGzip && (flags & FLAG_HEADER_CHECKSUM) != 0) {
+            CRC32 checksum = new CRC32();
+            checksum.update(in.array(), in.arrayOffset() + start, in.position() - start);
+            isGzip = in.getShort() == (short) checksum.getValue();
+        }
+        if (!isGzip) {
+            throw new MalformedPushException(
+                    "gzip: invalid header",
+                    "Content-Encoding is gzip, but the body, or the data after its first part, is not gzip");
+        }
+    }
+
+    /** The position behind so many bytes more. */
+    private int requireRemaining(int bytes) {
+        if (bytes > in.remaining()) {
+            throw new BufferUnderflowException();
+        }
+        return in.position() + bytes;
+    }
+
+    private void skipText() {
+        while (in.get() != 0) {
+            // A file name or a comment, which has no meaning here.
+        }
+    }
+
+    private void readData(Inflater inflater) throws MalformedPushException, BodyTooLargeException {
+        CRC32 checksum = new CRC32();
+        inflater.setInput(in);
+        while (!inflater.finished()) {
+            int size = inflate(inflater);
+            if (size == 0 && !inflater.finished() && inflater.needsInput()) {
+                throw new BufferUnderflowException();
+            }
+            checksum.update(buffer, 0, size);
+            out.append(buffer, 0, size);
+        }
+        boolean isIntact = in.getInt() == (int) checksum.getValue();
+        if (in.getInt() != (int) inflater.getBytesWritten() || !isIntact) {
+            throw new MalformedPushException("gzip: invalid checksum", DAMAGED);
+        }
+    }
+
+    private int inflate(Inflater inflater) throws MalformedPushException {
+        try {
+            int size = inflater.inflate(buffer);
+            if (!inflater.needsDictionary()) {
+                return size;
+            }
+        } catch (DataFormatException e) {
+            // reported below
+        }
+        throw new MalformedPushException("flate: corrupt input before offset " + inflater.getBytesRead(), DAMAGED);
+    }
+}

@@ -1,0 +1,127 @@
+package dev.quorumgate.metrics.parse;
+
+import dev.quorumgate.metrics.format.BodyTooLargeException;
+import dev.quorumgate.metrics.format.MalformedPushException;
+import java.io.IOException;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.zip.CRC32C;
+import org.xerial.snappy.Snappy;
+
+/**
+ * Decompresses the snappy framing format. The library decompresses single blocks; its own stream accepts blocks of any size, where the format
+ * allows 64 KiB, and turns one frame into hundreds of megabytes before they can be counted.
+ *
+ * <p>Source: snappy's {@code framing_format.txt}. The first lines of errors are those of Go's {@code snappy.Reader}, which the Pushgateway
+ * returns.
+ */
+final class SnappyDecoder {
+    private static final int COMPRESSED = 0x00;
+    private static final int UNCOMPRESSED = 0x01;
+    private static final int FIRST_SKIPPABLE = 0x80;
+    private static final int STREAM_IDENTIFIER = 0xFF;
+    private static final byte[] IDENTIFIER = {'s', 'N', 'a', 'P', 'p', 'Y'};
+
+    /** Added to checksums, so that those of data with checksums in it are no worse. */
+    private static final int CHECKSUM_MASK = 0xA282EAD8;
+
+    private static final int CHECKSUM_SIZE = 4;
+    private static final int BLOCK_SIZE_MAX = 65536;
+
+    /** The size of a block of that size that does not compress at all. */
+    private static final int CHUNK_SIZE_MAX = CHECKSUM_SIZE + 76490;
+
+    private static final String FRAMED = "Content-Encoding: snappy means the framing format, which begins with sNaPpY,"
+            + " not the block format of remote write";
+
+    private final ByteBuffer in;
+    private final DecodedBytes out;
+    private final byte[] block = new byte[BLOCK_SIZE_MAX];
+
+    private SnappyDecoder(ByteBuffer in, DecodedBytes out) {
+        this.in = in.order(ByteOrder.LITTLE_ENDIAN);
+        this.out = out;
+    }
+
+    /** @param in has an array */
+    static void decode(ByteBuffer in, DecodedBytes out) throws MalformedPushException, BodyTooLargeException {
+        try {
+            new SnappyDecoder(in, out).decode();
+        } catch (BufferUnderflowException | IOException e) {
+            throw corrupt();
+        }
+    }
+
+    private void decode() throws IOException, MalformedPushException, BodyTooLargeException {
+        boolean identified = false;
+        while (in.hasRemaining()) {
+            int header = in.getInt();
+            int type = header & 0xFF;
+            int size = header >>> 8;
+            identified |= type == STREAM_IDENTIFIER;
+            if (!identified) {
+                throw corrupt();
+            }
+            if (size > CHUNK_SIZE_MAX) {
+                throw new MalformedPushException("snappy: unsupported input", FRAMED);
+            }
+            if (size > in.remaining()) {
+                throw corrupt();
+            }
+            int end = in.position() + size;
+            decodeChunk(type, size);
+            in.position(end);
+        }
+    }
+
+    private void decodeChunk(int type, int size) throws IOException, MalformedPushException, BodyTooLargeException {
+        switch (type) {
+            case COMPRESSED -> {
+                int checksum = in.getInt();
+                append(block, 0, uncompress(size - CHECKSUM_SIZE), checksum);
+            }
+            case UNCOMPRESSED -> {
+                if (size < CHECKSUM_SIZE || size - CHECKSUM_SIZE > BLOCK_SIZE_MAX) {
+                    throw corrupt();
+                }
+                int checksum = in.getInt();
+                append(in.array(), in.arrayOffset() + in.position(), size - CHECKSUM_SIZE, checksum);
+            }
+            case STREAM_IDENTIFIER -> {
+                if (!in.slice(in.position(), size).equals(ByteBuffer.wrap(IDENTIFIER))) {
+                    throw corrupt();
+                }
+            }
+            default -> {
+                if (type < FIRST_SKIPPABLE) {
+                    throw new MalformedPushException("snappy: unsupported input", FRAMED);
+                }
+            }
+        }
+    }
+
+    /** Uncompresses so many bytes into the block, and returns the size of the result. */
+    private int uncompress(int size) throws IOException, MalformedPushException {
+        int from = in.arrayOffset() + in.position();
+        int uncompressed = size <= 0 ? -1 : Snappy.uncompressedLength(in.array(), from, size);
+        if (uncompressed < 0 || uncompressed > BLOCK_SIZE_MAX) {
+            throw corrupt();
+        }
+        return Snappy.uncompress(in.array(), from, size, block, 0);
+    }
+
+    private void append(byte[] data, int from, int size, int expected)
+            throws MalformedPushException, BodyTooLargeException {
+        CRC32C checksum = new CRC32C();
+        checksum.update(data, from, size);
+        if (Integer.rotateRight((int) checksum.getValue(), 15) + CHECKSUM_MASK != expected) {
+            throw corrupt();
+        }
+        out.append(data, from, size);
+    }
+
+    private static MalformedPushException corrupt() {
+        return new MalformedPushException("snappy: corrupt input", FRAMED);
+    }
+}

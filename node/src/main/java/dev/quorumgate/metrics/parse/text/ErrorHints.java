@@ -1,0 +1,105 @@
+package dev.quorumgate.metrics.parse.text;
+
+import java.util.Optional;
+
+/** Hints for mistakes that people make, most of them in a shell. A hint is the last line of an error message. */
+public final class ErrorHints {
+    private static final String DATA_BINARY = "curl -d drops the line feeds of a file, --data-binary keeps them";
+
+    static final String ONE_COMMENT = "the whole body is one comment, so nothing would be stored; " + DATA_BINARY;
+
+    static final String WRITTEN_LINE_FEED = "the body has the two characters \\n where a line should "
+            + "end; printf 'a 1\\nb 2\\n' writes line feeds, echo does so only in some shells";
+
+    static final String QUOTED_LINE =
+            "the whole line is in quotes, which echo in cmd.exe keeps; leave them out: echo NAME VALUE";
+
+    static final String TYPES = "types are counter, gauge, histogram, summary and untyped, with nothing after them";
+
+    static final String NO_TIMESTAMP = "nothing may follow the value, neither a comment nor a timestamp";
+
+    public static final String PLAIN_NAMES =
+            "plain names have letters, digits and underscores (metric names colons too), and no"
+                    + " digit first; others must be in quotes, as in {\"my-metric\",\"my-label\"=\"1\"} 1, "
+                    + "and need --push.enable-utf8-names";
+
+    static final String LABEL_VALUE = "a label value must be in double quotes; "
+            + "in a shell put the body between single quotes, or write each of its quotes as \\\"";
+
+    public static final String UNKNOWN_ENCODING =
+            "its Content-Encoding is unknown, so the body was not decoded; " + "gzip and snappy are supported";
+
+    public static final String HALF_PROTOBUF = "it was read as text; protobuf needs Content-Type: "
+            + "application/vnd.google.protobuf; proto=io.prometheus.client.MetricFamily; encoding=delimited";
+
+    private ErrorHints() {}
+
+    /**
+     * The hint for a token that should be a number and is not one.
+     *
+     * @param isOnlyLine whether the body is a single line without a line feed
+     */
+    static String insteadOfNumber(String token, boolean isOnlyLine) {
+        if (token.isEmpty()) {
+            return "there is no value; was a shell variable empty?";
+        }
+        if (token.endsWith("\\n")) {
+            return WRITTEN_LINE_FEED;
+        }
+        Optional<String> lookAlike = LookAlikes.in(token);
+        if (lookAlike.isPresent()) {
+            return lookAlike.get();
+        }
+        char first = token.charAt(0);
+        if (first == '$') {
+            return "the shell does not replace variables between single quotes";
+        }
+        if (first == '"') {
+            return "numbers stand without quotes";
+        }
+        if (token.matches("[+-]?[0-9.]*,[0-9]+([eE][+-]?[0-9]+)?")) {
+            return "the decimal separator is a point, not a comma; LC_ALL=C makes programs write it";
+        }
+        if (isOnlyLine && token.matches("[+-]?[0-9.]+[A-Za-z_#].*")) {
+            return "are these several lines in one? " + DATA_BINARY;
+        }
+        if (first > '\u007F' && Character.isLetter(first)) {
+            return PLAIN_NAMES; // the name ended there
+        }
+        if (first == '{' || first == '_' || Character.isLetter(first) || token.matches("[+-]?[0-9].*")) {
+            return "values are decimal numbers such as 1, 0.5, 1e3, NaN, +Inf, -Inf, without a unit";
+        }
+        return PLAIN_NAMES;
+    }
+
+    /** The hint for a line that does not begin with a name. */
+    static String insteadOfName(byte[] body, int at, int end) {
+        if (startsWith(body, at, end, '-', 'e', ' ') || startsWith(body, at, end, '-', 'e', 'n', ' ')) {
+            return "-e is part of the body, since echo takes no options in sh; use printf 'NAME VALUE\\n'";
+        }
+        if (startsWith(body, at, end, 0x1F, 0x8B)) {
+            return "the body is compressed; say so with the header Content-Encoding: gzip";
+        }
+        if (startsWith(body, at, end, '@')) {
+            return "is this the name of a file? curl reads it with --data-binary @FILE, not with --data-raw";
+        }
+        return "a line is NAME VALUE or NAME{LABEL=\"VALUE\"} VALUE; comments begin with #";
+    }
+
+    /** The hint for this byte after a name in braces. */
+    static String afterName(byte next) {
+        return next == ':' ? "this looks like JSON; a line is NAME VALUE or NAME{LABEL=\"VALUE\"} VALUE" : "";
+    }
+
+    private static boolean startsWith(byte[] body, int at, int end, int... start) {
+        if (end - at < start.length) {
+            return false;
+        }
+        for (int i = 0; i < start.length; i++) {
+            if ((body[at + i] & 0xFF) != start[i]) {
+                return false;
+            }
+        }
+        return true;
+    }
+}

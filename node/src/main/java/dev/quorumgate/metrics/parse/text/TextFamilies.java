@@ -1,0 +1,109 @@
+package dev.quorumgate.metrics.parse.text;
+
+import dev.quorumgate.metrics.format.MalformedPushException;
+import dev.quorumgate.metrics.model.MetricType;
+import dev.quorumgate.metrics.model.PushedFamily;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The families of a body in text 0.0.4 while it is parsed, by the names of their samples.
+ *
+ * <p>Source: {@code docs/pushgateway.md}, "Text format", rules 12, 13 and 28.
+ */
+final class TextFamilies implements SampleFamilies<TextFamilyBuilder> {
+    private final TextScanner where;
+    private final List<TextFamilyBuilder> inOrder = new ArrayList<>();
+
+    /** A summary or histogram is here under the names of its parts as well, once these have occurred. */
+    private final Map<String, TextFamilyBuilder> bySampleName = new HashMap<>();
+
+    private boolean mustBeReadAgain;
+
+    /** @param types that are known from TYPE lines, wherever these are */
+    TextFamilies(TextScanner where, Map<String, MetricType> types) {
+        this.where = where;
+        types.forEach((name, type) -> of(name).declareType(type));
+    }
+
+    /** Has the body parsed again, with the types known before the samples. */
+    void readAgain() {
+        mustBeReadAgain = true;
+    }
+
+    boolean mustBeReadAgain() {
+        return mustBeReadAgain;
+    }
+
+    /** Whether earlier samples turn out to be parts of a summary or histogram of this name. */
+    boolean hasPartsOf(String name, MetricType type) {
+        return (type.hasSumAndCount()
+                        && (isPart(name + SamplePart.SUM_SUFFIX) || isPart(name + SamplePart.COUNT_SUFFIX)))
+                || (type.hasBuckets() && isPart(name + SamplePart.BUCKET_SUFFIX));
+    }
+
+    private boolean isPart(String sampleName) {
+        TextFamilyBuilder family = bySampleName.get(sampleName);
+        return family != null
+                && family.name().equals(sampleName)
+                && family.hasSamples()
+                && family.type() == MetricType.UNTYPED;
+    }
+
+    /** The declared types. */
+    Map<String, MetricType> types() {
+        Map<String, MetricType> types = new LinkedHashMap<>();
+        inOrder.forEach(family -> types.put(family.name(), family.type()));
+        return types;
+    }
+
+    @Override
+    public TextFamilyBuilder of(String sampleName) {
+        TextFamilyBuilder family = bySampleName.get(sampleName);
+        if (family == null) {
+            family = ownerOfPart(sampleName);
+            if (family == null) {
+                family = new TextFamilyBuilder(sampleName, where);
+                inOrder.add(family);
+            }
+            bySampleName.put(sampleName, family);
+        }
+        return family;
+    }
+
+    /** The families that have samples, in the order in which they appeared. */
+    List<PushedFamily> close() throws MalformedPushException {
+        List<PushedFamily> families = new ArrayList<>(inOrder.size());
+        for (TextFamilyBuilder family : inOrder) {
+            if (family.hasSamples()) {
+                families.add(family.close());
+            }
+        }
+        return families;
+    }
+
+    private @Nullable TextFamilyBuilder ownerOfPart(String name) {
+        TextFamilyBuilder owner = familyBefore(SamplePart.SUM_SUFFIX, name);
+        if (owner == null) {
+            owner = familyBefore(SamplePart.COUNT_SUFFIX, name);
+        }
+        if (owner != null && owner.type().hasSumAndCount()) {
+            return owner;
+        }
+        owner = familyBefore(SamplePart.BUCKET_SUFFIX, name);
+        return owner != null && owner.type().hasBuckets() ? owner : null;
+    }
+
+    private @Nullable TextFamilyBuilder familyBefore(String suffix, String name) {
+        if (!name.endsWith(suffix)) {
+            return null;
+        }
+        String base = name.substring(0, name.length() - suffix.length());
+        TextFamilyBuilder family = bySampleName.get(base);
+        return family != null && family.name().equals(base) ? family : null;
+    }
+}

@@ -1,0 +1,19 @@
+package dev.quorumgate.metrics.sum;
+
+/** How a pushed gauge is combined with the stored one. The log stores these names. */
+public enum GaugeMode {
+    LAST,
+    SUM,
+    MAX,
+    MIN;
+
+    /** Like PromQL, the maximum and the minimum ignore NaN. */
+    double combine(double stored, double pushed) {
+        return switch (this) {
+            case LAST -> pushed;
+            case SUM -> stored + pushed;
+            case MAX -> Double.isNaN(stored) || pushed > stored ? pushed : stored;
+            case MIN -> Double.isNaN(stored) || pushed < stored ? pushed : stored;
+        };
+    }
+}

@@ -1,0 +1,181 @@
+package dev.quorumgate.metrics.sum;
+
+import dev.quorumgate.proto.client.Bucket;
+import dev.quorumgate.proto.client.Histogram;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Adds histograms with classic buckets, native ones, or both. For one use. */
+final class HistogramSum {
+    private static final String START_AGAIN = "; give all senders the same buckets, or delete the group to start again";
+    private static final int SHOWN_BOUNDS_MAX = 20;
+
+    private final List<Histogram> parts;
+    private final Histogram.Builder total = Histogram.newBuilder();
+    private final boolean isFractional;
+
+    private HistogramSum(List<Histogram> parts) {
+        this.parts = parts;
+        this.isFractional = parts.stream()
+                .anyMatch(part -> hasFractionalCounts(part)
+                        || part.getBucketList().stream().anyMatch(bucket -> bucket.getCumulativeCountFloat() > 0));
+    }
+
+    /** Returns the sum, without a creation time. */
+    static Histogram.Builder of(Optional<Histogram> stored, Histogram pushed) throws NotAddableException {
+        if (stored.isPresent()) {
+            requireSameBuckets(stored.get(), pushed);
+        }
+        HistogramSum sum =
+                new HistogramSum(stored.map(old -> List.of(old, pushed)).orElse(List.of(pushed)));
+        sum.addCountAndSum();
+        sum.addClassic();
+        if (isNative(pushed)) {
+            sum.addNative();
+        }
+        return sum.total;
+    }
+
+    private static void requireSameBuckets(Histogram stored, Histogram pushed) throws NotAddableException {
+        if (!bounds(stored).equals(bounds(pushed))) {
+            throw new NotAddableException("it is pushed with the buckets " + shown(bounds(pushed)) + " and stored with "
+                    + shown(bounds(stored)) + START_AGAIN);
+        }
+        if (isNative(stored) != isNative(pushed)) {
+            throw new NotAddableException("only the " + (isNative(stored) ? "stored" : "pushed")
+                    + " histogram has native buckets" + START_AGAIN);
+        }
+        if (stored.getZeroThreshold() != pushed.getZeroThreshold()) {
+            throw new NotAddableException("it is pushed with the zero threshold " + pushed.getZeroThreshold()
+                    + " and stored with " + stored.getZeroThreshold() + START_AGAIN);
+        }
+    }
+
+    private void addCountAndSum() throws NotAddableException {
+        double count = 0;
+        double sum = 0;
+        for (Histogram part : parts) {
+            count = Amounts.addCounts(count, count(part));
+            sum += part.getSampleSum();
+        }
+        total.setSampleSum(Amounts.finite(sum));
+        if (isFractional) {
+            total.setSampleCountFloat(count);
+        } else {
+            total.setSampleCount((long) count);
+        }
+    }
+
+    private void addClassic() throws NotAddableException {
+        SortedMap<Double, Bucket.Builder> buckets = new TreeMap<>();
+        for (Histogram part : parts) {
+            for (Bucket bucket : part.getBucketList()) {
+                Bucket.Builder sum = buckets.computeIfAbsent(
+                        bound(bucket), bound -> Bucket.newBuilder().setUpperBound(bound));
+                add(sum, Amounts.count(bucket.getCumulativeCountFloat(), bucket.getCumulativeCount()));
+                if (bucket.hasExemplar()) {
+                    sum.setExemplar(bucket.getExemplar());
+                }
+            }
+        }
+        // Some clients leave out the bucket +Inf, which equals the count.
+        Bucket.Builder last = buckets.get(Double.POSITIVE_INFINITY);
+        for (Histogram part : parts) {
+            if (last != null
+                    && part.getBucketList().stream().noneMatch(bucket -> bound(bucket) == Double.POSITIVE_INFINITY)) {
+                add(last, count(part));
+            }
+        }
+        buckets.values().forEach(total::addBucket);
+    }
+
+    private void add(Bucket.Builder bucket, double more) throws NotAddableException {
+        double count =
+                Amounts.addCounts(Amounts.count(bucket.getCumulativeCountFloat(), bucket.getCumulativeCount()), more);
+        if (isFractional) {
+            bucket.setCumulativeCountFloat(count);
+        } else {
+            bucket.setCumulativeCount((long) count);
+        }
+    }
+
+    /** Clients lower their resolution when they have too many buckets, so the sum has the lowest one. */
+    private void addNative() throws NotAddableException {
+        int schema = parts.stream().mapToInt(Histogram::getSchema).min().orElseThrow();
+        NativeBucketSum negative = new NativeBucketSum(schema);
+        NativeBucketSum positive = new NativeBucketSum(schema);
+        double zeros = 0;
+        for (Histogram part : parts) {
+            boolean hasCounts = hasFractionalCounts(part);
+            negative.add(
+                    part.getSchema(),
+                    part.getNegativeSpanList(),
+                    hasCounts
+                            ? NativeBucketSum.ofCounts(part.getNegativeCountCount(), part::getNegativeCount)
+                            : NativeBucketSum.ofDeltas(part.getNegativeDeltaCount(), part::getNegativeDelta));
+            positive.add(
+                    part.getSchema(),
+                    part.getPositiveSpanList(),
+                    hasCounts
+                            ? NativeBucketSum.ofCounts(part.getPositiveCountCount(), part::getPositiveCount)
+                            : NativeBucketSum.ofDeltas(part.getPositiveDeltaCount(), part::getPositiveDelta));
+            zeros = Amounts.addCounts(zeros, Amounts.count(part.getZeroCountFloat(), part.getZeroCount()));
+            if (part.getExemplarsCount() > 0) {
+                total.clearExemplars().addAllExemplars(part.getExemplarsList());
+            }
+        }
+        total.setSchema(schema)
+                .setZeroThreshold(parts.get(0).getZeroThreshold())
+                .addAllNegativeSpan(negative.spans())
+                .addAllPositiveSpan(positive.spans());
+        if (isFractional) {
+            total.setZeroCountFloat(zeros);
+            negative.forEachCount(total::addNegativeCount);
+            positive.forEachCount(total::addPositiveCount);
+        } else {
+            total.setZeroCount((long) zeros);
+            negative.forEachDelta(total::addNegativeDelta);
+            positive.forEachDelta(total::addPositiveDelta);
+        }
+        if (total.getNegativeSpanCount() + total.getPositiveSpanCount() == 0) {
+            total.addPositiveSpanBuilder().setOffset(0).setLength(0); // marks an empty histogram as native
+        }
+    }
+
+    private static boolean isNative(Histogram histogram) {
+        return histogram.getPositiveSpanCount() + histogram.getNegativeSpanCount() > 0
+                || histogram.getZeroThreshold() > 0
+                || histogram.getZeroCount() != 0
+                || histogram.getZeroCountFloat() > 0;
+    }
+
+    private static boolean hasFractionalCounts(Histogram histogram) {
+        return histogram.getSampleCountFloat() > 0 || histogram.getZeroCountFloat() > 0;
+    }
+
+    private static double count(Histogram histogram) {
+        return Amounts.count(histogram.getSampleCountFloat(), histogram.getSampleCount());
+    }
+
+    /** Returns the same bits for 0 and -0, and for each NaN. */
+    private static double bound(Bucket bucket) {
+        return Double.isNaN(bucket.getUpperBound()) ? Double.NaN : bucket.getUpperBound() + 0.0;
+    }
+
+    /** Returns the sorted bounds without +Inf. */
+    private static List<Double> bounds(Histogram histogram) {
+        return histogram.getBucketList().stream()
+                .map(HistogramSum::bound)
+                .filter(bound -> bound != Double.POSITIVE_INFINITY)
+                .sorted()
+                .toList();
+    }
+
+    private static String shown(List<Double> bounds) {
+        return bounds.size() > SHOWN_BOUNDS_MAX
+                ? bounds.subList(0, SHOWN_BOUNDS_MAX) + " and " + (bounds.size() - SHOWN_BOUNDS_MAX) + " more"
+                : bounds.toString();
+    }
+}

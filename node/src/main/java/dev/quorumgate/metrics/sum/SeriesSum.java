@@ -1,0 +1,91 @@
+package dev.quorumgate.metrics.sum;
+
+import com.google.protobuf.Timestamp;
+import dev.quorumgate.metrics.model.MetricType;
+import dev.quorumgate.proto.client.Counter;
+import dev.quorumgate.proto.client.Histogram;
+import dev.quorumgate.proto.client.Metric;
+import dev.quorumgate.proto.client.Summary;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * Adds one pushed series to its total. The total has its own creation time, because Prometheus would take that of each sender for a reset.
+ *
+ * @param timeNanos the creation time of new totals
+ */
+record SeriesSum(MetricType type, GaugeMode mode, long timeNanos) {
+    Metric add(Optional<Metric> stored, Metric pushed) throws NotAddableException {
+        Metric.Builder total = Metric.newBuilder();
+        switch (type) {
+            case COUNTER -> total.setCounter(counter(stored.map(Metric::getCounter), pushed.getCounter()));
+            case SUMMARY -> total.setSummary(summary(stored.map(Metric::getSummary), pushed.getSummary()));
+            case HISTOGRAM -> total.setHistogram(histogram(stored.map(Metric::getHistogram), pushed.getHistogram()));
+            case GAUGE_HISTOGRAM ->
+                total.setHistogram(
+                        mode == GaugeMode.SUM
+                                ? HistogramSum.of(stored.map(Metric::getHistogram), pushed.getHistogram())
+                                        .build()
+                                : pushed.getHistogram());
+            case GAUGE ->
+                total.getGaugeBuilder()
+                        .setValue(gauge(
+                                stored.map(old -> old.getGauge().getValue()),
+                                pushed.getGauge().getValue()));
+            case UNTYPED ->
+                total.getUntypedBuilder()
+                        .setValue(gauge(
+                                stored.map(old -> old.getUntyped().getValue()),
+                                pushed.getUntyped().getValue()));
+        }
+        return total.build();
+    }
+
+    private double gauge(Optional<Double> stored, double pushed) throws NotAddableException {
+        double value = stored.isPresent() ? mode.combine(stored.get(), pushed) : pushed;
+        if (mode == GaugeMode.SUM) {
+            return Amounts.finite(value);
+        }
+        return Double.isNaN(value) ? Double.NaN : value; // processors may change the bits of other NaNs
+    }
+
+    private Counter.Builder counter(Optional<Counter> stored, Counter pushed) throws NotAddableException {
+        if (pushed.getValue() < 0) {
+            throw new NotAddableException("the value is negative, and a counter cannot go down");
+        }
+        Counter.Builder total = stored.map(Counter::toBuilder)
+                .orElseGet(() -> Counter.newBuilder().setCreatedTimestamp(now()));
+        if (pushed.hasExemplar()) {
+            total.setExemplar(pushed.getExemplar());
+        }
+        return total.setValue(Amounts.finite(total.getValue() + pushed.getValue()));
+    }
+
+    /** Quantiles cannot be combined, so they are dropped. */
+    private Summary.Builder summary(Optional<Summary> stored, Summary pushed) throws NotAddableException {
+        Summary.Builder total = stored.map(Summary::toBuilder)
+                .orElseGet(() -> Summary.newBuilder().setCreatedTimestamp(now()));
+        return total.clearQuantile()
+                .setSampleCount(
+                        (long) Amounts.addCounts((double) total.getSampleCount(), (double) pushed.getSampleCount()))
+                .setSampleSum(Amounts.finite(total.getSampleSum() + pushed.getSampleSum()));
+    }
+
+    private Histogram.Builder histogram(Optional<Histogram> stored, Histogram pushed) throws NotAddableException {
+        Histogram.Builder total = HistogramSum.of(stored, pushed);
+        if (stored.isEmpty()) {
+            total.setCreatedTimestamp(now());
+        } else if (stored.get().hasCreatedTimestamp()) {
+            total.setCreatedTimestamp(stored.get().getCreatedTimestamp());
+        }
+        return total;
+    }
+
+    private Timestamp now() {
+        Instant time = Instant.ofEpochSecond(0, timeNanos);
+        return Timestamp.newBuilder()
+                .setSeconds(time.getEpochSecond())
+                .setNanos(time.getNano())
+                .build();
+    }
+}

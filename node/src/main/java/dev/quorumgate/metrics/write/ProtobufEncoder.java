@@ -1,0 +1,72 @@
+package dev.quorumgate.metrics.write;
+
+import com.google.protobuf.CodedOutputStream;
+import dev.quorumgate.common.text.Utf8Length;
+import dev.quorumgate.metrics.format.ByteBuilder;
+import dev.quorumgate.metrics.model.MetricCursor;
+import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.metrics.model.MetricType;
+import java.util.Optional;
+
+/**
+ * Writes families as length-delimited {@code io.prometheus.client.MetricFamily}. The metrics themselves are in canonical
+ * form, which is their encoding: they follow the header byte by byte.
+ */
+public final class ProtobufEncoder {
+    private static final int NAME = (1 << 3) | 2;
+    private static final int HELP = (2 << 3) | 2;
+    private static final int TYPE = 3 << 3;
+    private static final int UNIT = (5 << 3) | 2;
+
+    private ProtobufEncoder() {}
+
+    /** Writes everything of a family that comes before its metrics, which have {@code metricBytes} bytes. */
+    public static void appendHeader(
+            ByteBuilder out,
+            String name,
+            Optional<String> help,
+            Optional<String> unit,
+            MetricType type,
+            long metricBytes) {
+        long fieldBytes = sizeOf(name)
+                + help.map(ProtobufEncoder::sizeOf).orElse(0L)
+                + 2
+                + unit.map(ProtobufEncoder::sizeOf).orElse(0L);
+        out.appendVarint(fieldBytes + metricBytes);
+        appendString(out, NAME, name);
+        help.ifPresent(text -> appendString(out, HELP, text));
+        out.append((byte) TYPE).append((byte) type.number());
+        unit.ifPresent(text -> appendString(out, UNIT, text));
+    }
+
+    /** Writes the metrics of {@link MetricFamily#as}, without a copy of the family. */
+    public static void appendMetrics(ByteBuilder out, MetricFamily family, MetricType type) {
+        if (family.type() == type) {
+            out.append(family.metrics());
+            return;
+        }
+        for (MetricCursor metric = family.cursor(); metric.nextMetric(); ) {
+            appendMetric(out, metric, family.type(), type);
+        }
+    }
+
+    /** Writes the current metric with a type that fits its stored one. */
+    static void appendMetric(ByteBuilder out, MetricCursor metric, MetricType stored, MetricType type) {
+        byte[] bytes = metric.bytes();
+        int value = metric.valueStart();
+        out.append(bytes, metric.metricStart(), value);
+        if (stored != type && bytes[value] == stored.valueTag()) {
+            out.append(type.valueTag());
+            value++;
+        }
+        out.append(bytes, value, metric.metricEnd());
+    }
+
+    private static long sizeOf(String text) {
+        return 1L + CodedOutputStream.computeStringSizeNoTag(text);
+    }
+
+    private static void appendString(ByteBuilder out, int tag, String text) {
+        out.append((byte) tag).appendVarint(Utf8Length.of(text)).append(text);
+    }
+}

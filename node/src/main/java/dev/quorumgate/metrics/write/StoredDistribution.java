@@ -1,0 +1,185 @@
+package dev.quorumgate.metrics.write;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.ExtensionRegistryLite;
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
+import com.google.protobuf.WireFormat;
+import dev.quorumgate.metrics.model.MetricCursor;
+import dev.quorumgate.metrics.model.MetricType;
+import dev.quorumgate.proto.client.Bucket;
+import dev.quorumgate.proto.client.BucketSpan;
+import dev.quorumgate.proto.client.Histogram;
+import dev.quorumgate.proto.client.Metric;
+import dev.quorumgate.proto.client.Quantile;
+import dev.quorumgate.proto.client.Summary;
+import java.io.IOException;
+import java.util.Iterator;
+import java.util.NoSuchElementException;
+
+/**
+ * Reads a summary or histogram in canonical form. Its lists are decoded one element at a time: a single histogram may have megabytes, and
+ * would take ten times as much as objects.
+ */
+public final class StoredDistribution {
+    private static final int VARINT = WireFormat.WIRETYPE_VARINT;
+    private static final int FIXED = WireFormat.WIRETYPE_FIXED64;
+    private static final int DELIMITED = WireFormat.WIRETYPE_LENGTH_DELIMITED;
+
+    // The tags of a histogram. The first two are those of a summary as well.
+    private static final int COUNT = (Histogram.SAMPLE_COUNT_FIELD_NUMBER << 3) | VARINT;
+    private static final int SUM = (Histogram.SAMPLE_SUM_FIELD_NUMBER << 3) | FIXED;
+    private static final int COUNT_FLOAT = (Histogram.SAMPLE_COUNT_FLOAT_FIELD_NUMBER << 3) | FIXED;
+    private static final int SCHEMA = (Histogram.SCHEMA_FIELD_NUMBER << 3) | VARINT;
+    private static final int ZERO_THRESHOLD = (Histogram.ZERO_THRESHOLD_FIELD_NUMBER << 3) | FIXED;
+    private static final int ZERO_COUNT = (Histogram.ZERO_COUNT_FIELD_NUMBER << 3) | VARINT;
+    private static final int ZERO_COUNT_FLOAT = (Histogram.ZERO_COUNT_FLOAT_FIELD_NUMBER << 3) | FIXED;
+
+    private final byte[] bytes;
+    private final Histogram numbers;
+    private int start;
+    private int length;
+
+    /** The native buckets of one sign. A histogram has either deltas or counts. */
+    public record Side(Iterable<BucketSpan> spans, Iterable<Long> deltas, Iterable<Double> counts) {}
+
+    /** Reads the current metric of a cursor, in a family of this type. */
+    public StoredDistribution(MetricType type, MetricCursor metric) {
+        bytes = metric.bytes();
+        try {
+            locate(type.hasBuckets() ? Metric.HISTOGRAM_FIELD_NUMBER : Metric.SUMMARY_FIELD_NUMBER, metric);
+            numbers = readNumbers();
+        } catch (IOException e) {
+            throw damaged(e);
+        }
+    }
+
+    /** Returns the fields that are single numbers. A summary has only a count and a sum. */
+    public Histogram numbers() {
+        return numbers;
+    }
+
+    public Iterable<Quantile> quantiles() {
+        return messages(Summary.QUANTILE_FIELD_NUMBER, Quantile.parser());
+    }
+
+    /** Returns the classic buckets. */
+    public Iterable<Bucket> buckets() {
+        return messages(Histogram.BUCKET_FIELD_NUMBER, Bucket.parser());
+    }
+
+    public Side negative() {
+        return side(
+                Histogram.NEGATIVE_SPAN_FIELD_NUMBER,
+                Histogram.NEGATIVE_DELTA_FIELD_NUMBER,
+                Histogram.NEGATIVE_COUNT_FIELD_NUMBER);
+    }
+
+    public Side positive() {
+        return side(
+                Histogram.POSITIVE_SPAN_FIELD_NUMBER,
+                Histogram.POSITIVE_DELTA_FIELD_NUMBER,
+                Histogram.POSITIVE_COUNT_FIELD_NUMBER);
+    }
+
+    private Side side(int spans, int deltas, int counts) {
+        return new Side(
+                messages(spans, BucketSpan.parser()),
+                () -> new Elements<>(deltas, VARINT, CodedInputStream::readSInt64),
+                () -> new Elements<>(counts, FIXED, CodedInputStream::readDouble));
+    }
+
+    private <T extends MessageLite> Iterable<T> messages(int field, Parser<T> parser) {
+        return () -> new Elements<>(
+                field, DELIMITED, in -> in.readMessage(parser, ExtensionRegistryLite.getEmptyRegistry()));
+    }
+
+    /** A push with a value in two pieces is refused, so there is only one. */
+    private void locate(int field, MetricCursor metric) throws IOException {
+        CodedInputStream in =
+                CodedInputStream.newInstance(bytes, metric.valueStart(), metric.metricEnd() - metric.valueStart());
+        for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+            if (tag == ((field << 3) | DELIMITED)) {
+                length = in.readRawVarint32();
+                start = metric.valueStart() + in.getTotalBytesRead();
+                return;
+            }
+            in.skipField(tag);
+        }
+    }
+
+    private Histogram readNumbers() throws IOException {
+        Histogram.Builder read = Histogram.newBuilder();
+        CodedInputStream in = CodedInputStream.newInstance(bytes, start, length);
+        for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+            switch (tag) {
+                case COUNT -> read.setSampleCount(in.readUInt64());
+                case SUM -> read.setSampleSum(in.readDouble());
+                case COUNT_FLOAT -> read.setSampleCountFloat(in.readDouble());
+                case SCHEMA -> read.setSchema(in.readSInt32());
+                case ZERO_THRESHOLD -> read.setZeroThreshold(in.readDouble());
+                case ZERO_COUNT -> read.setZeroCount(in.readUInt64());
+                case ZERO_COUNT_FLOAT -> read.setZeroCountFloat(in.readDouble());
+                default -> in.skipField(tag);
+            }
+        }
+        return read.build();
+    }
+
+    private static IllegalStateException damaged(IOException cause) {
+        return new IllegalStateException("a stored metric does not parse", cause);
+    }
+
+    private interface Reader<T> {
+        T read(CodedInputStream in) throws IOException;
+    }
+
+    /** The elements of a repeated field. Numbers may be packed. */
+    private final class Elements<T> implements Iterator<T> {
+        private final CodedInputStream in = CodedInputStream.newInstance(bytes, start, length);
+        private final int field;
+        private final int wireType;
+        private final Reader<T> reader;
+
+        /** An element begins at the current position if that is before this one. */
+        private int end;
+
+        Elements(int field, int wireType, Reader<T> reader) {
+            this.field = field;
+            this.wireType = wireType;
+            this.reader = reader;
+        }
+
+        @Override
+        public boolean hasNext() {
+            try {
+                while (in.getTotalBytesRead() >= end && !in.isAtEnd()) {
+                    int tag = in.readTag();
+                    if (tag == ((field << 3) | wireType)) {
+                        end = in.getTotalBytesRead() + 1;
+                    } else if (tag == ((field << 3) | DELIMITED)) {
+                        int packedBytes = in.readRawVarint32();
+                        end = in.getTotalBytesRead() + packedBytes;
+                    } else {
+                        in.skipField(tag);
+                    }
+                }
+                return in.getTotalBytesRead() < end;
+            } catch (IOException e) {
+                throw damaged(e);
+            }
+        }
+
+        @Override
+        public T next() {
+            if (!hasNext()) {
+                throw new NoSuchElementException();
+            }
+            try {
+                return reader.read(in);
+            } catch (IOException e) {
+                throw damaged(e);
+            }
+        }
+    }
+}

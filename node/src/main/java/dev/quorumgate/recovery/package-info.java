@@ -1,8 +1,0 @@
-/**
- * Operations on data folders while no node uses them: checks of backup files, new folders from backup files, and recovery after
- * the loss of a majority. {@code DESIGN.md} has the reasons. Start at {@link dev.quorumgate.recovery.Restore}.
- */
-@NullMarked
-package dev.quorumgate.recovery;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,78 @@
+package dev.quorumgate.state.apply;
+
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.rules.Permissions;
+import dev.quorumgate.state.rules.Right;
+import dev.quorumgate.state.view.EntryWork;
+import java.util.Optional;
+
+/** The rights that each command needs. A result is the text of the refusal; empty if the command is allowed. The keys of a deletion or a restore are checked as they are reached, because the command may pause before. */
+record AccessCheck(Permissions client, EntryWork work) implements Command.Cases<Optional<String>> {
+    @Override
+    public Optional<String> push(Command.Push push) {
+        return client.denial(Right.PUSH, push.key());
+    }
+
+    @Override
+    public Optional<String> pushGroups(Command.PushGroups pushes) {
+        Optional<String> denial = Optional.empty();
+        for (int i = 0; i < pushes.pushes().size() && denial.isEmpty(); i++) {
+            if (i > 0) {
+                work.beginFurtherGroup();
+            }
+            denial = push(pushes.pushes().get(i));
+        }
+        return denial;
+    }
+
+    @Override
+    public Optional<String> recordFailure(Command.RecordFailure failure) {
+        return client.denial(Right.PUSH, failure.key());
+    }
+
+    @Override
+    public Optional<String> delete(Command.Delete delete) {
+        return client.denial(Right.DELETE, delete.key());
+    }
+
+    @Override
+    public Optional<String> deleteMatching(Command.DeleteMatching delete) {
+        return client.denialForAny(Right.DELETE);
+    }
+
+    @Override
+    public Optional<String> deleteGroups(Command.DeleteGroups delete) {
+        return Optional.empty();
+    }
+
+    @Override
+    public Optional<String> wipe(Command.Wipe wipe) {
+        return client.denialForAll(Right.ADMIN);
+    }
+
+    @Override
+    public Optional<String> restore(Command.Restore restore) {
+        return Optional.empty();
+    }
+
+    @Override
+    public Optional<String> setRules(Command.SetRules change) {
+        return Optional.of("only the admin port changes rules");
+    }
+
+    @Override
+    public Optional<String> expire(Command.Expire expire) {
+        return Optional.of("only the leader expires groups");
+    }
+
+    @Override
+    public Optional<String> request(Command.Request request) {
+        return Optional.of("a request cannot contain another one");
+    }
+
+    /** The work was allowed when it began. */
+    @Override
+    public Optional<String> resume(Command.Resume resume) {
+        return Optional.empty();
+    }
+}

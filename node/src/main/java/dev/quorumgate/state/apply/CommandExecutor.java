@@ -1,0 +1,194 @@
+package dev.quorumgate.state.apply;
+
+import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.rules.Permissions;
+import dev.quorumgate.state.view.Backlog;
+import dev.quorumgate.state.view.EntryWork;
+import dev.quorumgate.state.view.History;
+import dev.quorumgate.state.view.Refusal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * Applies commands to a {@link GroupsDelta}, one by one. They have the effects that {@code docs/pushgateway.md}, "Pushes and deletions",
+ * describes, except for the defects that {@code DESIGN.md} names.
+ */
+public final class CommandExecutor implements Command.Cases<Outcome> {
+    private static final long COMMAND_STEPS = 20;
+
+    private final GroupsDelta delta;
+    private final HistoryDelta history;
+    private final PushExecutor pushes;
+    private final DeletionExecutor deletions;
+    private final RestoreExecutor restores;
+    private final RulesExecutor rules;
+    private long sequence;
+
+    /** These belong to the client of the current command. */
+    private Permissions client = Permissions.ALL;
+
+    private Optional<UUID> idempotencyKey = Optional.empty();
+
+    /**
+     * @param sequence number of commands that were applied before
+     * @param timeNanos time of all following commands, in Unix nanoseconds
+     */
+    public CommandExecutor(GroupsDelta delta, HistoryDelta history, long sequence, long timeNanos) {
+        this.delta = delta;
+        this.history = history;
+        this.sequence = sequence;
+        this.pushes = new PushExecutor(delta, history, timeNanos);
+        this.deletions = new DeletionExecutor(delta, history);
+        this.restores = new RestoreExecutor(delta, history);
+        this.rules = new RulesExecutor(delta, timeNanos);
+    }
+
+    /** Returns the number of applied commands, including earlier ones. Each push of a group of pushes counts. */
+    public long sequence() {
+        return sequence;
+    }
+
+    public List<Outcome> applyAll(Batch batch) {
+        if (batch.origins().isEmpty()) {
+            return applyEach(batch.commands());
+        }
+        List<Outcome> outcomes = new ArrayList<>(batch.commands().size());
+        for (Batch.Origin origin : batch.origins()) {
+            List<Command> commands = batch.commands().subList(outcomes.size(), outcomes.size() + origin.commands());
+            outcomes.addAll(history.batches().outcomesOf(origin).orElseGet(() -> applyFirstTime(origin, commands)));
+        }
+        return outcomes;
+    }
+
+    private List<Outcome> applyFirstTime(Batch.Origin origin, List<Command> commands) {
+        List<Outcome> outcomes = applyEach(commands);
+        if (delta.rules().document().aggregates() && !commands.isEmpty()) {
+            history.applied(origin, outcomes, sequence);
+        }
+        return outcomes;
+    }
+
+    private List<Outcome> applyEach(List<Command> commands) {
+        List<Outcome> outcomes = new ArrayList<>(commands.size());
+        for (Command command : commands) {
+            sequence++;
+            client = Permissions.ALL;
+            idempotencyKey = Optional.empty();
+            outcomes.add(applyOrTakeBack(command));
+        }
+        return outcomes;
+    }
+
+    /** A command that is deferred or denied has no effect, however far it got. */
+    private Outcome applyOrTakeBack(Command command) {
+        GroupsDelta.Savepoint groupsBefore = delta.savepoint();
+        History historyBefore = history.savepoint();
+        Outcome outcome;
+        try {
+            delta.work().beginCommand();
+            delta.work().spend(COMMAND_STEPS, 0);
+            outcome = execute(command);
+            if (!(outcome instanceof Outcome.Deferred) && !Outcome.Rejected.isDenial(outcome)) {
+                return outcome;
+            }
+        } catch (EntryWork.ExceededException e) {
+            outcome = delta.work().isLight()
+                    ? new Outcome.Deferred()
+                    : new Outcome.Rejected(Refusal.TOO_MUCH_WORK.cause(), Refusal.TOO_MUCH_WORK.reason(), 0);
+        }
+        delta.restore(groupsBefore);
+        history.restore(historyBefore);
+        return outcome;
+    }
+
+    private Outcome execute(Command command) {
+        delta.names().limitComparisons(command instanceof Command.Push || command instanceof Command.PushGroups);
+        return command.match(this);
+    }
+
+    @Override
+    public Outcome request(Command.Request request) {
+        client = Permissions.of(delta.rules().document(), request.userNames()).with(delta.matching());
+        idempotencyKey = request.idempotencyKey();
+        Optional<String> denial = request.command().match(new AccessCheck(client, delta.work()));
+        return denial.isPresent() ? Outcome.Rejected.denied(denial.get()) : execute(request.command());
+    }
+
+    @Override
+    public Outcome push(Command.Push push) {
+        return pushes.one(push, idempotencyKey, sequence);
+    }
+
+    @Override
+    public Outcome pushGroups(Command.PushGroups command) {
+        Outcome outcome = pushes.all(command.pushes(), idempotencyKey, sequence + 1);
+        // The order of the pushes in a command also decides which came first, so each has its own number.
+        sequence += outcome instanceof Outcome.Rejected rejected
+                ? rejected.position() + 1
+                : command.pushes().size();
+        return outcome;
+    }
+
+    @Override
+    public Outcome recordFailure(Command.RecordFailure failure) {
+        pushes.fail(failure, sequence);
+        return new Outcome.Rejected(Outcome.Cause.INCONSISTENT, failure.reason(), 0);
+    }
+
+    @Override
+    public Outcome delete(Command.Delete delete) {
+        return deletions.one(delete.key(), client, sequence);
+    }
+
+    @Override
+    public Outcome deleteMatching(Command.DeleteMatching delete) {
+        return deletions.matching(delete, client, sequence);
+    }
+
+    @Override
+    public Outcome deleteGroups(Command.DeleteGroups delete) {
+        return deletions.byKeys(delete, client, sequence);
+    }
+
+    @Override
+    public Outcome wipe(Command.Wipe wipe) {
+        return deletions.wipe(sequence);
+    }
+
+    @Override
+    public Outcome expire(Command.Expire expire) {
+        return deletions.expire(expire, sequence);
+    }
+
+    @Override
+    public Outcome restore(Command.Restore restore) {
+        Outcome outcome = restores.apply(restore, client, sequence + 1);
+        sequence += Outcome.Rejected.isDenial(outcome) ? 0 : restore.keys().size();
+        return outcome;
+    }
+
+    @Override
+    public Outcome setRules(Command.SetRules change) {
+        return rules.set(change.rules(), sequence);
+    }
+
+    @Override
+    public Outcome resume(Command.Resume resume) {
+        Backlog backlog = delta.backlog();
+        if (resume.id() == Command.Resume.TRASH) {
+            history.shrinkTrash();
+            return Outcome.ACCEPTED;
+        }
+        return backlog.deletion(resume.id())
+                .map(deletions::resume)
+                .or(() -> backlog.rules()
+                        .filter(change -> change.id() == resume.id())
+                        .map(rules::resume))
+                .or(() -> backlog.result(resume.id()).map(Backlog.Result::outcome))
+                .orElseGet(Outcome.Forgotten::new);
+    }
+}

@@ -1,0 +1,244 @@
+package dev.quorumgate.state.apply;
+
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Hint;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.rules.Permissions;
+import dev.quorumgate.state.rules.Right;
+import dev.quorumgate.state.rules.Rule;
+import dev.quorumgate.state.select.GroupSelector;
+import dev.quorumgate.state.select.Selection;
+import dev.quorumgate.state.select.TooMuchToMatchException;
+import dev.quorumgate.state.view.Backlog;
+import dev.quorumgate.state.view.EntryWork;
+import dev.quorumgate.state.view.Group;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** Applies the deletions and expiries of a batch. One that needs more work than its entry may do takes effect in steps. */
+final class DeletionExecutor {
+    private final GroupsDelta delta;
+    private final HistoryDelta history;
+    private final EntryWork work;
+
+    /** The effect of the current command so far. Its id is that of the deletion in the trash. */
+    private Backlog.Result result = new Backlog.Result(0, 0, 0);
+
+    DeletionExecutor(GroupsDelta delta, HistoryDelta history) {
+        this.delta = delta;
+        this.history = history;
+        this.work = delta.work();
+    }
+
+    Outcome one(GroupingKey key, Permissions client, long sequence) {
+        Group group = delta.group(key);
+        return group == null
+                ? new Outcome.Accepted(0, Optional.of(new Hint.NoSuchGroup(groupsOfJobOf(key, client))))
+                : atOnce(List.of(group), sequence);
+    }
+
+    private int groupsOfJobOf(GroupingKey key, Permissions client) {
+        List<GroupingKey> permitted = new ArrayList<>();
+        int[] seen = {0};
+        delta.byKey().visitFrom(GroupingKey.ofJob(key.job()), (each, group) -> {
+            if (!each.job().equals(key.job()) || work.hasUsed(EntryWork.SLICE_STEPS)) {
+                return false;
+            }
+            work.spendExcused(1, 0);
+            if (client.may(Right.DELETE, each)) {
+                permitted.add(each);
+            }
+            return ++seen[0] < Hint.NoSuchGroup.GROUPS_OF_JOB_MAX;
+        });
+        return permitted.size();
+    }
+
+    Outcome byKeys(Command.DeleteGroups command, Permissions client, long sequence) {
+        boolean isContinued = work.isBounded() && command.deletion().isPresent();
+        result = new Backlog.Result(isContinued ? command.deletion().getAsLong() : sequence, 0, 0);
+        int done = 0;
+        for (; done < command.keys().size() && !work.hasUsed(pauseAt(isContinued)); done++) {
+            GroupingKey key = command.keys().get(done);
+            Optional<String> denial = client.denial(Right.DELETE, key);
+            if (denial.isPresent()) {
+                return Outcome.Rejected.denied(denial.get());
+            }
+            Group group = delta.group(key);
+            if (group != null && group.pushSequence() <= result.id()) {
+                remove(group);
+            }
+        }
+        makeRoomInTrash(0);
+        boolean isUnfinished =
+                work.isBounded() && (command.hasMore() || done < command.keys().size());
+        return isUnfinished ? new Outcome.Unfinished(result.id(), done, result.outcome()) : result.outcome();
+    }
+
+    Outcome wipe(long sequence) {
+        if (work.isBounded()) {
+            return begin(GroupSelector.ALL, Permissions.ALL, sequence, sequence);
+        }
+        List<Group> all = new ArrayList<>(delta.byKey().size());
+        delta.byKey().forEachEntry((key, group) -> all.add(group));
+        return atOnce(all, sequence);
+    }
+
+    Outcome matching(Command.DeleteMatching command, Permissions client, long sequence) {
+        if (!work.isBounded() || command.seenSequence().isEmpty()) {
+            return matchingAtOnce(command, client, sequence);
+        }
+        long seenSequence = command.seenSequence().getAsLong();
+        OptionalLong matching = command.expectedCount().isPresent()
+                ? count(command.selector(), client, seenSequence)
+                : OptionalLong.empty();
+        return matching.isPresent() && !matching.equals(command.expectedCount())
+                ? new Outcome.UnexpectedCount(matching.getAsLong())
+                : begin(command.selector(), client, seenSequence, sequence);
+    }
+
+    /** Returns the number of matching groups; empty if it takes too long. The node of the client has counted them a moment ago. */
+    private OptionalLong count(GroupSelector selector, Permissions client, long seenSequence) {
+        long[] count = {0};
+        Optional<GroupingKey> paused = new GroupScan(delta, EntryWork.SLICE_STEPS)
+                .run(
+                        selector,
+                        GroupScan.FIRST,
+                        group -> group.since() <= seenSequence,
+                        group -> count[0] += client.may(Right.DELETE, group.key()) ? 1 : 0);
+        return paused.isPresent() ? OptionalLong.empty() : OptionalLong.of(count[0]);
+    }
+
+    /** For the entries and nodes of earlier versions. */
+    private Outcome matchingAtOnce(Command.DeleteMatching command, Permissions client, long sequence) {
+        List<Group> matching;
+        try {
+            matching = new Selection(command.selector(), command.stepsMax())
+                    .from(delta.byKey()).stream()
+                            .filter(group -> client.may(Right.DELETE, group.key()))
+                            .toList();
+        } catch (TooMuchToMatchException e) {
+            return new Outcome.Rejected(Outcome.Cause.LIMIT, String.valueOf(e.getMessage()), 0);
+        }
+        return command.expectedCount().orElse(matching.size()) == matching.size()
+                ? atOnce(matching, sequence)
+                : new Outcome.UnexpectedCount(matching.size());
+    }
+
+    private Outcome atOnce(List<Group> groups, long sequence) {
+        result = new Backlog.Result(sequence, 0, 0);
+        if (!work.isBounded() && groups.size() == delta.byKey().size()) {
+            groups.forEach(this::moveToTrash);
+            delta.clear();
+        } else {
+            groups.forEach(this::remove);
+        }
+        makeRoomInTrash(0);
+        return result.outcome();
+    }
+
+    private Outcome begin(GroupSelector selector, Permissions client, long seenSequence, long sequence) {
+        if (delta.backlog().deletions().size() >= Backlog.DELETIONS_MAX) {
+            return new Outcome.Deferred();
+        }
+        Backlog.Deletion deletion = new Backlog.Deletion(
+                selector,
+                client.selectors(Right.DELETE),
+                seenSequence,
+                GroupScan.FIRST,
+                new Backlog.Result(sequence, 0, 0));
+        return advance(deletion, pauseAt(false)).map(this::pause).orElseGet(() -> result.outcome());
+    }
+
+    Outcome resume(Backlog.Deletion deletion) {
+        Optional<Backlog.Deletion> rest = advance(deletion, pauseAt(true));
+        if (rest.isPresent()) {
+            return pause(rest.get());
+        }
+        delta.setBacklog(delta.backlog().completed(result));
+        return result.outcome();
+    }
+
+    private Outcome pause(Backlog.Deletion rest) {
+        delta.setBacklog(delta.backlog().with(rest));
+        return Outcome.Unfinished.inBacklog(rest.id());
+    }
+
+    /** Returns what is left of the deletion; empty if it is complete. */
+    private Optional<Backlog.Deletion> advance(Backlog.Deletion deletion, long pauseAtSteps) {
+        result = deletion.soFar();
+        Permissions client = Permissions.of(Right.DELETE, deletion.permitted()).with(delta.matching());
+        Optional<GroupingKey> next = new GroupScan(delta, pauseAtSteps)
+                .run(
+                        deletion.selector(),
+                        deletion.next(),
+                        group -> group.since() <= deletion.seenSequence() && group.pushSequence() <= deletion.id(),
+                        group -> {
+                            if (client.may(Right.DELETE, group.key())) {
+                                remove(group);
+                            }
+                        });
+        makeRoomInTrash(deletion.soFar().deletedGroups());
+        return next.map(key ->
+                new Backlog.Deletion(deletion.selector(), deletion.permitted(), deletion.seenSequence(), key, result));
+    }
+
+    /** The first step is the largest, so that most deletions take effect at once. */
+    private static long pauseAt(boolean isContinued) {
+        return isContinued ? EntryWork.SLICE_STEPS : EntryWork.COMMAND_STEPS - EntryWork.SLICE_STEPS / 2;
+    }
+
+    Outcome expire(Command.Expire command, long sequence) {
+        if (delta.rules().document().shortestExpiry().isPresent()
+                && delta.rules().clock().nowNanos() == command.clockNanos()) {
+            delta.advanceExpiryClock(command.elapsedNanos());
+        }
+        result = new Backlog.Result(sequence, 0, 0);
+        long leftovers = 0;
+        int done = 0;
+        for (; done < command.keys().size() && !work.hasUsed(EntryWork.SLICE_STEPS); done++) {
+            GroupingKey key = command.keys().get(done);
+            Group group = delta.group(key);
+            // A key that occurs twice has been renewed by its first expiry.
+            if (group != null && delta.rules().isDue(group, delta.matching())) {
+                leftovers += group.isExpired() ? 1 : 0;
+                expire(group);
+            }
+        }
+        makeRoomInTrash(0);
+        Outcome outcome = Outcome.Accepted.deleted(result.deletedGroups() + leftovers, result.notRestorable());
+        return done < command.keys().size() ? new Outcome.Unfinished(sequence, done, outcome) : outcome;
+    }
+
+    private void expire(Group group) {
+        if (!group.isExpired()) {
+            moveToTrash(group);
+        }
+        Rule.Expiry expiry =
+                delta.rules().document().expiryOf(group.key(), delta.matching()).orElseThrow();
+        if (group.wasPushed() && !expiry.keepPushTime().isZero()) {
+            delta.expire(group, delta.rules().renewal());
+        } else {
+            delta.remove(group);
+            history.removed(group.key());
+        }
+    }
+
+    private void remove(Group group) {
+        moveToTrash(group);
+        delta.remove(group);
+    }
+
+    private void moveToTrash(Group group) {
+        result = result.plusOne(history.deleting(group, result.id()));
+    }
+
+    /** Applies the size of the trash, if the command has deleted more than this number of groups. */
+    private void makeRoomInTrash(long deletedBefore) {
+        if (result.deletedGroups() > deletedBefore) {
+            history.limitTrash();
+        }
+    }
+}

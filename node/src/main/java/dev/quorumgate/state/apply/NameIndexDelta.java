@@ -1,0 +1,293 @@
+package dev.quorumgate.state.apply;
+
+import dev.quorumgate.common.tree.SortedTree;
+import dev.quorumgate.common.tree.TreePath;
+import dev.quorumgate.metrics.model.FamilyMetadata;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.metrics.model.MetricType;
+import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.state.command.NameClashes;
+import dev.quorumgate.state.view.GroupFamily;
+import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.SharedFamily;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The index of family names in the next view, while it is being built. It follows each family that a group gets or loses, and decides which
+ * families are exposed. For one thread.
+ */
+final class NameIndexDelta {
+    /** The work to add a group to the entry of a name, or to remove it. */
+    private static final long HOLDER_STEPS = 12;
+
+    /** Has the families of other groups. */
+    private final GroupsDelta groups;
+
+    private final boolean untypedFits;
+    private SortedTree<String, SharedFamily> byName;
+    private long hashChange;
+    private final DuplicateSearch usualSearch;
+    private DuplicateSearch rivals;
+
+    /** The result of the latest search, as a hint for the next one. The names of a push are often neighbours. */
+    private @Nullable TreePath<String, ?> lastName;
+
+    /** Families that were added since the savepoint and are not exposed. */
+    private final List<MetricFamily> unexposed = new ArrayList<>();
+
+    /** Families of other groups that a write has hidden. They may be exposed again since. */
+    private final List<FamilyId> outrivaled = new ArrayList<>();
+
+    /** Identifies a family of a group. */
+    record FamilyId(GroupingKey key, String name) {}
+
+    /** Another group with an equal series. */
+    private record Rival(GroupingKey key, FamilyMetadata metadata) {}
+
+    /** Everything that {@link #restore} restores. */
+    record Savepoint(SortedTree<String, SharedFamily> byName, long hashChange) {}
+
+    /** @param untypedFits see {@link Batch#untypedFits} */
+    NameIndexDelta(GroupsDelta groups, SortedTree<String, SharedFamily> byName, boolean untypedFits) {
+        this.groups = groups;
+        this.byName = byName;
+        this.untypedFits = untypedFits;
+        this.usualSearch = new DuplicateSeries(groups, groups.work());
+        this.rivals = usualSearch;
+    }
+
+    boolean untypedFits() {
+        return untypedFits;
+    }
+
+    SortedTree<String, SharedFamily> byName() {
+        return byName;
+    }
+
+    /** Returns what the changes add to the state hash. */
+    long hashChange() {
+        return hashChange;
+    }
+
+    /**
+     * Begins a command. This matters only before {@link Batch#BOUNDED_FORMAT}: if comparisons are limited, the caller must check
+     * {@link #isTooMuchToCompare}, and restore the delta if it is true.
+     */
+    void limitComparisons(boolean limited) {
+        rivals = limited && !groups.work().isBounded() ? new LegacyDuplicateSearch(groups) : usualSearch;
+    }
+
+    /** Returns whether the families that were added since the command began need too many comparisons. */
+    boolean isTooMuchToCompare() {
+        return rivals.isExceeded();
+    }
+
+    Savepoint savepoint() {
+        outrivaled.clear();
+        unexposed.clear();
+        return new Savepoint(byName, hashChange);
+    }
+
+    /** Returns to the savepoint, and removes the limit on comparisons. */
+    void restore(Savepoint savepoint) {
+        limitComparisons(false);
+        byName = savepoint.byName;
+        hashChange = savepoint.hashChange;
+    }
+
+    void clear() {
+        byName = Groups.EMPTY.byName();
+        hashChange = 0;
+    }
+
+    /** Returns the families that were added since the last savepoint and are not exposed. */
+    List<MetricFamily> unexposed() {
+        return List.copyOf(unexposed);
+    }
+
+    /** Returns the families of other groups that were exposed at {@code savepoint} and are withheld now. */
+    List<FamilyId> newlyWithheld(Savepoint savepoint) {
+        if (outrivaled.isEmpty()) {
+            return List.of();
+        }
+        return outrivaled.stream()
+                .filter(id -> Groups.isWithheld(byName, id.key, id.name)
+                        && !Groups.isWithheld(savepoint.byName, id.key, id.name))
+                .distinct()
+                .toList();
+    }
+
+    /** Returns an instance of equal metadata that other groups use already, if there is one. */
+    FamilyMetadata shared(FamilyMetadata pushed) {
+        return named(pushed.name()).shared(pushed);
+    }
+
+    /** Returns whether the family of the group is exposed with this metadata. New values for its series then do not concern the index. */
+    boolean exposes(GroupingKey key, FamilyMetadata metadata) {
+        SharedFamily named = named(metadata.name());
+        return named.isExposedAs(metadata) && named.earlierRivals(key) == 0;
+    }
+
+    /** Replaces {@code old} by {@code next}, and records whether it is not exposed. */
+    void put(GroupingKey key, @Nullable GroupFamily old, GroupFamily next, long sequence) {
+        boolean isSameSeries = old != null && old.hasSeriesOf(next);
+        if (isSameSeries && exposes(key, next.metadata())) {
+            return; // the usual push only has new values
+        }
+        SharedFamily before = named(next.name());
+        SharedFamily after = before;
+        if (!isSameSeries) {
+            after = claimed(
+                    old == null ? before : relinquished(before, key, old, next), key, next, untypedFits, sequence);
+        }
+        SharedFamily put = putNamed(before, after.described(next.metadata()));
+        if (put.earlierRivals(key) > 0
+                || put.isWithheld()
+                || !isExposed(put, next.metadata().type())
+                || (untypedFits && put.isTornApartSince(before))) {
+            unexposed.add(next.family());
+        }
+    }
+
+    /** Removes a family that the group had. */
+    void remove(GroupingKey key, GroupFamily old) {
+        SharedFamily before = named(old.name());
+        putNamed(before, unclaimed(before, key, old).without(key, old.metadata().type()));
+    }
+
+    /** Restores a stored name, before the groups that have it. */
+    void restoreName(SharedFamily named) {
+        hashChange += named.hash();
+        expose(named);
+    }
+
+    /** Restores a stored family. The name keeps its stored HELP text and unit. */
+    void restoreFamily(GroupingKey key, GroupFamily held) {
+        SharedFamily before = named(held.name());
+        putNamed(before, claimed(before, key, held, false, held.heldSince()));
+    }
+
+    /** Returns the entry for this name, or an empty one if no group has it. */
+    private SharedFamily named(String name) {
+        TreePath<String, SharedFamily> slot = byName.slotNear(name, lastName);
+        lastName = slot;
+        SharedFamily named = slot.value();
+        return named == null ? SharedFamily.empty(name) : named;
+    }
+
+    /** Applies the rules of the batch. */
+    private boolean isExposed(SharedFamily named, MetricType type) {
+        return untypedFits ? named.exposes(type) : named.holders().get(0).type() == type;
+    }
+
+    /**
+     * Adds the group, and the claims of {@code held} on its series.
+     *
+     * @param limitsTwins whether the search for series with other types counts for the limit on comparisons
+     */
+    private SharedFamily claimed(
+            SharedFamily named, GroupingKey key, GroupFamily held, boolean limitsTwins, long sequence) {
+        spendOnHolder(key);
+        List<GroupingKey> found = rivals.ofSameType(named, key, held, true);
+        List<Rival> later = later(found, held);
+        return outrival(named, later, +1)
+                .withTwins(rivals.ofOtherTypes(named, key, held, limitsTwins).size())
+                .with(key, held.metadata(), found.size() - later.size(), sequence);
+    }
+
+    /** Removes the claims of {@code old} on its series. */
+    private SharedFamily unclaimed(SharedFamily named, GroupingKey key, GroupFamily old) {
+        spendOnHolder(key);
+        if (!rivals.isNeededToRemoveFrom(named)) {
+            return named;
+        }
+        return outrival(named, later(rivals.ofSameType(named, key, old, false), old), -1)
+                .withTwins(-rivals.ofOtherTypes(named, key, old, false).size());
+    }
+
+    /** Removes the claims of {@code old}, which {@code next} is about to replace if it has the same type. */
+    private SharedFamily relinquished(SharedFamily named, GroupingKey key, GroupFamily old, GroupFamily next) {
+        SharedFamily relinquished = unclaimed(named, key, old);
+        MetricType type = old.metadata().type();
+        return type == next.metadata().type() ? relinquished : relinquished.without(key, type);
+    }
+
+    /** Returns the groups in {@code found} that have had a series of {@code held} for a shorter time. */
+    private List<Rival> later(List<GroupingKey> found, GroupFamily held) {
+        List<Rival> later = new ArrayList<>();
+        for (GroupingKey rival : found) {
+            GroupFamily other = groups.held(rival, held.name());
+            if (other.heldSince() >= held.heldSince()) {
+                later.add(new Rival(rival, other.metadata()));
+            }
+        }
+        return later;
+    }
+
+    /** Adds (+1) or removes (-1) an earlier rival for each of these groups. */
+    private SharedFamily outrival(SharedFamily named, List<Rival> later, int change) {
+        SharedFamily adjusted = named;
+        for (Rival rival : later) {
+            spendOnHolder(rival.key);
+            adjusted = adjusted.with(rival.key, rival.metadata, adjusted.earlierRivals(rival.key) + change, 0);
+            outrivaled.add(new FamilyId(rival.key, rival.metadata.name()));
+        }
+        return adjusted;
+    }
+
+    /**
+     * Replaces {@code before} by {@code after}, and removes it from the view if no group has it any more.
+     *
+     * @return the family as it is in the view now
+     */
+    private SharedFamily putNamed(SharedFamily before, SharedFamily after) {
+        SharedFamily put = after;
+        if (before.isExposedLike(after)) {
+            byName = byName.slotNear(after.name(), lastName).with(after);
+        } else {
+            if (!before.isEmpty()) {
+                collide(before, -1);
+                byName = byName.without(before.name());
+            }
+            if (!after.isEmpty()) {
+                put = expose(after);
+            }
+        }
+        if (before.differsInRecord(after)) {
+            groups.work().spendExcused(0, 2L * before.textLength());
+            hashChange += (after.isEmpty() ? 0 : after.hash()) - (before.isEmpty() ? 0 : before.hash());
+        }
+        return put;
+    }
+
+    private void spendOnHolder(GroupingKey key) {
+        groups.work().spendExcused(HOLDER_STEPS, key.encoded().length);
+    }
+
+    private SharedFamily expose(SharedFamily named) {
+        SharedFamily exposed = named.withEarlierCollisions(earlierCollisions(named));
+        byName = byName.with(named.name(), exposed);
+        collide(named, +1);
+        return exposed;
+    }
+
+    private int earlierCollisions(SharedFamily named) {
+        int earlier = 0;
+        for (SharedFamily other : NameClashes.of(named, byName)) {
+            earlier += NameClashes.precedes(other, named) ? 1 : 0;
+        }
+        return earlier;
+    }
+
+    /** Updates the later names that collide with {@code named}: it is added (+1) or removed (-1). */
+    private void collide(SharedFamily named, int change) {
+        for (SharedFamily other : NameClashes.of(named, byName)) {
+            if (NameClashes.precedes(named, other)) {
+                byName = byName.with(other.name(), other.withEarlierCollisions(other.earlierCollisions() + change));
+            }
+        }
+    }
+}

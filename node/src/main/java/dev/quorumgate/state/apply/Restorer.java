@@ -1,0 +1,122 @@
+package dev.quorumgate.state.apply;
+
+import dev.quorumgate.common.tree.Leaf;
+import dev.quorumgate.metrics.model.MetricType;
+import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.view.ActiveRules;
+import dev.quorumgate.state.view.AppliedBatches;
+import dev.quorumgate.state.view.Backlog;
+import dev.quorumgate.state.view.DeletedGroup;
+import dev.quorumgate.state.view.ExpiryClock;
+import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.GroupFamily;
+import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.History;
+import dev.quorumgate.state.view.IdempotencyKeys;
+import dev.quorumgate.state.view.PushHistory;
+import dev.quorumgate.state.view.SharedFamily;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Builds a view from stored records: first all names, then the groups. Derived data is computed again.
+ * For one thread, and for one use.
+ */
+public final class Restorer {
+    private final GroupsDelta delta = new GroupsDelta(Groups.EMPTY, true, false);
+    private History history = History.EMPTY;
+    private long latestSequence;
+    private long latestNanos;
+
+    /** A type with which groups have a name, and the sequence number of the command that introduced it. */
+    public record HeldType(MetricType type, long since) {}
+
+    public void name(String name, Optional<String> help, Optional<String> unit, List<HeldType> types) {
+        List<SharedFamily.Holders> holders = new ArrayList<>();
+        for (HeldType each : types) {
+            latestSequence = Math.max(latestSequence, each.since);
+            holders.add(SharedFamily.Holders.none(each.type, each.since));
+        }
+        delta.names().restoreName(SharedFamily.restored(name, help, unit, holders));
+    }
+
+    /** Adds a group with these families, which are sorted by name, in place of its own. */
+    public void group(Group group, List<GroupFamily> families) {
+        latestSequence = Math.max(latestSequence, Math.max(group.since(), group.pushSequence()));
+        latestNanos = Math.max(
+                latestNanos, Math.max(group.pushTimeNanos(), group.failure().timeNanos()));
+        for (GroupFamily held : families) {
+            latestSequence = Math.max(latestSequence, held.heldSince());
+            latestNanos = Math.max(latestNanos, held.pushedAtNanos());
+        }
+        delta.restoreGroup(group, families);
+    }
+
+    public void job(String job, PushHistory pushes) {
+        history = history.withJob(job, pushes);
+    }
+
+    public void deleted(DeletedGroup group) {
+        history = history.with(history.trash().with(group));
+    }
+
+    /**
+     * Must follow all groups.
+     *
+     * @param usage for each rule; if an earlier version has not stored it, the groups are counted
+     */
+    public void rules(Rules document, long version, ExpiryClock clock, List<ActiveRules.Usage> usage) {
+        boolean isStored = usage.size() == document.list().size();
+        delta.setRules(new ActiveRules(
+                document,
+                version,
+                clock,
+                isStored
+                        ? usage
+                        : RulesExecutor.count(delta, RulesExecutor.uncounted(document, 0))
+                                .usage()));
+    }
+
+    /** Must follow all groups. */
+    public void backlog(Backlog backlog) {
+        delta.setBacklog(backlog);
+    }
+
+    public void key(IdempotencyKeys.Use use) {
+        history = history.with(history.keys().with(use));
+    }
+
+    public void sender(AppliedBatches.Sender sender) {
+        history = history.with(history.batches().with(sender));
+    }
+
+    /**
+     * Returns the view, if it is the one that was stored.
+     *
+     * @throws IllegalStateException if records are missing, superfluous or changed; the message names them if possible
+     */
+    public Groups finish(Groups.Position stored) {
+        for (Leaf<String, SharedFamily> leaf : delta.names().byName()) {
+            for (int i = 0; i < leaf.size(); i++) {
+                for (SharedFamily.Holders holders : leaf.value(i).holders()) {
+                    if (holders.byKey().isEmpty()) {
+                        throw new IllegalStateException("no group holds '" + leaf.key(i) + "' as "
+                                + holders.type().word() + " although its record says so");
+                    }
+                }
+            }
+        }
+        Groups view = delta.view(stored.appliedIndex(), stored.sequence(), stored.timeNanos(), history);
+        if (view.position().stateHash() != stored.stateHash()) {
+            throw new IllegalStateException("the records have the hash "
+                    + Long.toHexString(view.position().stateHash()) + ", written was "
+                    + Long.toHexString(stored.stateHash()));
+        }
+        if (latestSequence > stored.sequence() || latestNanos > stored.timeNanos()) {
+            throw new IllegalStateException("there are records of command " + latestSequence + " and of the time "
+                    + latestNanos + ", later than the last one: " + stored.sequence() + ", " + stored.timeNanos());
+        }
+        return view;
+    }
+}

@@ -1,0 +1,8 @@
+/**
+ * Applies a batch of commands to a view, with bounded work. Only this package changes the state. Start at
+ * {@link dev.quorumgate.state.apply.CommandExecutor}.
+ */
+@NullMarked
+package dev.quorumgate.state.apply;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,66 @@
+package dev.quorumgate.state.command;
+
+import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.view.Backlog;
+import dev.quorumgate.state.view.EntryWork;
+import dev.quorumgate.state.view.History;
+import java.util.List;
+import java.util.OptionalLong;
+
+/**
+ * One log entry as the state machine sees it.
+ *
+ * @param index index of the entry in the log
+ * @param proposedAtNanos when the leader appended the entry, in Unix nanoseconds by the leader's clock
+ * @param commands applied in this order, as a whole
+ * @param format of the entry, which selects the rules; older versions must get the same results from the formats that they read
+ * @param trashBytesMax room for deleted groups; empty for as much as they take now
+ * @param origins the parts of the commands, in their order; empty for a trial
+ */
+public record Batch(
+        long index,
+        long proposedAtNanos,
+        List<Command> commands,
+        int format,
+        OptionalLong trashBytesMax,
+        List<Origin> origins) {
+    /** The first format in which untyped families fit counters and gauges of the same name. */
+    public static final int UNTYPED_FITS_FORMAT = 4;
+
+    /** The first format that keeps a {@link History}. */
+    public static final int HISTORY_FORMAT = 5;
+
+    /** The first format with {@link Rules}. */
+    public static final int RULES_FORMAT = 6;
+
+    /** The first format that bounds the work of an entry; see {@link EntryWork} and {@link Backlog}. */
+    public static final int BOUNDED_FORMAT = 7;
+
+    /**
+     * Consecutive commands that one node has sent together.
+     *
+     * @param sender differs after each start of that node
+     * @param callId grows, and stays the same if the commands are sent again
+     */
+    public record Origin(String sender, long callId, int commands) {}
+
+    public Batch {
+        commands = List.copyOf(commands);
+        origins = List.copyOf(origins);
+    }
+
+    /** Creates a batch without origins. */
+    public Batch(long index, long proposedAtNanos, List<Command> commands, int format, OptionalLong trashBytesMax) {
+        this(index, proposedAtNanos, commands, format, trashBytesMax, List.of());
+    }
+
+    /** Creates a batch that the current rules apply to, without a limit on the trash. */
+    public Batch(long index, long proposedAtNanos, List<Command> commands) {
+        this(index, proposedAtNanos, commands, BOUNDED_FORMAT, OptionalLong.of(Long.MAX_VALUE));
+    }
+
+    /** See {@link #UNTYPED_FITS_FORMAT}. */
+    public boolean untypedFits() {
+        return format >= UNTYPED_FITS_FORMAT;
+    }
+}

@@ -1,0 +1,308 @@
+package dev.quorumgate.state.command;
+
+import dev.quorumgate.common.text.Utf16;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.rules.StoreLimits;
+import dev.quorumgate.state.select.GroupSelector;
+import dev.quorumgate.state.select.Selection;
+import dev.quorumgate.state.view.Backlog;
+import dev.quorumgate.state.view.ExpiryClock;
+import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.RecentPushers;
+import dev.quorumgate.state.view.Trash;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.UUID;
+
+/**
+ * One replicated write. It has every input of {@link Groups#apply} except the time, which is in the batch. So the result is the
+ * same on every node, whatever its flags are.
+ */
+public sealed interface Command {
+    /** Dispatches by kind. A new kind of command breaks the build until each caller handles it. */
+    <R> R match(Cases<R> cases);
+
+    /** One method for each kind of command. */
+    interface Cases<R> {
+        R push(Push push);
+
+        R pushGroups(PushGroups pushes);
+
+        R recordFailure(RecordFailure failure);
+
+        R delete(Delete delete);
+
+        R deleteMatching(DeleteMatching delete);
+
+        R deleteGroups(DeleteGroups delete);
+
+        R wipe(Wipe wipe);
+
+        R restore(Restore restore);
+
+        R setRules(SetRules change);
+
+        R expire(Expire expire);
+
+        R resume(Resume resume);
+
+        R request(Request request);
+    }
+
+    /** A command for any number of groups, which {@code CommandSteps} sends in parts. */
+    sealed interface ForKeys extends Command {
+        List<GroupingKey> keys();
+
+        /**
+         * Returns the same command for some of the keys.
+         *
+         * @param id from the outcome of an earlier part
+         * @param hasMore whether further parts follow
+         */
+        Command part(List<GroupingKey> keys, OptionalLong id, boolean hasMore);
+    }
+
+    /**
+     * When another gateway accepted a push and last refused one, in Unix nanoseconds. Times after that of the log entry are
+     * replaced by it. If the group was pushed here later, it does not change.
+     *
+     * @param failedAtNanos 0 for never
+     */
+    record Times(long pushedAtNanos, long failedAtNanos) {
+        public Times notAfter(long nanos) {
+            return new Times(Math.max(0, Math.min(pushedAtNanos, nanos)), Math.max(0, Math.min(failedAtNanos, nanos)));
+        }
+    }
+
+    /** The families that a push replaces. */
+    enum Scope {
+        /** PUT: all families of the group. */
+        GROUP,
+        /** POST: the families whose names are in the push. */
+        NAMED_FAMILIES
+    }
+
+    /**
+     * A push that is consistent in itself.
+     *
+     * @param families sorted by name, with unique names; a family without metrics removes the stored one of that name
+     * @param checked whether to refuse the push if it contradicts other groups
+     * @param limits the push is refused if more than this would be stored, checked or not
+     * @param source address of the client, {@code host:port}, for the failure record and {@link RecentPushers}
+     * @param imported empty unless the push is an import
+     */
+    record Push(
+            GroupingKey key,
+            List<MetricFamily> families,
+            Scope scope,
+            boolean checked,
+            StoreLimits limits,
+            String source,
+            Optional<Times> imported)
+            implements Command {
+        public Push {
+            families = List.copyOf(families);
+        }
+
+        /** Returns the same push as an import from a gateway that accepted it at these times. */
+        public Push importedWith(Times times) {
+            return new Push(key, families, scope, checked, limits, source, Optional.of(times));
+        }
+
+        @Override
+        public <R> R match(Cases<R> cases) {
+            return cases.push(this);
+        }
+    }
+
+    /**
+     * Several pushes that take effect together or not at all. Each is checked after the ones before it. If one is refused, only
+     * the failure time of its group changes, as for a single push.
+     */
+    record PushGroups(List<Push> pushes) implements Command {
+        public PushGroups {
+            pushes = List.copyOf(pushes);
+        }
+
+        @Override
+        public <R> R match(Cases<R> cases) {
+            return cases.pushGroups(this);
+        }
+    }
+
+    /**
+     * A push that contradicts itself. It changes the failure time of its group and nothing else.
+     *
+     * @param reason the text for the client
+     * @param limits if there are any, no group is created for the failure time
+     * @param source address of the client, {@code host:port}
+     */
+    record RecordFailure(GroupingKey key, String reason, StoreLimits limits, String source) implements Command {
+        public RecordFailure {
+            if (!Utf16.isWellFormed(reason)) {
+                throw new IllegalArgumentException("a lone surrogate, which the log cannot store, in a reason");
+            }
+        }
+
+        @Override
+        public <R> R match(Cases<R> cases) {
+            return cases.recordFailure(this);
+        }
+    }
+
+    /** Deletes exactly this group with its times. It has no effect if there is no such group. */
+    record Delete(GroupingKey key) implements Command {
+        @Override
+        public <R> R match(Cases<R> cases) {
+            return cases.delete(this);
+        }
+    }
+
+    /**
+     * Deletes the groups that the selector matches. If they are many, the deletion continues in the {@link Backlog}.
+     *
+     * @param expectedCount if another number of groups matches, nothing is deleted
+     * @param stepsMax for a deletion without a backlog: if the patterns need more steps of a {@link Selection}, nothing is deleted
+     * @param seenSequence the position of the view in which the node has tried the selector and checked the count; groups that were created
+     *     later are spared. Without it, the deletion takes effect at once, however long that takes
+     */
+    record DeleteMatching(GroupSelector selector, OptionalLong expectedCount, long stepsMax, OptionalLong seenSequence)
+            implements Command {
+        /** No limit on the steps. */
+        public static final long UNLIMITED_STEPS = Long.MAX_VALUE;
+
+        /** Creates the deletion after its selector was tried in a linearizable view, and the expected number of groups matched. */
+        public static DeleteMatching seenIn(Groups view, GroupSelector selector, OptionalLong expectedCount) {
+            return new DeleteMatching(
+                    selector,
+                    expectedCount,
+                    Selection.STEPS_MAX,
+                    OptionalLong.of(view.position().sequence()));
+        }
+
+        @Override
+        public <R> R match(Cases<R> cases) {
+            return cases.deleteMatching(this);
+        }
+    }
+
+    /**
+     * Deletes those of these groups that exist. For choices that no selector expresses.
+     *
+     * @param deletion the deletion that this continues; groups that were pushed after its beginning are spared
+     * @param hasMore whether another command will continue it
+     */
+    record DeleteGroups(List<GroupingKey> keys, OptionalLong deletion, boolean hasMore) implements ForKeys {
+        public DeleteGroups {
+            keys = List.copyOf(keys);
+        }
+
+        public DeleteGroups(List<GroupingKey> keys) {
+            this(keys, OptionalLong.empty(), false);
+        }
+
+        @Override
+        public Command part(List<GroupingKey> some, OptionalLong id, boolean isFollowed) {
+            return new DeleteGroups(some, id, isFollowed);
+        }
+
+        @Override
+        public <R> R match(Cases<R> cases) {
+            return cases.deleteGroups(this);
+        }
+    }
+
+    /** Deletes all groups. */
+    record Wipe() implements Command {
+        @Override
+        public <R> R match(Cases<R> cases) {
+            return cases.wipe(this);
+        }
+    }
+
+    /** Brings groups back from the {@link Trash}. It skips those that were pushed again, and those that would be refused as a {@link Push}. */
+    record Restore(List<GroupingKey> keys, boolean checked, StoreLimits limits) implements ForKeys {
+        public Restore {
+            keys = List.copyOf(keys);
+        }
+
+        /** Creates a restore that is checked like the pushes to this node. */
+        public static Restore of(List<GroupingKey> keys, PushRules rules) {
+            return new Restore(keys, rules.checked(), rules.store());
+        }
+
+        @Override
+        public Command part(List<GroupingKey> some, OptionalLong id, boolean hasMore) {
+            return new Restore(some, checked, limits);
+        }
+
+        @Override
+        public <R> R match(Cases<R> cases) {
+            return cases.restore(this);
+        }
+    }
+
+    /** Replaces the rules. */
+    record SetRules(Rules rules) implements Command {
+        @Override
+        public <R> R match(Cases<R> cases) {
+            return cases.setRules(this);
+        }
+    }
+
+    /**
+     * Advances the {@link ExpiryClock}, and expires those of these groups that are due then.
+     *
+     * @param clockNanos the reading that the leader saw; at another one the clock stays, so that no time counts twice
+     */
+    record Expire(long clockNanos, long elapsedNanos, List<GroupingKey> keys) implements ForKeys {
+        public Expire {
+            keys = List.copyOf(keys);
+        }
+
+        @Override
+        public Command part(List<GroupingKey> some, OptionalLong id, boolean hasMore) {
+            return new Expire(clockNanos, elapsedNanos, some);
+        }
+
+        @Override
+        public <R> R match(Cases<R> cases) {
+            return cases.expire(this);
+        }
+    }
+
+    /**
+     * Does the next step of some work in the {@link Backlog}. If that work is complete, the outcome is its result.
+     *
+     * @param id that of a deletion or of a change of the rules, or {@link #TRASH}
+     */
+    record Resume(long id) implements Command {
+        /** Stands for the shrinking of the trash. No command has this sequence number. */
+        public static final long TRASH = 0;
+
+        @Override
+        public <R> R match(Cases<R> cases) {
+            return cases.resume(this);
+        }
+    }
+
+    /**
+     * A command of an HTTP client. Its rights are checked when it is applied, so a node that lags behind cannot use outdated rules.
+     *
+     * @param userNames the names of the client; none if it is anonymous
+     * @param idempotencyKey a hash of the key that the client sent
+     */
+    record Request(Command command, List<String> userNames, Optional<UUID> idempotencyKey) implements Command {
+        public Request {
+            userNames = List.copyOf(userNames);
+        }
+
+        @Override
+        public <R> R match(Cases<R> cases) {
+            return cases.request(this);
+        }
+    }
+}

@@ -1,0 +1,43 @@
+package dev.quorumgate.state.command;
+
+/** An observation about an accepted command, which may not have had the intended effect. */
+public sealed interface Hint {
+    /** Returns whether a command was accepted with a hint of this kind. */
+    static boolean isGiven(Class<? extends Hint> kind, Outcome outcome) {
+        return outcome instanceof Outcome.Accepted accepted
+                && accepted.hint().filter(kind::isInstance).isPresent();
+    }
+
+    /**
+     * No group had exactly the labels of a deletion.
+     *
+     * @param groupsOfJob number of groups with the same job, counted up to {@link #GROUPS_OF_JOB_MAX}
+     */
+    record NoSuchGroup(int groupsOfJob) implements Hint {
+        public static final int GROUPS_OF_JOB_MAX = 1000;
+    }
+
+    /** The trash had no room for this number of the deleted groups. */
+    record NotRestorable(int groups) implements Hint {
+        /** Returns the number in an outcome; 0 without this hint. */
+        public static int in(Outcome outcome) {
+            return outcome instanceof Outcome.Accepted accepted
+                            && accepted.hint().orElse(null) instanceof NotRestorable lost
+                    ? lost.groups
+                    : 0;
+        }
+    }
+
+    /** A push had no effect, because one with the same idempotency key was added before. */
+    record Repeated() implements Hint {}
+
+    /** An import did not change a group, because the group was pushed here later. */
+    record PushedSince() implements Hint {}
+
+    /**
+     * Two hosts replace a group in turn.
+     *
+     * @param otherHost the host that pushed before
+     */
+    record AlternatingSources(String otherHost) implements Hint {}
+}

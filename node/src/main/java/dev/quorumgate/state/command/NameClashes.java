@@ -1,0 +1,109 @@
+package dev.quorumgate.state.command;
+
+import dev.quorumgate.common.text.CodePointOrder;
+import dev.quorumgate.common.tree.SortedTree;
+import dev.quorumgate.metrics.model.MetricType;
+import dev.quorumgate.state.view.SharedFamily;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Finds families that would expose lines with the same name. A summary or histogram {@code x} is also exposed as {@code x_sum},
+ * {@code x_count} and {@code x_bucket}.
+ *
+ * <p>Source: the check of suffixes in the registry of the Pushgateway. It ignores gauge histograms. Here they count as
+ * histograms, because they are exposed in the same way.
+ */
+public final class NameClashes {
+    private static final String BUCKET = "_bucket";
+    private static final List<String> SUFFIXES = List.of("_count", "_sum", BUCKET);
+
+    private NameClashes() {}
+
+    /** A family that collides with another one. */
+    record Colliding(String name, MetricType type) {}
+
+    /** Returns the families in {@code types} that collide with one of this name and type, sorted by name. */
+    static List<Colliding> of(String name, MetricType type, Map<String, MetricType> types) {
+        if (!type.hasSumAndCount() && !hasSuffix(name)) {
+            return List.of();
+        }
+        List<Colliding> colliding = new ArrayList<>();
+        for (Related other : related(name, type)) {
+            MetricType otherType = types.get(other.name);
+            if (otherType != null && other.collidesWith(otherType)) {
+                colliding.add(new Colliding(other.name, otherType));
+            }
+        }
+        colliding.sort(Comparator.comparing(Colliding::name, CodePointOrder.INSTANCE));
+        return colliding;
+    }
+
+    /** Returns the families whose exposed type collides with that of {@code named}, sorted by name. */
+    public static List<SharedFamily> of(SharedFamily named, SortedTree<String, SharedFamily> byName) {
+        List<SharedFamily> colliding = new ArrayList<>();
+        for (Related other : related(named.name(), named.type())) {
+            SharedFamily family = byName.get(other.name);
+            if (family != null && other.collidesWith(family.type())) {
+                colliding.add(family);
+            }
+        }
+        colliding.sort(Comparator.comparing(SharedFamily::name, CodePointOrder.INSTANCE));
+        return colliding;
+    }
+
+    /** Returns whether {@code first} hides {@code second} if they collide. */
+    public static boolean precedes(SharedFamily first, SharedFamily second) {
+        long since = first.exposedSince();
+        long otherSince = second.exposedSince();
+        return since != otherSince ? since < otherSince : CodePointOrder.compare(first.name(), second.name()) < 0;
+    }
+
+    /** Returns the text of the Pushgateway for a collision of {@code name}. */
+    public static String describe(String name, MetricType type, String other, MetricType otherType) {
+        if (name.startsWith(other)) {
+            return "collected metric named \"" + name + "\" collides with previously collected " + otherType.word()
+                    + " named \"" + other + "\"";
+        }
+        String kind = other.endsWith(BUCKET) ? "histogram" : "histogram or summary";
+        return "collected " + kind + " named \"" + name + "\" collides with previously collected metric named \""
+                + other + "\"";
+    }
+
+    /**
+     * Returns the other names that can collide with a family, and whether those must be the ones with sums, counts and buckets.
+     */
+    private static List<Related> related(String name, MetricType type) {
+        List<Related> related = new ArrayList<>();
+        for (String suffix : SUFFIXES) {
+            if (name.endsWith(suffix) && name.length() > suffix.length()) {
+                related.add(new Related(name.substring(0, name.length() - suffix.length()), suffix, true));
+            }
+            if (exposes(type, suffix)) {
+                related.add(new Related(name + suffix, suffix, false));
+            }
+        }
+        return related;
+    }
+
+    private static boolean hasSuffix(String name) {
+        for (String suffix : SUFFIXES) {
+            if (name.endsWith(suffix)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean exposes(MetricType type, String suffix) {
+        return suffix.equals(BUCKET) ? type.hasBuckets() : type.hasSumAndCount();
+    }
+
+    private record Related(String name, String suffix, boolean mustExposeSuffix) {
+        boolean collidesWith(MetricType type) {
+            return !mustExposeSuffix || exposes(type, suffix);
+        }
+    }
+}

@@ -1,0 +1,214 @@
+package dev.quorumgate.state.command;
+
+import dev.quorumgate.common.text.CodePointOrder;
+import dev.quorumgate.common.text.Utf16;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Label;
+import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.metrics.model.MetricType;
+import dev.quorumgate.metrics.model.PushedFamily;
+import dev.quorumgate.metrics.model.PushedMetric;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Creates the command for a push. The node that received the push decides here everything that depends on the push alone, and
+ * other nodes do not check it again. Grouping labels are set on each metric, {@code instance=""} is added if it is missing, and
+ * labels and metrics are sorted. A push that contradicts itself becomes a {@link Command.RecordFailure}.
+ *
+ * <p>Source: {@code docs/pushgateway.md}, "Pushes and deletions" and "Consistency check".
+ */
+public final class PushCommands {
+    private static final String SUMMARY_LABEL = "quantile";
+    private static final String HISTOGRAM_LABEL = "le";
+
+    private final GroupingKey key;
+    private final Command.Scope scope;
+    private final PushRules rules;
+    private final String source;
+    private final Reasons mistakes = new Reasons();
+    private final MetricFamily.Builder canonical = new MetricFamily.Builder();
+
+    /** The stored labels of a metric that was pushed without any. */
+    private final List<Label> groupingLabels;
+
+    private PushCommands(GroupingKey key, Command.Scope scope, PushRules rules, String source) {
+        this.key = key;
+        this.scope = scope;
+        this.rules = rules;
+        this.source = source;
+        this.groupingLabels = TimeFamilies.labels(key);
+    }
+
+    /**
+     * Returns the command for a push.
+     *
+     * @param families parsed families with unique names
+     * @param source address of the client, {@code host:port}
+     * @throws LimitExceededException if the push exceeds a limit; nothing is recorded then
+     */
+    public static Command command(
+            GroupingKey key, List<PushedFamily> families, Command.Scope scope, PushRules rules, String source)
+            throws LimitExceededException {
+        return new PushCommands(key, scope, rules, source).command(families);
+    }
+
+    private Command command(List<PushedFamily> pushed) throws LimitExceededException {
+        PushSize.check(key, pushed, rules.push());
+        for (PushedFamily family : pushed) {
+            for (PushedMetric metric : family.metrics()) {
+                if (metric.timestamp().isPresent()) {
+                    return failure(timestampMistake(family, metric));
+                }
+            }
+        }
+        List<MetricFamily> families = new ArrayList<>(pushed.size());
+        Map<String, MetricType> types = new HashMap<>();
+        for (PushedFamily family : pushed) {
+            if (!TimeFamilies.reserves(family.name())) {
+                families.add(canonical(family));
+                if (!family.metrics().isEmpty()) {
+                    types.put(family.name(), family.type());
+                }
+            }
+        }
+        families.sort((a, b) -> CodePointOrder.compare(a.name(), b.name()));
+        for (MetricFamily family : families) {
+            if (family.metricCount() > 0) {
+                checkNames(family, types);
+            }
+        }
+        if (!mistakes.isEmpty()) {
+            return failure(mistakes.text());
+        }
+        return new Command.Push(
+                key, List.copyOf(families), scope, rules.checked(), rules.store(), source, Optional.empty());
+    }
+
+    private static String timestampMistake(PushedFamily family, PushedMetric metric) {
+        return "pushed metrics must not have timestamps\nmetric \"" + Utf16.cut(family.name(), 100) + "\" "
+                + Utf16.cut(Label.format(metric.labels()), 200) + " has the timestamp "
+                + metric.timestamp().orElseThrow() + "; send the value alone";
+    }
+
+    private Command failure(String reason) {
+        return new Command.RecordFailure(key, reason, rules.store(), source);
+    }
+
+    private MetricFamily canonical(PushedFamily family) {
+        List<PushedMetric> metrics = new ArrayList<>(family.metrics().size());
+        for (PushedMetric metric : family.metrics()) {
+            PushedMetric labelled = metric.withLabels(withGroupingLabels(metric.labels()));
+            checkMetric(family, labelled);
+            metrics.add(labelled);
+        }
+        metrics.sort(PushedMetric.EXPOSITION_ORDER);
+        for (int i = 0; i < metrics.size(); i++) {
+            PushedMetric metric = metrics.get(i);
+            if (i > 0 && metric.labels().equals(metrics.get(i - 1).labels())) {
+                mistakes.add(() -> describe(family, metric.labels())
+                        + " was collected before with the same name and label values: this push contains it twice, as "
+                        + pushedTwice(family, metric.labels()));
+            }
+            canonical.add(metric.labels(), metric.value());
+        }
+        return canonical.build(family.metadata());
+    }
+
+    /**
+     * Describes the first two metrics with these labels as they are in the body, where they may differ in labels that the group
+     * replaces.
+     */
+    private String pushedTwice(PushedFamily family, List<Label> stored) {
+        return family.metrics().stream()
+                .map(PushedMetric::labels)
+                .filter(labels -> withGroupingLabels(labels).equals(stored))
+                .limit(2)
+                .map(labels -> Utf16.cut(Label.format(labels), 100))
+                .collect(Collectors.joining(" and "));
+    }
+
+    /**
+     * Returns the labels of a pushed metric as they are stored: each grouping label replaces the first pushed label of its name.
+     */
+    private List<Label> withGroupingLabels(List<Label> pushed) {
+        if (pushed.isEmpty()) {
+            return groupingLabels;
+        }
+        List<Label> sorted = new ArrayList<>(pushed);
+        sorted.sort(Label.BY_NAME); // keeps the order of labels with the same name
+        List<Label> labels = new ArrayList<>(pushed.size() + key.labels().size() + 1);
+        int next = 0;
+        for (Label grouping : key.labels()) {
+            while (next < sorted.size() && Label.BY_NAME.compare(sorted.get(next), grouping) < 0) {
+                labels.add(sorted.get(next++));
+            }
+            labels.add(grouping);
+            if (next < sorted.size() && Label.BY_NAME.compare(sorted.get(next), grouping) == 0) {
+                next++;
+            }
+        }
+        labels.addAll(sorted.subList(next, sorted.size()));
+        return TimeFamilies.withInstance(labels);
+    }
+
+    private void checkMetric(PushedFamily family, PushedMetric metric) {
+        List<Label> labels = metric.labels();
+        if (!metric.fitsType()) {
+            mistake(family, labels, "is not a " + family.type().name());
+        }
+        for (int i = 0; i < labels.size(); i++) {
+            String name = labels.get(i).name();
+            if (i > 0 && name.equals(labels.get(i - 1).name())) {
+                mistake(family, labels, "has two or more labels with the same name: " + name);
+            } else if (name.startsWith("__")) {
+                mistake(family, labels, "has a label with an invalid name: " + name);
+            } else if (name.equals(SUMMARY_LABEL) && family.type() == MetricType.SUMMARY) {
+                mistake(family, labels, "must not have an explicit \"quantile\" label");
+            } else if (name.equals(HISTOGRAM_LABEL) && family.type().hasBuckets()) {
+                // The Pushgateway accepts this, and each line of the scrape then has two labels "le".
+                mistake(family, labels, "must not have an explicit \"le\" label");
+            }
+        }
+    }
+
+    private void mistake(PushedFamily family, List<Label> labels, String what) {
+        mistakes.add(() -> describe(family, labels) + " " + what);
+    }
+
+    private static String describe(PushedFamily family, List<Label> labels) {
+        return "collected metric \"" + family.name() + "\" " + Label.format(labels);
+    }
+
+    private void checkNames(MetricFamily family, Map<String, MetricType> types) {
+        String name = family.name();
+        for (NameClashes.Colliding other : NameClashes.of(name, family.type(), types)) {
+            // Each collision is visible from both sides. It is reported from the side that the Pushgateway meets
+            // second.
+            if (CodePointOrder.compare(other.name(), name) < 0) {
+                mistakes.add(() -> NameClashes.describe(name, family.type(), other.name(), other.type()));
+            }
+        }
+        if (ReservedFamilies.isPrefixed(name)) {
+            mistakes.add(() -> "metric family " + name + " is reserved: names that begin with "
+                    + ReservedFamilies.PREFIX + " are the gateway's own");
+        }
+        if (!rules.checked()) {
+            return;
+        }
+        Optional<MetricType> own = ReservedFamilies.typeOf(name);
+        if (own.isPresent() && !own.get().fits(family.type())) {
+            mistakes.add(() -> "gathered metric family " + name + " has type "
+                    + family.type().name() + " but should have " + own.get().name()
+                    + ": the gateway exposes a metric of this name itself");
+        }
+        for (NameClashes.Colliding other : NameClashes.of(name, family.type(), ReservedFamilies.types())) {
+            mistakes.add(() -> NameClashes.describe(name, family.type(), other.name(), other.type())
+                    + ": the gateway exposes it itself");
+        }
+    }
+}

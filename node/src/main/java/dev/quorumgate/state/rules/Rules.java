@@ -1,0 +1,160 @@
+package dev.quorumgate.state.rules;
+
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Hash64;
+import dev.quorumgate.metrics.sum.Aggregation;
+import dev.quorumgate.state.select.GroupSelector;
+import dev.quorumgate.state.select.Matching;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * The rules document. The log has its parsed form, so that replicas do not depend on a YAML parser. Immutable.
+ *
+ * <p>Each setting of a group comes from the first matching rule that has it. The limits of all matching rules apply.
+ */
+public final class Rules {
+    public static final Rules NONE = new Rules("rules: []\n", List.of(), List.of());
+
+    /** A match takes time in proportion to the value, and each push is matched. This belongs to the format of the log. */
+    private static final int MATCHED_KEY_BYTES_MAX = 4096;
+
+    private final String text;
+    private final List<Rule> rules;
+    private final List<Grant> access;
+    private final long hash;
+    private final int programSize;
+    private final Optional<Duration> shortestExpiry;
+    private final boolean aggregates;
+    private final boolean hasLimits;
+
+    /**
+     * @param text as the operator wrote it
+     * @param access empty if every client may do everything
+     */
+    public Rules(String text, List<Rule> rules, List<Grant> access) {
+        this.text = text;
+        this.rules = List.copyOf(rules);
+        this.access = List.copyOf(access);
+        this.hash = Hash64.of(text);
+        this.programSize = selectors().mapToInt(GroupSelector::programSize).sum();
+        this.shortestExpiry = rules.stream()
+                .flatMap(rule -> rule.expiry().stream())
+                .map(Rule.Expiry::after)
+                .filter(after -> !after.isZero())
+                .min(Comparator.naturalOrder());
+        this.aggregates =
+                rules.stream().flatMap(rule -> rule.aggregation().stream()).anyMatch(Aggregation::isOn);
+        this.hasLimits = rules.stream().anyMatch(Rule::hasLimits);
+    }
+
+    public String text() {
+        return text;
+    }
+
+    public List<Rule> list() {
+        return rules;
+    }
+
+    public List<Grant> access() {
+        return access;
+    }
+
+    public Stream<GroupSelector> selectors() {
+        return Stream.concat(rules.stream().map(Rule::selector), access.stream().map(Grant::selector));
+    }
+
+    /** Returns the size of all patterns, in compiled instructions. */
+    public int programSize() {
+        return programSize;
+    }
+
+    /** Returns the shortest time after which a group expires; empty if none does. */
+    public Optional<Duration> shortestExpiry() {
+        return shortestExpiry;
+    }
+
+    /** Returns whether any rule adds pushes up. */
+    public boolean aggregates() {
+        return aggregates;
+    }
+
+    public boolean hasLimits() {
+        return hasLimits;
+    }
+
+    public Optional<Rule.Expiry> expiryOf(GroupingKey key) {
+        return expiryOf(key, Matching.DIRECT);
+    }
+
+    public Optional<Rule.Expiry> expiryOf(GroupingKey key, Matching matching) {
+        return first(key, Rule::expiry, matching)
+                .filter(expiry -> !expiry.after().isZero());
+    }
+
+    public Optional<Aggregation> aggregationOf(GroupingKey key) {
+        return aggregationOf(key, Matching.DIRECT);
+    }
+
+    public Optional<Aggregation> aggregationOf(GroupingKey key, Matching matching) {
+        return aggregates ? first(key, Rule::aggregation, matching).filter(Aggregation::isOn) : Optional.empty();
+    }
+
+    /** Returns the position of the rule that decides a setting for a group; -1 if there is none. */
+    public int positionOf(GroupingKey key, Function<Rule, ? extends Optional<?>> setting) {
+        return positionOf(key, setting, Matching.DIRECT);
+    }
+
+    private int positionOf(GroupingKey key, Function<Rule, ? extends Optional<?>> setting, Matching matching) {
+        for (int i = 0; i < rules.size(); i++) {
+            if (setting.apply(rules.get(i)).isPresent()
+                    && matching.matches(rules.get(i).selector(), key)) {
+                return i;
+            }
+        }
+        return -1;
+    }
+
+    private <T> Optional<T> first(GroupingKey key, Function<Rule, Optional<T>> setting, Matching matching) {
+        int position = positionOf(key, setting, matching);
+        return position < 0 ? Optional.empty() : setting.apply(rules.get(position));
+    }
+
+    public boolean limits(GroupingKey key, Matching matching) {
+        return rules.stream().anyMatch(rule -> rule.hasLimits() && matching.matches(rule.selector(), key));
+    }
+
+    /** Returns why a grouping key is too long for the patterns; empty if it is not. */
+    public Optional<String> tooLong(GroupingKey key) {
+        return programSize > 0 && key.encoded().length > MATCHED_KEY_BYTES_MAX
+                ? Optional.of("the grouping key has " + key.encoded().length + " bytes; the limit is "
+                        + MATCHED_KEY_BYTES_MAX + " while the rules have regular expressions")
+                : Optional.empty();
+    }
+
+    public long hash() {
+        return hash;
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Rules that
+                && text.equals(that.text)
+                && rules.equals(that.rules)
+                && access.equals(that.access);
+    }
+
+    @Override
+    public int hashCode() {
+        return text.hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return rules + " " + access;
+    }
+}

@@ -1,0 +1,214 @@
+package dev.quorumgate.state.select;
+
+import com.google.re2j.Pattern;
+import com.google.re2j.PatternSyntaxException;
+import dev.quorumgate.common.text.Utf16;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Label;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.MatchResult;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A condition on one grouping label, as in PromQL: an absent label counts as empty, and a pattern must match the whole value.
+ * Immutable.
+ *
+ * <p>Patterns are those of RE2. A match takes time in proportion to the value. The library has its own Unicode tables, so nodes
+ * with different Java versions decide alike. It asks Java only if case is ignored, and then runs into an endless loop for some
+ * characters. So such a pattern may contain only ASCII.
+ */
+public final class LabelMatcher {
+    static final int PATTERN_LENGTH_MAX = 500;
+
+    /**
+     * Maximum size of one pattern, and of all patterns of a selector, in compiled instructions. Each step of a match may look at
+     * all of them.
+     */
+    static final int PROGRAM_SIZE_MAX = 1000;
+
+    /**
+     * Maximum length of a pattern with all counted repetitions written out. Without a limit, {@code ((a{1000}){1000}){1000}}
+     * would take all memory before its size is known. The limit is high enough for a pattern that matches UUIDs.
+     */
+    private static final long EXPANDED_LENGTH_MAX = 500_000;
+
+    private static final java.util.regex.Pattern COUNT =
+            java.util.regex.Pattern.compile("\\{(\\d{1,4})(?:,(\\d{0,4}))?}");
+
+    private static final java.util.regex.Pattern IGNORES_CASE = java.util.regex.Pattern.compile("\\(\\?[imsU-]*i");
+
+    /** A character, or an escape for one: {@code \x{e4}}, {@code \344}, {@code \pL}. */
+    private static final java.util.regex.Pattern BEYOND_ASCII =
+            java.util.regex.Pattern.compile("[^\\x00-\\x7f]|\\\\[xpP0-9]");
+
+    /** How the label is compared. */
+    public enum Operator {
+        EQUAL("="),
+        NOT_EQUAL("!="),
+        MATCHES("=~"),
+        NOT_MATCHES("!~");
+
+        private final String symbol;
+
+        Operator(String symbol) {
+            this.symbol = symbol;
+        }
+
+        /** Returns the operator in the syntax of PromQL. */
+        public String symbol() {
+            return symbol;
+        }
+
+        public boolean hasPattern() {
+            return this == MATCHES || this == NOT_MATCHES;
+        }
+    }
+
+    private final String name;
+    private final Operator operator;
+    private final String value;
+    private final Optional<Pattern> pattern;
+    private final int hash;
+
+    /** Groups are sorted by job, so a pattern often meets the same value many times in a row. */
+    private volatile @Nullable Match latest;
+
+    private record Match(String value, boolean isMatch) {}
+
+    private LabelMatcher(String name, Operator operator, String value, Optional<Pattern> pattern) {
+        this.name = name;
+        this.operator = operator;
+        this.value = value;
+        this.pattern = pattern;
+        this.hash = Objects.hash(name, operator, value);
+    }
+
+    /**
+     * Creates a matcher.
+     *
+     * @param value a pattern, if the operator needs one
+     * @throws InvalidSelectorException if the pattern is malformed or too large
+     */
+    public static LabelMatcher of(String name, Operator operator, String value) throws InvalidSelectorException {
+        if (!Utf16.isWellFormed(name) || !Utf16.isWellFormed(value)) {
+            // The log would have another character in its place, and other groups would match.
+            throw new InvalidSelectorException("the label matcher has a lone surrogate, which is not a character");
+        }
+        return new LabelMatcher(
+                name, operator, value, operator.hasPattern() ? Optional.of(compiled(name, value)) : Optional.empty());
+    }
+
+    public String name() {
+        return name;
+    }
+
+    public Operator operator() {
+        return operator;
+    }
+
+    public String value() {
+        return value;
+    }
+
+    /** Returns whether this value matches. */
+    public boolean matches(String found) {
+        return switch (operator) {
+            case EQUAL -> found.equals(value);
+            case NOT_EQUAL -> !found.equals(value);
+            case MATCHES -> matchesPattern(found);
+            case NOT_MATCHES -> !matchesPattern(found);
+        };
+    }
+
+    private boolean matchesPattern(String found) {
+        Match match = latest;
+        if (match == null || !match.value.equals(found)) {
+            match = new Match(found, pattern.orElseThrow().matches(found));
+            latest = match;
+        }
+        return match.isMatch;
+    }
+
+    /** Returns the number of instructions of the compiled pattern; 0 without a pattern. */
+    public int programSize() {
+        return pattern.map(Pattern::programSize).orElse(0);
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof LabelMatcher matcher
+                && name.equals(matcher.name)
+                && operator == matcher.operator
+                && value.equals(matcher.value);
+    }
+
+    @Override
+    public int hashCode() {
+        return hash;
+    }
+
+    /** Returns a text for people: {@code zone=~"eu-.*"}. */
+    @Override
+    public String toString() {
+        return name + operator.symbol + "\"" + value + "\"";
+    }
+
+    /** Returns the value of the label in a key. */
+    public String valueIn(GroupingKey key) {
+        for (Label label : key.labels()) {
+            if (label.name().equals(name)) {
+                return label.value();
+            }
+        }
+        return "";
+    }
+
+    private static Pattern compiled(String name, String value) throws InvalidSelectorException {
+        if (value.length() > PATTERN_LENGTH_MAX) {
+            throw new InvalidSelectorException("the pattern for label '" + name + "' has " + value.length()
+                    + " characters; at most " + PATTERN_LENGTH_MAX + " are possible");
+        }
+        if (expandedLength(value) > EXPANDED_LENGTH_MAX) {
+            throw tooMuch(name);
+        }
+        if (IGNORES_CASE.matcher(value).find() && BEYOND_ASCII.matcher(value).find()) {
+            throw new InvalidSelectorException(
+                    "the pattern for label '" + name
+                            + "' ignores case and is not ASCII, for which Java versions differ; write both cases: [\u00c4\u00e4]");
+        }
+        try {
+            // As in PromQL, a dot also matches a line feed.
+            Pattern pattern = Pattern.compile(value, Pattern.DOTALL);
+            if (pattern.programSize() > PROGRAM_SIZE_MAX) {
+                throw tooMuch(name);
+            }
+            return pattern;
+        } catch (PatternSyntaxException e) {
+            throw new InvalidSelectorException("the pattern \"" + value + "\" for label '" + name
+                    + "' is not a valid RE2 regular expression: " + e.getDescription());
+        } catch (StackOverflowError e) {
+            throw tooMuch(name); // deeply nested; the size of the result would not show that
+        }
+    }
+
+    private static InvalidSelectorException tooMuch(String name) {
+        return new InvalidSelectorException("the pattern for label '" + name
+                + "' would take too long to match: it is too large when its repetitions are written out; make their"
+                + " counts smaller");
+    }
+
+    /** Returns at least the length of the pattern with each repetition written out. */
+    private static long expandedLength(String pattern) {
+        return COUNT.matcher(pattern)
+                .results()
+                .mapToLong(LabelMatcher::largestCount)
+                .reduce(pattern.length(), (length, count) -> Math.min(length * count, EXPANDED_LENGTH_MAX + 1));
+    }
+
+    private static long largestCount(MatchResult repetition) {
+        String to = repetition.group(2);
+        long from = Long.parseLong(repetition.group(1));
+        return Math.max(1, to == null || to.isEmpty() ? from : Math.max(from, Long.parseLong(to)));
+    }
+}

@@ -1,0 +1,125 @@
+package dev.quorumgate.state.view;
+
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Hash64;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.rules.Rule;
+import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.rules.StoreLimits;
+import dev.quorumgate.state.select.Matching;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rules of a view, with the state that they need.
+ *
+ * @param version number of changes; 0 if the cluster never had rules
+ * @param usage for each rule, in their order; zero for a rule without limits. Derived data, which is not part of the hash
+ */
+public record ActiveRules(Rules document, long version, ExpiryClock clock, List<Usage> usage) {
+    static final ActiveRules NONE = new ActiveRules(Rules.NONE, 0, ExpiryClock.NOT_STARTED, List.of());
+
+    /** The amounts that count against the limits of a rule. */
+    public record Usage(long groups, long series) {
+        public Usage plus(Usage more) {
+            return new Usage(groups + more.groups, series + more.series);
+        }
+    }
+
+    public static List<Usage> noUsage(Rules document) {
+        return Collections.nCopies(document.list().size(), new Usage(0, 0));
+    }
+
+    /** Returns the next version, whose usage is still to be counted. */
+    public ActiveRules replacedBy(Rules next, long timeNanos) {
+        boolean startsExpiry =
+                document.shortestExpiry().isEmpty() && next.shortestExpiry().isPresent();
+        return new ActiveRules(next, version + 1, startsExpiry ? clock.restarted(timeNanos) : clock, noUsage(next));
+    }
+
+    public ActiveRules with(List<Usage> counted) {
+        return new ActiveRules(document, version, clock, counted);
+    }
+
+    public ActiveRules later(long nanos) {
+        return new ActiveRules(
+                document, version, clock.plus(Math.max(0, Math.min(nanos, ExpiryClock.stepNanos(document)))), usage);
+    }
+
+    /** Returns the value of {@link Group#renewedNanos} for a group that changes now. */
+    public long renewal() {
+        return document.shortestExpiry().isPresent() ? clock.nowNanos() : 0;
+    }
+
+    /** Returns whether a group is to lose its metrics now, or its push time if it has expired before. */
+    public boolean isDue(Group group) {
+        return isDue(group, Matching.DIRECT);
+    }
+
+    public boolean isDue(Group group, Matching matching) {
+        long age = clock.ageNanos(group, document);
+        if (!group.isExpired()
+                && age < document.shortestExpiry().orElse(Duration.ZERO).toNanos()) {
+            return false; // the usual case needs no match
+        }
+        return document.expiryOf(group.key(), matching)
+                .filter(expiry -> age >= (group.isExpired() ? expiry.keepPushTime() : expiry.after()).toNanos())
+                .isPresent();
+    }
+
+    /** Returns the state after a change in the size of a group. */
+    public ActiveRules counting(GroupingKey key, Usage change, Matching matching) {
+        return document.hasLimits() ? with(counting(document.list(), usage, key, change, matching)) : this;
+    }
+
+    /** Returns the usage after a change in the size of a group. It changes only for these rules, which are the first ones. */
+    static List<Usage> counting(List<Rule> rules, List<Usage> usage, GroupingKey key, Usage change, Matching matching) {
+        List<Usage> next = new ArrayList<>(usage);
+        for (int i = 0; i < rules.size(); i++) {
+            if (rules.get(i).hasLimits() && matching.matches(rules.get(i).selector(), key)) {
+                next.set(i, next.get(i).plus(change));
+            }
+        }
+        return next;
+    }
+
+    /** Returns the refusal for the first number that has grown beyond its limit; null if there is none. */
+    public @Nullable Refusal excess(ActiveRules before, LongSupplier seriesOfGroup) {
+        for (int i = 0; i < usage.size(); i++) {
+            StoreLimits limits = document.list().get(i).limits();
+            Usage old = before.usage.get(i);
+            Usage now = usage.get(i);
+            if (now.series > limits.series() && now.series > old.series) {
+                return new Refusal(
+                        seriesOfGroup.getAsLong() > limits.series()
+                                ? Outcome.Cause.TOO_LARGE
+                                : Outcome.Cause.RULE_LIMIT,
+                        name(i) + " has max_series: " + limits.series() + "; its groups have " + old.series
+                                + " and would have " + now.series
+                                + ". Store fewer series, or raise the limit");
+            }
+            if (now.groups > limits.groups() && now.groups > old.groups) {
+                return new Refusal(
+                        Outcome.Cause.RULE_LIMIT,
+                        name(i) + " has max_groups: " + limits.groups() + "; it matches " + old.groups
+                                + " already. Delete groups, or raise the limit");
+            }
+        }
+        return null;
+    }
+
+    private String name(int position) {
+        return "rule " + (position + 1) + " " + document.list().get(position).selector();
+    }
+
+    /** Returns the part of the rules in the state hash; 0 if there never were any. */
+    public long hash() {
+        return version == 0
+                ? 0
+                : Hash64.mix(Hash64.mix(Hash64.mix(document.hash(), version), clock.startNanos()), clock.nowNanos());
+    }
+}

@@ -1,0 +1,119 @@
+package dev.quorumgate.state.view;
+
+import dev.quorumgate.common.text.CodePointOrder;
+import dev.quorumgate.common.text.Utf16;
+import dev.quorumgate.common.tree.SortedTree;
+import dev.quorumgate.metrics.model.Hash64;
+import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.state.command.Outcome;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The outcomes of the latest batches of each node, while a rule adds pushes up. A node sends a batch again if it gets no answer. The leader
+ * usually recognizes that from its memory, but not after a restart or a snapshot. Immutable. The limits belong to the format of the log.
+ */
+public final class AppliedBatches {
+    static final AppliedBatches EMPTY = new AppliedBatches(SortedTree.empty(CodePointOrder.INSTANCE), 0);
+
+    public static final int CALLS_MAX = 64;
+    public static final int SENDERS_MAX = 32;
+    private static final int REASON_LENGTH_MAX = 200;
+    private static final int REASONS_MAX = 4;
+
+    /** One batch of a sender. */
+    public record Call(long id, List<Outcome> outcomes) {}
+
+    /**
+     * One run of a node.
+     *
+     * @param sequence sequence number of its latest command
+     * @param calls those with the highest ids, in ascending order
+     */
+    public record Sender(String id, long sequence, List<Call> calls) {
+        /** Leaves out the outcomes, whose texts depend on the version. */
+        long hash() {
+            long hash = Hash64.mix(Hash64.of(id), sequence);
+            for (Call call : calls) {
+                hash = Hash64.mix(hash, call.id);
+            }
+            return hash;
+        }
+    }
+
+    private final SortedTree<String, Sender> senders;
+    private final long hash;
+
+    private AppliedBatches(SortedTree<String, Sender> senders, long hash) {
+        this.senders = senders;
+        this.hash = hash;
+    }
+
+    public SortedTree<String, Sender> senders() {
+        return senders;
+    }
+
+    /** Returns the outcomes for a batch that must not be applied now; empty if it is new. */
+    public Optional<List<Outcome>> outcomesOf(Batch.Origin origin) {
+        List<Call> calls = callsOf(origin);
+        for (Call call : calls) {
+            if (call.id == origin.callId() && call.outcomes.size() == origin.commands()) {
+                return Optional.of(call.outcomes);
+            }
+        }
+        return calls.size() == CALLS_MAX && origin.callId() < calls.get(0).id
+                ? Optional.of(Collections.nCopies(origin.commands(), new Outcome.Forgotten()))
+                : Optional.empty();
+    }
+
+    public AppliedBatches with(Batch.Origin origin, List<Outcome> outcomes, long sequence) {
+        List<Call> calls = new ArrayList<>(callsOf(origin));
+        calls.add(new Call(origin.callId(), shortened(outcomes)));
+        calls.sort(Comparator.comparingLong(Call::id));
+        if (calls.size() > CALLS_MAX) {
+            calls.remove(0);
+        }
+        AppliedBatches next = with(new Sender(origin.sender(), sequence, List.copyOf(calls)));
+        return next.senders.size() > SENDERS_MAX ? next.withoutOldest() : next;
+    }
+
+    public AppliedBatches with(Sender sender) {
+        Sender old = senders.get(sender.id);
+        return new AppliedBatches(
+                senders.with(sender.id, sender), hash + sender.hash() - (old == null ? 0 : old.hash()));
+    }
+
+    long hash() {
+        return hash;
+    }
+
+    private List<Call> callsOf(Batch.Origin origin) {
+        Sender sender = senders.get(origin.sender());
+        return sender == null ? List.of() : sender.calls;
+    }
+
+    private AppliedBatches withoutOldest() {
+        List<Sender> all = new ArrayList<>();
+        senders.forEachEntry((id, sender) -> all.add(sender));
+        Sender oldest = Collections.min(all, Comparator.comparingLong(Sender::sequence));
+        return new AppliedBatches(senders.without(oldest.id), hash - oldest.hash());
+    }
+
+    /** A batch may have hundreds of long reasons, and they are rarely needed again. */
+    private static List<Outcome> shortened(List<Outcome> outcomes) {
+        List<Outcome> kept = new ArrayList<>(outcomes);
+        int reasons = 0;
+        for (int i = 0; i < kept.size(); i++) {
+            if (kept.get(i) instanceof Outcome.Rejected rejected) {
+                String reason = reasons++ < REASONS_MAX
+                        ? Utf16.cut(rejected.reason(), REASON_LENGTH_MAX)
+                        : "the reason was lost with the leader; send the request again to see it";
+                kept.set(i, new Outcome.Rejected(rejected.cause(), reason, rejected.position()));
+            }
+        }
+        return List.copyOf(kept);
+    }
+}

@@ -1,0 +1,88 @@
+package dev.quorumgate.state.view;
+
+import dev.quorumgate.common.text.CodePointOrder;
+import dev.quorumgate.common.tree.SortedTree;
+import dev.quorumgate.metrics.model.MetricFamily;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The families of a large group. A push of a few of them costs little, however many others there are. */
+final class FamilyTree extends GroupFamilies {
+    static final FamilyTree EMPTY = new FamilyTree(SortedTree.empty(CodePointOrder.INSTANCE));
+
+    private final SortedTree<String, GroupFamily> byName;
+
+    private FamilyTree(SortedTree<String, GroupFamily> byName) {
+        this.byName = byName;
+    }
+
+    @Override
+    public int size() {
+        return byName.size();
+    }
+
+    @Override
+    public List<String> names() {
+        List<String> names = new ArrayList<>(size());
+        byName.forEachEntry((name, family) -> names.add(name));
+        return names;
+    }
+
+    @Override
+    public List<GroupFamily> all() {
+        List<GroupFamily> all = new ArrayList<>(size());
+        byName.forEachEntry((name, family) -> all.add(family));
+        return all;
+    }
+
+    @Override
+    public @Nullable GroupFamily get(String name) {
+        return byName.get(name);
+    }
+
+    @Override
+    @Nullable
+    MetricFamily metrics(String name) {
+        GroupFamily family = byName.get(name);
+        return family == null ? null : family.family();
+    }
+
+    @Override
+    public GroupFamilies with(List<GroupFamily> written, List<String> removed) {
+        SortedTree<String, GroupFamily> next = byName;
+        for (String name : removed) {
+            next = next.without(name);
+        }
+        for (GroupFamily family : written) {
+            next = next.with(family.name(), family);
+        }
+        boolean isReplaced = next.size() == written.size();
+        return isReplaced && PackedFamilies.canHold(written) ? of(written) : new FamilyTree(next);
+    }
+
+    @Override
+    public long seriesCount() {
+        return all().stream().mapToLong(GroupFamily::metricCount).sum();
+    }
+
+    @Override
+    public long metricBytes() {
+        return all().stream().mapToLong(family -> family.metrics().length).sum();
+    }
+
+    @Override
+    long fingerprint(String name) {
+        return Objects.requireNonNull(byName.get(name)).fingerprint();
+    }
+
+    @Override
+    public void visitDifferences(GroupFamilies before, SortedTree.Differing<String, GroupFamily> visitor) {
+        if (before instanceof FamilyTree tree) {
+            byName.visitDifferences(tree.byName, visitor);
+        } else {
+            super.visitDifferences(before, visitor);
+        }
+    }
+}

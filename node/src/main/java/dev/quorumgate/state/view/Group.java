@@ -1,0 +1,123 @@
+package dev.quorumgate.state.view;
+
+import dev.quorumgate.common.text.Utf16;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Hash64;
+import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.state.command.TimeFamilies;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One group: its times and its families.
+ *
+ * @param since sequence number of the command that created the group
+ * @param pushSequence sequence number of the last push or restore; 0 if there was none since {@link Batch#BOUNDED_FORMAT}
+ * @param pushTimeNanos time of the last successful push in Unix nanoseconds; 0 for never
+ * @param failure time and reason of the last failed push
+ * @param sources the hosts that last replaced the group
+ * @param families the pushed families, without those of {@link TimeFamilies}
+ * @param renewedNanos reading of the {@link ExpiryClock} at the last push, restore or expiry; 0 if expiry was off
+ * @param isExpired whether the metrics have expired, and only the times are left
+ */
+public record Group(
+        GroupingKey key,
+        long since,
+        long pushSequence,
+        long pushTimeNanos,
+        Failure failure,
+        RecentPushers sources,
+        GroupFamilies families,
+        long renewedNanos,
+        boolean isExpired) {
+    /**
+     * The last refused push.
+     *
+     * @param timeNanos Unix nanoseconds; 0 for never
+     * @param reason the text for the client, cut at {@link #REASON_LENGTH_MAX} characters
+     * @param source address of the client
+     */
+    public record Failure(long timeNanos, String reason, String source) {
+        public static final int REASON_LENGTH_MAX = 2000;
+
+        public static final Failure NEVER = new Failure(0, "", "");
+
+        public Failure {
+            reason = Utf16.cut(reason, REASON_LENGTH_MAX);
+        }
+    }
+
+    /** Returns the sorted names of the pushed families. */
+    public List<String> familyNames() {
+        return families.names();
+    }
+
+    /** Returns the family with this name, which may be one of {@link TimeFamilies}; null if the group has none. */
+    public @Nullable GroupFamily family(String name) {
+        return TimeFamilies.reserves(name) ? new GroupFamily(metrics(name), since, 0) : families.get(name);
+    }
+
+    /** Returns the metrics of a family that the group must have. */
+    public MetricFamily metrics(String name) {
+        if (name.equals(TimeFamilies.PUSH_TIME.name())) {
+            return TimeFamilies.pushTime(key, pushTimeNanos);
+        }
+        if (name.equals(TimeFamilies.FAILURE_TIME.name())) {
+            return TimeFamilies.failureTime(key, failure.timeNanos);
+        }
+        return Objects.requireNonNull(families.metrics(name), name);
+    }
+
+    /**
+     * Returns a number that changes when the metrics of this family change, and is quicker to get than they are. It may also change with other
+     * families. The group must have the family.
+     */
+    public long fingerprint(String name) {
+        if (name.equals(TimeFamilies.PUSH_TIME.name())) {
+            return pushTimeNanos;
+        }
+        return name.equals(TimeFamilies.FAILURE_TIME.name()) ? failure.timeNanos : families.fingerprint(name);
+    }
+
+    /** Returns whether the group has the result of a push. Otherwise it only records a failure or an expired push. */
+    public boolean wasPushed() {
+        return !isExpired && (pushTimeNanos != 0 || families.size() > 0);
+    }
+
+    /** Returns whether the last push succeeded; also true if there was no push. */
+    public boolean isLastPushSuccessful() {
+        return failure.timeNanos <= pushTimeNanos;
+    }
+
+    public Group with(GroupFamilies next) {
+        return new Group(key, since, pushSequence, pushTimeNanos, failure, sources, next, renewedNanos, isExpired);
+    }
+
+    public Group with(Failure next) {
+        return new Group(key, since, pushSequence, pushTimeNanos, next, sources, families, renewedNanos, isExpired);
+    }
+
+    public Group renewed(long nanos) {
+        return new Group(key, since, pushSequence, pushTimeNanos, failure, sources, families, nanos, isExpired);
+    }
+
+    public Group expired(long nanos) {
+        return new Group(key, since, pushSequence, pushTimeNanos, failure, sources, GroupFamilies.none(), nanos, true);
+    }
+
+    /**
+     * Returns the part of this group in the state hash; its families have parts of their own. The reason of the failure is not
+     * included, because a later version may have other texts, and neither are the sources, which an earlier version does not
+     * store.
+     */
+    public long hash() {
+        long hash = Hash64.mix(Hash64.mix(key.hash64(), since), pushTimeNanos);
+        hash = Hash64.mix(hash, failure.timeNanos);
+        hash = Hash64.mix(hash, Hash64.of(failure.source));
+        // Versions without these fields must get the same hash.
+        hash = pushSequence == 0 ? hash : Hash64.mix(hash, pushSequence);
+        return renewedNanos == 0 && !isExpired ? hash : Hash64.mix(Hash64.mix(hash, renewedNanos), isExpired ? 1 : 0);
+    }
+}

@@ -1,0 +1,254 @@
+package dev.quorumgate.state.view;
+
+import dev.quorumgate.common.text.CodePointOrder;
+import dev.quorumgate.common.tree.Leaf;
+import dev.quorumgate.common.tree.SortedTree;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Hash64;
+import dev.quorumgate.state.apply.CommandExecutor;
+import dev.quorumgate.state.apply.GroupsDelta;
+import dev.quorumgate.state.apply.HistoryDelta;
+import dev.quorumgate.state.apply.Transition;
+import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.command.TimeFamilies;
+import dev.quorumgate.state.rules.Permissions;
+import dev.quorumgate.state.rules.Right;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * All groups as of one log entry: the view. It is immutable and shares structure with the views before and after it. Readers may
+ * keep it as long as they like.
+ *
+ * <p>Groups are stored by key, with their families. An index has the keys for each family name, because scrapes are sorted by name. A push
+ * that only has new values does not change the index.
+ */
+public final class Groups {
+    /** The view before the first log entry. */
+    public static final Groups EMPTY = new Groups(
+            new Position(-1, 0, 0, 0),
+            0,
+            SortedTree.empty(Comparator.naturalOrder()),
+            SortedTree.empty(CodePointOrder.INSTANCE),
+            LabelNameSets.EMPTY,
+            History.EMPTY,
+            ActiveRules.NONE,
+            Backlog.NOT_KEPT);
+
+    /**
+     * The place of a view in the history.
+     *
+     * @param appliedIndex index of the last applied log entry; -1 before the first one
+     * @param sequence number of commands since the cluster began; each push of a group of pushes counts
+     * @param timeNanos latest time of an entry, in Unix nanoseconds
+     * @param stateHash hash of everything that is stored
+     */
+    public record Position(long appliedIndex, long sequence, long timeNanos, long stateHash) {
+        /**
+         * Returns the hash that replicas compare. If two of them have different hashes at the same applied index, they have
+         * diverged. The sequence and the time are included, because later results depend on them.
+         */
+        public long comparableHash() {
+            return Hash64.mix(Hash64.mix(stateHash, sequence), timeNanos);
+        }
+    }
+
+    private final Position position;
+    private final long seriesCount;
+    private final SortedTree<GroupingKey, Group> byKey;
+    private final SortedTree<String, SharedFamily> byName;
+    private final LabelNameSets labelNameSets;
+    private final History history;
+    private final ActiveRules rules;
+    private final Backlog backlog;
+
+    public Groups(
+            Position position,
+            long seriesCount,
+            SortedTree<GroupingKey, Group> byKey,
+            SortedTree<String, SharedFamily> byName,
+            LabelNameSets labelNameSets,
+            History history,
+            ActiveRules rules,
+            Backlog backlog) {
+        this.position = position;
+        this.seriesCount = seriesCount;
+        this.byKey = byKey;
+        this.byName = byName;
+        this.labelNameSets = labelNameSets;
+        this.history = history;
+        this.rules = rules;
+        this.backlog = backlog;
+    }
+
+    public Position position() {
+        return position;
+    }
+
+    /**
+     * Returns the number of metrics in all groups, including withheld ones and the two times of each group. A histogram counts as
+     * one.
+     */
+    public long seriesCount() {
+        return seriesCount;
+    }
+
+    /** Returns the number of pushed metrics, as users see it. */
+    public long pushedSeriesCount() {
+        return pushedSeries(seriesCount, byKey.size());
+    }
+
+    /** Returns the number of pushed metrics, from a number that includes the two times of each group. */
+    public static long pushedSeries(long series, long groups) {
+        return series - TimeFamilies.EACH * groups;
+    }
+
+    /** Returns all groups, in the order of their keys. */
+    public SortedTree<GroupingKey, Group> byKey() {
+        return byKey;
+    }
+
+    /** Returns the index of all family names, including those of {@link TimeFamilies}. */
+    public SortedTree<String, SharedFamily> byName() {
+        return byName;
+    }
+
+    /** Returns the number of stored families that are not exposed, because they contradict earlier ones. Looks at each name. */
+    public long withheldCount() {
+        long withheld = 0;
+        for (Leaf<String, SharedFamily> leaf : byName) {
+            for (int i = 0; i < leaf.size(); i++) {
+                withheld += leaf.value(i).withheldCount();
+            }
+        }
+        return withheld;
+    }
+
+    public History history() {
+        return history;
+    }
+
+    public ActiveRules rules() {
+        return rules;
+    }
+
+    public Backlog backlog() {
+        return backlog;
+    }
+
+    /** Returns the part of this view for which a client has a right. It is only for reading: commands must not be applied to it. */
+    public Groups permitted(Permissions client, Right right) {
+        return client.mayAll(right) ? this : PartialView.of(this, key -> client.may(right, key));
+    }
+
+    /** Returns whether this is a {@linkplain #permitted part} of a view. Then {@link #byName} also has keys that {@link #byKey} lacks. */
+    public boolean isPartial() {
+        SharedFamily ofEachGroup = byName.get(TimeFamilies.PUSH_TIME.name());
+        return ofEachGroup != null && ofEachGroup.holders().get(0).byKey().size() > byKey.size();
+    }
+
+    /** Returns whether the job has a group. */
+    public boolean hasJob(String job) {
+        return hasJob(byKey, job);
+    }
+
+    public static boolean hasJob(SortedTree<GroupingKey, ?> groups, String job) {
+        GroupingKey first = groups.ceilingKey(GroupingKey.ofJob(job));
+        return first != null && first.job().equals(job);
+    }
+
+    public LabelNameSets labelNameSets() {
+        return labelNameSets;
+    }
+
+    /** Returns the family of a group with this name. */
+    public Optional<GroupFamily> family(GroupingKey key, String name) {
+        return Optional.ofNullable(byKey.get(key)).map(group -> group.family(name));
+    }
+
+    /** Returns whether the family of a group is not exposed, because another group has had equal series for longer. */
+    public boolean isWithheld(GroupingKey key, String name) {
+        return isWithheld(byName, key, name);
+    }
+
+    public static boolean isWithheld(SortedTree<String, SharedFamily> byName, GroupingKey key, String name) {
+        SharedFamily named = byName.get(name);
+        return named != null && named.earlierRivals(key) > 0;
+    }
+
+    /**
+     * Returns a hash of everything that is stored for one group, or 0 if there is none. Nodes with the same data return the same
+     * hash.
+     */
+    public long digest(GroupingKey key) {
+        Group group = byKey.get(key);
+        if (group == null) {
+            return 0;
+        }
+        long digest = group.hash();
+        for (GroupFamily held : group.families().all()) {
+            digest = Hash64.mix(digest, held.hash(key));
+        }
+        return digest;
+    }
+
+    /**
+     * Returns the view after {@code batch}. The result depends on nothing else. A refused command is an outcome, not an
+     * exception.
+     *
+     * @throws IllegalArgumentException if the entry is already part of this view, which is a mistake of the caller
+     */
+    public Transition apply(Batch batch) {
+        if (batch.index() <= position.appliedIndex) {
+            throw new IllegalArgumentException(
+                    "log entry " + batch.index() + " is already applied, at " + position.appliedIndex);
+        }
+        long timeNanos = Math.max(position.timeNanos, batch.proposedAtNanos());
+        GroupsDelta delta =
+                new GroupsDelta(this, batch.untypedFits(), batch.format() >= Batch.BOUNDED_FORMAT || backlog.isKept());
+        HistoryDelta past = new HistoryDelta(this, delta, batch, timeNanos);
+        CommandExecutor executor = new CommandExecutor(delta, past, position.sequence, timeNanos);
+        List<Outcome> outcomes = executor.applyAll(batch);
+        Groups next = delta.view(batch.index(), executor.sequence(), timeNanos, past.finish());
+        return new Transition(next, outcomes, delta.work().steps());
+    }
+
+    /** Returns the effect that a command would have now. This view does not change. */
+    public Transition tried(Command command) {
+        // Its work is bounded if that of real entries is.
+        return apply(new Batch(
+                position.appliedIndex + 1,
+                position.timeNanos,
+                List.of(command),
+                Batch.HISTORY_FORMAT,
+                OptionalLong.of(Long.MAX_VALUE)));
+    }
+
+    /** Returns the view for the time in which a node loads another one. It is empty and before the first log entry, but keeps the access rules. */
+    public Groups unloaded() {
+        return new Groups(
+                EMPTY.position, 0, EMPTY.byKey, EMPTY.byName, EMPTY.labelNameSets, EMPTY.history, rules, EMPTY.backlog);
+    }
+
+    /** Returns whether this view has the result of a log entry. */
+    public boolean isLoaded() {
+        return position.appliedIndex >= 0;
+    }
+
+    /** Returns the same groups at a later index, for log entries that only concern Raft. */
+    public Groups at(long appliedIndex) {
+        return new Groups(
+                new Position(appliedIndex, position.sequence, position.timeNanos, position.stateHash),
+                seriesCount,
+                byKey,
+                byName,
+                labelNameSets,
+                history,
+                rules,
+                backlog);
+    }
+}

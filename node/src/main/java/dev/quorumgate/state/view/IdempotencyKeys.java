@@ -1,0 +1,97 @@
+package dev.quorumgate.state.view;
+
+import dev.quorumgate.common.tree.SortedTree;
+import dev.quorumgate.metrics.model.Hash64;
+import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.state.command.Command;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+
+/** The idempotency keys of the latest pushes that were added up. Immutable. Both limits belong to the format of the log. */
+public final class IdempotencyKeys {
+    public static final Duration RETENTION = Duration.ofDays(1);
+    public static final int KEYS_MAX = 200_000;
+
+    public static final IdempotencyKeys EMPTY = new IdempotencyKeys(
+            SortedTree.empty(Comparator.naturalOrder()), SortedTree.empty(Comparator.comparingLong(Use::sequence)), 0);
+
+    /** The accepted request with a key. {@code fingerprint} is a hash of its metrics. */
+    public record Use(UUID id, long fingerprint, long sequence, long timeNanos) {
+        public boolean isExpired(long nowNanos) {
+            return nowNanos - timeNanos > RETENTION.toNanos();
+        }
+
+        long hash() {
+            long hash = Hash64.mix(Hash64.mix(fingerprint, id.getMostSignificantBits()), id.getLeastSignificantBits());
+            return Hash64.mix(Hash64.mix(hash, sequence), timeNanos);
+        }
+    }
+
+    private final SortedTree<UUID, Use> byId;
+    private final SortedTree<Use, Boolean> oldestFirst;
+    private final long hash;
+
+    private IdempotencyKeys(SortedTree<UUID, Use> byId, SortedTree<Use, Boolean> oldestFirst, long hash) {
+        this.byId = byId;
+        this.oldestFirst = oldestFirst;
+        this.hash = hash;
+    }
+
+    /** A key belongs to the groups of its request, so a client may use the id of its run for each group that it pushes. */
+    public static UUID idOf(UUID key, List<Command.Push> pushes) {
+        long high = key.getMostSignificantBits();
+        for (Command.Push push : pushes) {
+            high = Hash64.mix(high, push.key().hash64());
+        }
+        return new UUID(high, key.getLeastSignificantBits());
+    }
+
+    public static long fingerprint(List<Command.Push> pushes) {
+        long hash = 0;
+        for (Command.Push push : pushes) {
+            for (MetricFamily family : push.families()) {
+                hash = Hash64.mix(Hash64.mix(hash, Hash64.of(family.name())), Hash64.of(family.metrics()));
+            }
+        }
+        return hash;
+    }
+
+    public SortedTree<UUID, Use> byId() {
+        return byId;
+    }
+
+    /** Returns for how long a retry is recognized. At a high rate of pushes, that is less than a day. */
+    public Duration window(long nowNanos) {
+        Use oldest = oldestFirst.firstKey();
+        return oldest == null || byId.size() < KEYS_MAX ? RETENTION : Duration.ofNanos(nowNanos - oldest.timeNanos);
+    }
+
+    /** Adds a use, in place of an expired one with its id. */
+    public IdempotencyKeys with(Use use) {
+        Use old = byId.get(use.id);
+        IdempotencyKeys rest = old == null ? this : without(old);
+        return new IdempotencyKeys(
+                rest.byId.with(use.id, use), rest.oldestFirst.with(use, true), rest.hash + use.hash());
+    }
+
+    /** Returns whether the oldest key is beyond one of the limits. */
+    public boolean hasExcess(long nowNanos) {
+        Use oldest = oldestFirst.firstKey();
+        return oldest != null && (byId.size() > KEYS_MAX || oldest.isExpired(nowNanos));
+    }
+
+    public IdempotencyKeys withoutOldest() {
+        return without(Objects.requireNonNull(oldestFirst.firstKey()));
+    }
+
+    private IdempotencyKeys without(Use use) {
+        return new IdempotencyKeys(byId.without(use.id), oldestFirst.without(use), hash - use.hash());
+    }
+
+    long hash() {
+        return hash;
+    }
+}

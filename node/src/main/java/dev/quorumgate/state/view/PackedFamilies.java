@@ -1,0 +1,232 @@
+package dev.quorumgate.state.view;
+
+import dev.quorumgate.common.text.CodePointOrder;
+import dev.quorumgate.metrics.model.FamilyMetadata;
+import dev.quorumgate.metrics.model.Hash64;
+import dev.quorumgate.metrics.model.MetricFamily;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.lang.ref.WeakReference;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The families of a usual group, in one array. The garbage collector copies each object that a push leaves behind, so objects for each family
+ * would make pushes slow once there are many groups. A family is unpacked whenever it is read.
+ *
+ * <p>The array has a header for each family, and then their metrics. Families often begin with the same bytes, the grouping labels. So each one
+ * leaves out the prefix that it has in common with the first family. This layout is never written to disk.
+ */
+public final class PackedFamilies extends GroupFamilies {
+    static final PackedFamilies EMPTY = new PackedFamilies(new FamilyMetadata[0], new byte[0], 0);
+
+    /** These limits keep a push of a single family cheap, which copies all others. Positions then fit into two bytes. */
+    static final int FAMILIES_MAX = 64;
+
+    public static final int METRIC_BYTES_MAX = 16 << 10;
+
+    // The fields of a header.
+    private static final int HELD_SINCE = 0;
+    private static final int PUSHED_AT = HELD_SINCE + Long.BYTES;
+    private static final int METRIC_COUNT = PUSHED_AT + Long.BYTES;
+    private static final int PREFIX_LENGTH = METRIC_COUNT + Character.BYTES;
+    private static final int END = PREFIX_LENGTH + Character.BYTES;
+    private static final int HEADER_BYTES = END + Character.BYTES;
+
+    // These read without the garbage of a buffer for each family.
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+    private static final VarHandle CHARS = MethodHandles.byteArrayViewVarHandle(char[].class, ByteOrder.BIG_ENDIAN);
+
+    /** Never changes a result. */
+    private static final AtomicReferenceArray<WeakReference<FamilyMetadata[]>> recent =
+            new AtomicReferenceArray<>(1024);
+
+    private final FamilyMetadata[] metadata;
+    private final byte[] packed;
+    private final long fingerprint;
+
+    private PackedFamilies(FamilyMetadata[] metadata, byte[] packed, long fingerprint) {
+        this.metadata = metadata;
+        this.packed = packed;
+        this.fingerprint = fingerprint;
+    }
+
+    static boolean canHold(List<GroupFamily> families) {
+        long bytes = 0;
+        for (GroupFamily family : families) {
+            bytes += family.metrics().length;
+        }
+        return families.size() <= FAMILIES_MAX && bytes <= METRIC_BYTES_MAX;
+    }
+
+    @Override
+    public int size() {
+        return metadata.length;
+    }
+
+    @Override
+    public List<String> names() {
+        List<String> names = new ArrayList<>(size());
+        for (FamilyMetadata each : metadata) {
+            names.add(each.name());
+        }
+        return names;
+    }
+
+    @Override
+    public List<GroupFamily> all() {
+        List<GroupFamily> all = new ArrayList<>(size());
+        for (int i = 0; i < size(); i++) {
+            all.add(unpack(i));
+        }
+        return all;
+    }
+
+    @Override
+    public @Nullable GroupFamily get(String name) {
+        int position = positionOf(name);
+        return position < 0 ? null : unpack(position);
+    }
+
+    @Override
+    @Nullable
+    MetricFamily metrics(String name) {
+        int position = positionOf(name);
+        return position < 0
+                ? null
+                : MetricFamily.ofCanonical(metadata[position], metricsAt(position), countAt(position));
+    }
+
+    @Override
+    public GroupFamilies with(List<GroupFamily> written, List<String> removed) {
+        List<GroupFamily> all = size() == 0 || hasNamesOf(written) ? written : merged(written, removed);
+        return canHold(all) ? pack(all) : FamilyTree.EMPTY.with(all, List.of());
+    }
+
+    @Override
+    public long seriesCount() {
+        long series = 0;
+        for (int i = 0; i < size(); i++) {
+            series += countAt(i);
+        }
+        return series;
+    }
+
+    @Override
+    public long metricBytes() {
+        long prefixes = 0;
+        for (int i = 0; i < size(); i++) {
+            prefixes += charAt(i * HEADER_BYTES + PREFIX_LENGTH);
+        }
+        return packed.length - (long) size() * HEADER_BYTES + prefixes;
+    }
+
+    @Override
+    long fingerprint(String name) {
+        return fingerprint;
+    }
+
+    private int positionOf(String name) {
+        for (int i = 0; i < metadata.length; i++) {
+            if (metadata[i].name().equals(name)) {
+                return i;
+            }
+        }
+        return -1;
+    }
+
+    private boolean hasNamesOf(List<GroupFamily> families) {
+        boolean isSame = families.size() == size();
+        for (int i = 0; isSame && i < size(); i++) {
+            isSame = metadata[i].name().equals(families.get(i).name());
+        }
+        return isSame;
+    }
+
+    private List<GroupFamily> merged(List<GroupFamily> written, List<String> removed) {
+        NavigableMap<String, GroupFamily> byName = new TreeMap<>(CodePointOrder.INSTANCE);
+        all().forEach(family -> byName.put(family.name(), family));
+        removed.forEach(byName::remove);
+        written.forEach(family -> byName.put(family.name(), family));
+        return List.copyOf(byName.values());
+    }
+
+    private PackedFamilies pack(List<GroupFamily> families) {
+        FamilyMetadata[] described = new FamilyMetadata[families.size()];
+        int[] prefixes = new int[families.size()];
+        int length = families.size() * HEADER_BYTES;
+        for (int i = 0; i < families.size(); i++) {
+            byte[] metrics = families.get(i).metrics();
+            described[i] = families.get(i).metadata();
+            prefixes[i] = i == 0 ? 0 : commonPrefix(families.get(0).metrics(), metrics);
+            length += metrics.length - prefixes[i];
+        }
+        ByteBuffer out = ByteBuffer.allocate(length).position(families.size() * HEADER_BYTES);
+        long hash = 0;
+        for (int i = 0; i < families.size(); i++) {
+            GroupFamily family = families.get(i);
+            int header = i * HEADER_BYTES;
+            out.put(family.metrics(), prefixes[i], family.metrics().length - prefixes[i])
+                    .putLong(header + HELD_SINCE, family.heldSince())
+                    .putLong(header + PUSHED_AT, family.pushedAtNanos())
+                    .putChar(header + METRIC_COUNT, (char) family.metricCount())
+                    .putChar(header + PREFIX_LENGTH, (char) prefixes[i])
+                    .putChar(header + END, (char) out.position());
+            hash = Hash64.mix(hash, family.fingerprint());
+        }
+        return new PackedFamilies(Arrays.equals(described, metadata) ? metadata : shared(described), out.array(), hash);
+    }
+
+    /** Returns an equal array that other groups use already, if one is known. A scrape then has one cache miss less for each family. */
+    private static FamilyMetadata[] shared(FamilyMetadata[] described) {
+        int slot = Math.floorMod(Arrays.hashCode(described), recent.length());
+        WeakReference<FamilyMetadata[]> reference = recent.get(slot);
+        FamilyMetadata[] known = reference == null ? null : reference.get();
+        if (known != null && Arrays.equals(known, described)) {
+            return known;
+        }
+        recent.set(slot, new WeakReference<>(described));
+        return described;
+    }
+
+    private static int commonPrefix(byte[] first, byte[] other) {
+        int mismatch = Arrays.mismatch(first, other);
+        return mismatch < 0 ? other.length : mismatch;
+    }
+
+    private GroupFamily unpack(int position) {
+        int header = position * HEADER_BYTES;
+        return new GroupFamily(
+                metadata[position],
+                metricsAt(position),
+                countAt(position),
+                (long) LONGS.get(packed, header + HELD_SINCE),
+                (long) LONGS.get(packed, header + PUSHED_AT));
+    }
+
+    private byte[] metricsAt(int position) {
+        int header = position * HEADER_BYTES;
+        int first = size() * HEADER_BYTES;
+        int start = position == 0 ? first : charAt(header - HEADER_BYTES + END);
+        int prefix = charAt(header + PREFIX_LENGTH);
+        byte[] metrics = new byte[prefix + charAt(header + END) - start];
+        System.arraycopy(packed, first, metrics, 0, prefix);
+        System.arraycopy(packed, start, metrics, prefix, metrics.length - prefix);
+        return metrics;
+    }
+
+    private int countAt(int position) {
+        return charAt(position * HEADER_BYTES + METRIC_COUNT);
+    }
+
+    private int charAt(int offset) {
+        return (char) CHARS.get(packed, offset);
+    }
+}

@@ -1,0 +1,103 @@
+package dev.quorumgate.state.view;
+
+import dev.quorumgate.metrics.model.MetricCursor;
+import java.util.stream.IntStream;
+
+/** Looks up series in one family, in ascending order. In a large family it skips most of the others. For one thread. */
+public final class SeriesFinder {
+    private static final int[] NO_LANDMARKS = {};
+
+    /** A smaller family is read from its beginning. */
+    private static final int UNMARKED_BYTES_MAX = PackedFamilies.METRIC_BYTES_MAX;
+
+    private static final int SERIES_PER_LANDMARK = 16;
+
+    private final int[] landmarks;
+    private final MetricCursor current;
+    private final MetricCursor probe;
+    private boolean hasCurrent;
+
+    /** The first landmark after the current series. */
+    private int nextLandmark;
+
+    private long work;
+
+    public SeriesFinder(GroupFamily family) {
+        this.landmarks = family.landmarks();
+        this.current = new MetricCursor(family.metrics());
+        this.probe = new MetricCursor(family.metrics());
+        this.hasCurrent = current.nextMetric();
+    }
+
+    /** Returns the offsets of some of the metrics, at equal distances. */
+    static int[] landmarksOf(byte[] metrics) {
+        if (metrics.length <= UNMARKED_BYTES_MAX) {
+            return NO_LANDMARKS;
+        }
+        IntStream.Builder offsets = IntStream.builder();
+        int count = 0;
+        for (MetricCursor metric = new MetricCursor(metrics); metric.nextMetric(); count++) {
+            if (count > 0 && count % SERIES_PER_LANDMARK == 0) {
+                offsets.add(metric.metricStart());
+            }
+        }
+        return offsets.build().toArray();
+    }
+
+    /** Returns whether the family has the labels of {@code wanted}, which must not come before those of the previous call. */
+    public boolean has(MetricCursor wanted) {
+        skipTowards(wanted);
+        while (hasCurrent) {
+            int order = compare(current, wanted);
+            if (order >= 0) {
+                return order == 0;
+            }
+            hasCurrent = current.nextMetric();
+            if (nextLandmark < landmarks.length && current.metricStart() == landmarks[nextLandmark]) {
+                nextLandmark++;
+            }
+        }
+        return false;
+    }
+
+    /** Returns whether all series come before the one that was wanted last. */
+    public boolean isAtEnd() {
+        return !hasCurrent;
+    }
+
+    /** Returns the work since the previous call, in the bytes of {@link EntryWork}. */
+    public long takeWork() {
+        long taken = work;
+        work = 0;
+        return taken;
+    }
+
+    /** Moves to the last landmark that is not after {@code wanted}. */
+    private void skipTowards(MetricCursor wanted) {
+        if (nextLandmark == landmarks.length || isAfter(nextLandmark, wanted)) {
+            return;
+        }
+        int low = nextLandmark;
+        int high = landmarks.length - 1;
+        while (low < high) {
+            int middle = (low + high + 1) >>> 1;
+            if (isAfter(middle, wanted)) {
+                high = middle - 1;
+            } else {
+                low = middle;
+            }
+        }
+        current.moveTo(landmarks[low]);
+        nextLandmark = low + 1;
+    }
+
+    private boolean isAfter(int landmark, MetricCursor wanted) {
+        probe.moveTo(landmarks[landmark]);
+        return compare(probe, wanted) > 0;
+    }
+
+    private int compare(MetricCursor own, MetricCursor wanted) {
+        work += EntryWork.STEP_BYTES / 2 + own.valueStart() - own.labelsStart();
+        return own.compareLabels(wanted);
+    }
+}

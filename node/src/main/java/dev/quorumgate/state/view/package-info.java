@@ -1,0 +1,8 @@
+/**
+ * The immutable state after a log entry: the groups, their indexes, the trash and the history. Start at
+ * {@link dev.quorumgate.state.view.Groups}.
+ */
+@NullMarked
+package dev.quorumgate.state.view;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,138 @@
+package dev.quorumgate.storage.backup;
+
+import dev.quorumgate.proto.backup.End;
+import dev.quorumgate.proto.backup.Frame;
+import dev.quorumgate.proto.backup.Header;
+import dev.quorumgate.proto.backup.Records;
+import java.io.BufferedInputStream;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Reads a backup file from start to end, with at most one frame in memory. Damage is reported at the latest at the end, so the
+ * records before may belong to a damaged file. For one thread.
+ */
+public final class BackupReader implements Closeable {
+    private final FrameReader frames;
+    private final BackupManifest manifest;
+    private List<Records.Record> run = List.of();
+    private int next;
+    private long records;
+    private Optional<String> sha256 = Optional.empty();
+
+    private BackupReader(FrameReader frames, BackupManifest manifest) {
+        this.frames = frames;
+        this.manifest = manifest;
+    }
+
+    /**
+     * Reads the header of a file. Closing the reader closes {@code in}.
+     *
+     * @throws DamagedBackupException if the file is not a backup, or has a newer format
+     */
+    public static BackupReader open(InputStream in) throws IOException {
+        FrameReader frames = new FrameReader(new BufferedInputStream(in, BackupFormat.FRAME_BYTES));
+        try {
+            frames.readMagic();
+            Frame first = frames.next();
+            if (!first.hasHeader()) {
+                throw frames.damaged("is not the header");
+            }
+            Header header = first.getHeader();
+            if (header.getFormatVersion() > BackupFormat.VERSION) {
+                throw new DamagedBackupException("the backup has format " + header.getFormatVersion()
+                        + ", this program reads up to " + BackupFormat.VERSION + "; use the version that wrote it, "
+                        + header.getVersion() + ", or a later one");
+            }
+            return new BackupReader(frames, BackupManifest.of(header));
+        } catch (IOException | RuntimeException e) {
+            frames.close();
+            throw e;
+        }
+    }
+
+    public BackupManifest manifest() {
+        return manifest;
+    }
+
+    /**
+     * Moves to the next record.
+     *
+     * @return false at the end, if the whole file is intact
+     * @throws DamagedBackupException if it is damaged
+     */
+    public boolean next() throws IOException {
+        next++;
+        while (next > run.size()) {
+            if (sha256.isPresent()) {
+                return false;
+            }
+            readFrame();
+        }
+        records++;
+        return true;
+    }
+
+    /** Returns the key of the current record. */
+    public byte[] key() {
+        return run.get(next - 1).getKey().toByteArray();
+    }
+
+    /** Returns the value of the current record. */
+    public byte[] value() {
+        return run.get(next - 1).getValue().toByteArray();
+    }
+
+    /**
+     * Returns the SHA-256 of all frames but the last one, in hexadecimal digits. It identifies the content of the file.
+     *
+     * @throws IllegalStateException before the end
+     */
+    public String sha256() {
+        return sha256.orElseThrow(() -> new IllegalStateException("the backup has not been read to its end"));
+    }
+
+    /** Returns the number of bytes that were read so far. */
+    public long bytes() {
+        return frames.position();
+    }
+
+    @Override
+    public void close() throws IOException {
+        frames.close();
+    }
+
+    private void readFrame() throws IOException {
+        byte[] digest = frames.digest();
+        Frame frame = frames.next();
+        switch (frame.getPartCase()) {
+            case RECORDS -> {
+                run = frame.getRecords().getRecordsList();
+                next = 1;
+            }
+            case END -> {
+                checkEnd(frame.getEnd(), digest);
+                run = List.of();
+                next = 1;
+            }
+            case HEADER, PART_NOT_SET -> throw frames.damaged("has a kind that is wrong at this place");
+        }
+    }
+
+    private void checkEnd(End end, byte[] digest) throws IOException {
+        if (end.getRecords() != records) {
+            throw frames.damaged(
+                    "has a count of " + end.getRecords() + " records, but there are " + records + " before it");
+        }
+        if (!Arrays.equals(end.getSha256().toByteArray(), digest)) {
+            throw frames.damaged("has a SHA-256 that does not match the data before it");
+        }
+        frames.requireEnd();
+        sha256 = Optional.of(HexFormat.of().formatHex(digest));
+    }
+}

@@ -1,0 +1,266 @@
+package dev.quorumgate.storage.codec;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnsafeByteOperations;
+import dev.quorumgate.proto.log.LogEntry;
+import dev.quorumgate.proto.log.Origin;
+import dev.quorumgate.proto.log.Push;
+import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.state.command.Command;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
+
+/** Encodes and decodes log entries. The meaning of an entry never changes; see {@code log_entry.proto}. */
+public final class CommandCodec {
+    /** The highest format of the entries that this version writes. An entry with a higher format stops this node. */
+    public static final int FORMAT_VERSION = 7;
+
+    /** The highest format that the oldest compatible version reads. */
+    public static final int FIRST_PROMISED_FORMAT = 3;
+
+    /** The first format in which an entry can have the batches of several nodes. */
+    public static final int SHARED_ENTRY_FORMAT = 4;
+
+    private CommandCodec() {}
+
+    public static EncodedCommand encode(Command command) {
+        dev.quorumgate.proto.log.Command encoded = command.match(CommandEncoder.INSTANCE);
+        return new EncodedCommand(encoded.toByteString(), formatOf(encoded), stores(encoded));
+    }
+
+    /**
+     * Encodes an entry without its time, which only the leader can set. The entry has the lowest format that supports all of
+     * its content. During an upgrade, nodes of the previous version thus continue until a new feature is used; then they
+     * stop instead of doing something else than the others.
+     */
+    public static byte[] encode(List<EncodedCommand> commands) {
+        int format = commands.stream().mapToInt(EncodedCommand::format).max().orElse(1);
+        int size = CodedOutputStream.computeUInt32Size(LogEntry.FORMAT_VERSION_FIELD_NUMBER, format);
+        for (EncodedCommand command : commands) {
+            size += CodedOutputStream.computeBytesSize(LogEntry.COMMANDS_FIELD_NUMBER, command.bytes());
+        }
+        return WireBytes.of(size, out -> {
+            out.writeUInt32(LogEntry.FORMAT_VERSION_FIELD_NUMBER, format);
+            for (EncodedCommand command : commands) {
+                out.writeBytes(LogEntry.COMMANDS_FIELD_NUMBER, command.bytes());
+            }
+        });
+    }
+
+    /** Joins the entries of several batches, which keep their ids. Only format 4 and above has them. */
+    public static byte[] merge(List<Proposal> batches) {
+        ByteString merged = ByteString.EMPTY;
+        LogEntry.Builder origins = LogEntry.newBuilder();
+        for (Proposal batch : batches) {
+            // protobuf reads joined messages as one, with the fields of all
+            merged = merged.concat(UnsafeByteOperations.unsafeWrap(batch.entry()));
+            origins.addOrigins(Origin.newBuilder()
+                    .setClientId(batch.id().clientId())
+                    .setCallId(batch.id().callId())
+                    .setCommands(countCommands(batch.entry())));
+        }
+        return merged.concat(origins.build().toByteString()).toByteArray();
+    }
+
+    /** The number of commands in a readable entry. */
+    public static int countCommands(byte[] entry) {
+        try {
+            CodedInputStream in = CodedInputStream.newInstance(entry);
+            int count = 0;
+            for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+                count += tag >>> 3 == LogEntry.COMMANDS_FIELD_NUMBER ? 1 : 0;
+                in.skipField(tag);
+            }
+            return count;
+        } catch (IOException e) {
+            throw new IllegalStateException("an entry that was checked cannot be read", e);
+        }
+    }
+
+    /** The format that an entry says, which is its first field. */
+    public static int formatOf(byte[] entry) {
+        try {
+            CodedInputStream in = CodedInputStream.newInstance(entry);
+            return in.readTag() >>> 3 == LogEntry.FORMAT_VERSION_FIELD_NUMBER ? in.readUInt32() : FORMAT_VERSION;
+        } catch (IOException e) {
+            throw new IllegalStateException("an entry that was checked cannot be read", e);
+        }
+    }
+
+    /**
+     * The format that the leader gives an entry. That is the highest one that all voters read, except format 6. It does not change
+     * older commands, and is used only when needed, so that a cluster without rules can return to the version before.
+     */
+    public static int formatToStamp(InputStream entry, int formatForAll) {
+        if (formatForAll >= Batch.BOUNDED_FORMAT) {
+            return formatForAll;
+        }
+        int needed = Batch.HISTORY_FORMAT;
+        try {
+            CodedInputStream in = CodedInputStream.newInstance(entry);
+            for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+                if (tag >>> 3 == LogEntry.FORMAT_VERSION_FIELD_NUMBER) {
+                    needed = Math.max(needed, in.readUInt32()); // joined batches have one each
+                } else {
+                    in.skipField(tag);
+                }
+            }
+        } catch (IOException e) {
+            throw new IllegalStateException("an entry that was checked cannot be read", e);
+        }
+        return needed > Batch.HISTORY_FORMAT ? needed : Math.min(needed, formatForAll);
+    }
+
+    /** Whether a readable entry stores something. */
+    public static boolean stores(byte[] entry) throws IOException {
+        return parse("it", ByteBuffer.wrap(entry)).getCommandsList().stream().anyMatch(CommandCodec::stores);
+    }
+
+    private static boolean stores(dev.quorumgate.proto.log.Command command) {
+        return switch (command.getKindCase()) {
+            case PUSH, PUSH_GROUPS, RECORD_FAILURE, RESTORE -> true;
+            case EXPIRE -> true; // groups must not age while their pushes are refused
+
+            case DELETE, DELETE_MATCHING, DELETE_GROUPS, WIPE, SET_RULES, RESUME, KIND_NOT_SET -> false;
+        };
+    }
+
+    /** As listed in {@code log_entry.proto}. */
+    private static int formatOf(dev.quorumgate.proto.log.Command command) {
+        return switch (command.getKindCase()) {
+            case PUSH -> formatOf(command.getPush());
+            case RECORD_FAILURE -> command.getRecordFailure().hasLimits() ? 2 : 1;
+            case DELETE -> 1;
+            case PUSH_GROUPS ->
+                command.getPushGroups().getPushesList().stream()
+                        .mapToInt(CommandCodec::formatOf)
+                        .reduce(2, Math::max);
+            case WIPE -> 2;
+            case DELETE_MATCHING -> command.getDeleteMatching().hasStepsMax() ? 3 : 2;
+            case DELETE_GROUPS, RESTORE -> 5;
+            case SET_RULES, EXPIRE -> Batch.RULES_FORMAT;
+            case RESUME -> Batch.BOUNDED_FORMAT;
+            case KIND_NOT_SET -> FORMAT_VERSION;
+        };
+    }
+
+    private static int formatOf(Push push) {
+        return push.hasImported() ? 4 : push.hasLimits() ? 2 : 1;
+    }
+
+    /**
+     * The bytes that the leader appends to an entry: its time, the format whose rules apply to it, and the size of the trash.
+     * If a protobuf field occurs twice, the last one counts.
+     */
+    public static byte[] encodeStamp(long proposedAtNanos, int formatForAll, long trashBytesMax) {
+        LogEntry.Builder stamp = LogEntry.newBuilder().setProposedAtNanos(proposedAtNanos);
+        if (formatForAll > FIRST_PROMISED_FORMAT) {
+            stamp.setFormatVersion(formatForAll);
+        }
+        if (formatForAll >= Batch.HISTORY_FORMAT) {
+            stamp.setTrashBytesMax(trashBytesMax);
+        }
+        return stamp.build().toByteArray();
+    }
+
+    /**
+     * Decodes an entry.
+     *
+     * @throws IOException if it is damaged or has a newer format; the message says what to do
+     */
+    public static Batch decode(LogEntryProto entry) throws IOException {
+        StateMachineLogEntryProto data = entry.getStateMachineLogEntry();
+        return decode(entry.getIndex(), ByteBuffer.wrap(data.getLogData().toByteArray()), Optional.of(idOf(data)));
+    }
+
+    public static Batch decode(long index, ByteBuffer bytes) throws IOException {
+        return decode(index, bytes, Optional.empty());
+    }
+
+    /** Decodes an entry. Its {@code id} is the origin if the entry lists none. */
+    public static Batch decode(long index, ByteBuffer bytes, Optional<Proposal.Id> id) throws IOException {
+        LogEntry entry = parse("log entry " + index, bytes);
+        List<Command> commands = commands("log entry " + index, entry);
+        return new Batch(
+                index,
+                entry.getProposedAtNanos(),
+                commands,
+                entry.getFormatVersion(),
+                entry.hasTrashBytesMax() ? OptionalLong.of(entry.getTrashBytesMax()) : OptionalLong.empty(),
+                origins(entry, id));
+    }
+
+    private static Proposal.Id idOf(StateMachineLogEntryProto entry) {
+        return new Proposal.Id(ByteString.copyFrom(entry.getClientId().toByteArray()), entry.getCallId());
+    }
+
+    private static List<Batch.Origin> origins(LogEntry entry, Optional<Proposal.Id> id) {
+        if (entry.getOriginsCount() == 0) {
+            return id.map(own -> List.of(origin(own.clientId(), own.callId(), entry.getCommandsCount())))
+                    .orElse(List.of());
+        }
+        return entry.getOriginsList().stream()
+                .map(each -> origin(each.getClientId(), each.getCallId(), each.getCommands()))
+                .toList();
+    }
+
+    private static Batch.Origin origin(ByteString clientId, long callId, int commands) {
+        return new Batch.Origin(senderOf(clientId), callId, commands);
+    }
+
+    public static String senderOf(ByteString clientId) {
+        return HexFormat.of().formatHex(clientId.toByteArray());
+    }
+
+    private static List<Command> commands(String name, LogEntry entry) throws IOException {
+        if (entry.getFormatVersion() > FORMAT_VERSION) {
+            throw new IOException(name + " has format " + entry.getFormatVersion() + ", this node reads up to "
+                    + FORMAT_VERSION + "; upgrade it, its data is intact");
+        }
+        CommandDecoder decoder = new CommandDecoder(name);
+        List<Command> commands = new ArrayList<>(entry.getCommandsCount());
+        for (dev.quorumgate.proto.log.Command command : entry.getCommandsList()) {
+            commands.add(decoder.decode(command));
+        }
+        return commands;
+    }
+
+    /**
+     * Checks that every node can read an entry from another node.
+     *
+     * @throws IOException if it is unreadable; in the log, it would stop each node that applies it
+     */
+    public static void check(byte[] entry) throws IOException {
+        try {
+            LogEntry parsed = parse("it", ByteBuffer.wrap(entry));
+            commands("it", parsed);
+            if (parsed.getOriginsCount() > 0) {
+                throw new IOException("it names the origins of its commands, which only the leader may do");
+            }
+        } catch (RuntimeException e) {
+            throw new IOException("it holds what no node sends: " + e.getMessage(), e);
+        }
+    }
+
+    private static LogEntry parse(String name, ByteBuffer bytes) throws IOException {
+        try {
+            // Without aliasing, the parser would copy each family. The commands keep nothing of these bytes.
+            CodedInputStream in = UnsafeByteOperations.unsafeWrap(bytes).newCodedInput();
+            in.enableAliasing(true);
+            return LogEntry.parser().parseFrom(in);
+        } catch (InvalidProtocolBufferException e) {
+            throw new IOException(name + " is damaged: " + e.getMessage(), e);
+        }
+    }
+}

@@ -1,0 +1,158 @@
+package dev.quorumgate.storage.codec;
+
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Label;
+import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.proto.log.Client;
+import dev.quorumgate.proto.log.DeleteGroups;
+import dev.quorumgate.proto.log.DeleteMatching;
+import dev.quorumgate.proto.log.Push;
+import dev.quorumgate.proto.log.RecordFailure;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.rules.StoreLimits;
+import dev.quorumgate.state.select.InvalidSelectorException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.UUID;
+
+/** Converts the messages of a log entry to commands. */
+final class CommandDecoder {
+    private final String entry;
+
+    /**
+     * @param entry name of the entry in messages
+     */
+    CommandDecoder(String entry) {
+        this.entry = entry;
+    }
+
+    /**
+     * The command.
+     *
+     * @throws IOException if a newer version wrote it, or if it contains values that no node writes
+     */
+    Command decode(dev.quorumgate.proto.log.Command command) throws IOException {
+        if (!command.hasClient()) {
+            return action(command);
+        }
+        Client client = command.getClient();
+        return new Command.Request(
+                action(command),
+                client.getUserNamesList(),
+                client.hasKeyHigh()
+                        ? Optional.of(new UUID(client.getKeyHigh(), client.getKeyLow()))
+                        : Optional.empty());
+    }
+
+    private Command action(dev.quorumgate.proto.log.Command command) throws IOException {
+        return switch (command.getKindCase()) {
+            case PUSH -> decode(command.getPush());
+            case PUSH_GROUPS -> {
+                List<Command.Push> pushes = new ArrayList<>();
+                for (Push push : command.getPushGroups().getPushesList()) {
+                    pushes.add(decode(push));
+                }
+                yield new Command.PushGroups(pushes);
+            }
+            case RECORD_FAILURE -> {
+                RecordFailure failure = command.getRecordFailure();
+                yield new Command.RecordFailure(
+                        decode(failure.getKey()),
+                        failure.getReason(),
+                        decode(failure.getLimits()),
+                        failure.getSource());
+            }
+            case DELETE -> new Command.Delete(decode(command.getDelete().getKey()));
+            case DELETE_MATCHING -> decode(command.getDeleteMatching());
+            case DELETE_GROUPS -> {
+                DeleteGroups delete = command.getDeleteGroups();
+                yield new Command.DeleteGroups(
+                        keys(delete.getKeysList()),
+                        delete.hasDeletion() ? OptionalLong.of(delete.getDeletion()) : OptionalLong.empty(),
+                        delete.getHasMore());
+            }
+            case RESTORE ->
+                new Command.Restore(
+                        keys(command.getRestore().getKeysList()),
+                        command.getRestore().getChecked(),
+                        decode(command.getRestore().getLimits()));
+            case WIPE -> new Command.Wipe();
+            case SET_RULES -> new Command.SetRules(RulesCodec.decode(command.getSetRules()));
+            case EXPIRE ->
+                new Command.Expire(
+                        command.getExpire().getClockNanos(),
+                        command.getExpire().getElapsedNanos(),
+                        keys(command.getExpire().getKeysList()));
+            case RESUME -> new Command.Resume(command.getResume().getId());
+            case KIND_NOT_SET -> throw unknown("a command");
+        };
+    }
+
+    private Command.Push decode(Push push) throws IOException {
+        List<MetricFamily> families = new ArrayList<>(push.getFamiliesCount());
+        for (int i = 0; i < push.getFamiliesCount(); i++) {
+            try {
+                families.add(FamilyCodec.decode(push.getFamilies(i)));
+            } catch (IOException e) {
+                throw unknown("a family (" + e.getMessage() + ")");
+            }
+        }
+        Command.Scope scope = switch (push.getScope()) {
+            case GROUP -> Command.Scope.GROUP;
+            case NAMED_FAMILIES -> Command.Scope.NAMED_FAMILIES;
+            default -> throw unknown("a push of a scope");
+        };
+        return new Command.Push(
+                decode(push.getKey()),
+                families,
+                scope,
+                push.getChecked(),
+                decode(push.getLimits()),
+                push.getSource(),
+                push.hasImported()
+                        ? Optional.of(new Command.Times(
+                                push.getImported().getPushedAtNanos(),
+                                push.getImported().getFailedAtNanos()))
+                        : Optional.empty());
+    }
+
+    private Command decode(DeleteMatching delete) throws IOException {
+        try {
+            return new Command.DeleteMatching(
+                    SelectorCodec.decode(delete.getMatchersList()),
+                    delete.hasExpectedCount() ? OptionalLong.of(delete.getExpectedCount()) : OptionalLong.empty(),
+                    delete.hasStepsMax() ? delete.getStepsMax() : Command.DeleteMatching.UNLIMITED_STEPS,
+                    delete.hasSeenSequence() ? OptionalLong.of(delete.getSeenSequence()) : OptionalLong.empty());
+        } catch (IllegalArgumentException e) {
+            throw unknown("a label matcher");
+        } catch (InvalidSelectorException e) {
+            throw new IOException(entry + " holds a selector that no node sends: " + e.getMessage(), e);
+        }
+    }
+
+    private static StoreLimits decode(dev.quorumgate.proto.log.StoreLimits limits) {
+        return new StoreLimits(
+                limits.hasGroups() ? limits.getGroups() : StoreLimits.NONE,
+                limits.hasSeries() ? limits.getSeries() : StoreLimits.NONE);
+    }
+
+    private static GroupingKey decode(dev.quorumgate.proto.log.GroupingKey key) {
+        List<Label> labels = new ArrayList<>(key.getLabelsCount());
+        for (dev.quorumgate.proto.log.Label label : key.getLabelsList()) {
+            labels.add(new Label(label.getName(), label.getValue()));
+        }
+        return GroupingKey.of(labels);
+    }
+
+    private static List<GroupingKey> keys(List<dev.quorumgate.proto.log.GroupingKey> keys) {
+        return keys.stream().map(key -> decode(key)).toList();
+    }
+
+    private IOException unknown(String what) {
+        return new IOException(
+                entry + " holds " + what + " that this node does not know; upgrade it, its data is intact");
+    }
+}

@@ -1,0 +1,158 @@
+package dev.quorumgate.storage.codec;
+
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Label;
+import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.proto.log.Client;
+import dev.quorumgate.proto.log.Delete;
+import dev.quorumgate.proto.log.DeleteGroups;
+import dev.quorumgate.proto.log.DeleteMatching;
+import dev.quorumgate.proto.log.Expire;
+import dev.quorumgate.proto.log.Push;
+import dev.quorumgate.proto.log.PushGroups;
+import dev.quorumgate.proto.log.RecordFailure;
+import dev.quorumgate.proto.log.Restore;
+import dev.quorumgate.proto.log.Resume;
+import dev.quorumgate.proto.log.Wipe;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.rules.StoreLimits;
+
+/** Converts commands to messages of the log. */
+final class CommandEncoder implements Command.Cases<dev.quorumgate.proto.log.Command> {
+    static final CommandEncoder INSTANCE = new CommandEncoder();
+
+    private CommandEncoder() {}
+
+    @Override
+    public dev.quorumgate.proto.log.Command push(Command.Push push) {
+        return command().setPush(encode(push)).build();
+    }
+
+    @Override
+    public dev.quorumgate.proto.log.Command pushGroups(Command.PushGroups pushes) {
+        PushGroups.Builder encoded = PushGroups.newBuilder();
+        pushes.pushes().forEach(push -> encoded.addPushes(encode(push)));
+        return command().setPushGroups(encoded).build();
+    }
+
+    @Override
+    public dev.quorumgate.proto.log.Command recordFailure(Command.RecordFailure failure) {
+        RecordFailure.Builder encoded = RecordFailure.newBuilder()
+                .setKey(encode(failure.key()))
+                .setReason(failure.reason())
+                .setSource(failure.source());
+        if (!failure.limits().equals(StoreLimits.UNLIMITED)) {
+            encoded.setLimits(encode(failure.limits()));
+        }
+        return command().setRecordFailure(encoded).build();
+    }
+
+    @Override
+    public dev.quorumgate.proto.log.Command delete(Command.Delete delete) {
+        return command()
+                .setDelete(Delete.newBuilder().setKey(encode(delete.key())))
+                .build();
+    }
+
+    @Override
+    public dev.quorumgate.proto.log.Command deleteMatching(Command.DeleteMatching delete) {
+        DeleteMatching.Builder encoded =
+                DeleteMatching.newBuilder().addAllMatchers(SelectorCodec.encode(delete.selector()));
+        delete.expectedCount().ifPresent(encoded::setExpectedCount);
+        if (delete.stepsMax() != Command.DeleteMatching.UNLIMITED_STEPS) {
+            encoded.setStepsMax(delete.stepsMax());
+        }
+        delete.seenSequence().ifPresent(encoded::setSeenSequence);
+        return command().setDeleteMatching(encoded).build();
+    }
+
+    @Override
+    public dev.quorumgate.proto.log.Command wipe(Command.Wipe wipe) {
+        return command().setWipe(Wipe.getDefaultInstance()).build();
+    }
+
+    @Override
+    public dev.quorumgate.proto.log.Command deleteGroups(Command.DeleteGroups delete) {
+        DeleteGroups.Builder encoded = DeleteGroups.newBuilder().setHasMore(delete.hasMore());
+        delete.deletion().ifPresent(encoded::setDeletion);
+        delete.keys().forEach(key -> encoded.addKeys(encode(key)));
+        return command().setDeleteGroups(encoded).build();
+    }
+
+    @Override
+    public dev.quorumgate.proto.log.Command restore(Command.Restore restore) {
+        Restore.Builder encoded =
+                Restore.newBuilder().setChecked(restore.checked()).setLimits(encode(restore.limits()));
+        restore.keys().forEach(key -> encoded.addKeys(encode(key)));
+        return command().setRestore(encoded).build();
+    }
+
+    @Override
+    public dev.quorumgate.proto.log.Command setRules(Command.SetRules change) {
+        return command().setSetRules(RulesCodec.encode(change.rules())).build();
+    }
+
+    @Override
+    public dev.quorumgate.proto.log.Command expire(Command.Expire expire) {
+        Expire.Builder encoded =
+                Expire.newBuilder().setClockNanos(expire.clockNanos()).setElapsedNanos(expire.elapsedNanos());
+        expire.keys().forEach(key -> encoded.addKeys(encode(key)));
+        return command().setExpire(encoded).build();
+    }
+
+    @Override
+    public dev.quorumgate.proto.log.Command resume(Command.Resume resume) {
+        return command().setResume(Resume.newBuilder().setId(resume.id())).build();
+    }
+
+    @Override
+    public dev.quorumgate.proto.log.Command request(Command.Request request) {
+        Client.Builder client = Client.newBuilder().addAllUserNames(request.userNames());
+        request.idempotencyKey()
+                .ifPresent(key ->
+                        client.setKeyHigh(key.getMostSignificantBits()).setKeyLow(key.getLeastSignificantBits()));
+        return request.command().match(this).toBuilder().setClient(client).build();
+    }
+
+    private static dev.quorumgate.proto.log.Command.Builder command() {
+        return dev.quorumgate.proto.log.Command.newBuilder();
+    }
+
+    private static Push encode(Command.Push push) {
+        Push.Builder encoded = Push.newBuilder()
+                .setKey(encode(push.key()))
+                .setScope(push.scope() == Command.Scope.GROUP ? Push.Scope.GROUP : Push.Scope.NAMED_FAMILIES)
+                .setChecked(push.checked())
+                .setSource(push.source());
+        push.imported()
+                .ifPresent(times -> encoded.getImportedBuilder()
+                        .setPushedAtNanos(times.pushedAtNanos())
+                        .setFailedAtNanos(times.failedAtNanos()));
+        if (!push.limits().equals(StoreLimits.UNLIMITED)) {
+            encoded.setLimits(encode(push.limits()));
+        }
+        for (MetricFamily family : push.families()) {
+            encoded.addFamilies(FamilyCodec.encode(family));
+        }
+        return encoded.build();
+    }
+
+    private static dev.quorumgate.proto.log.StoreLimits encode(StoreLimits limits) {
+        dev.quorumgate.proto.log.StoreLimits.Builder encoded = dev.quorumgate.proto.log.StoreLimits.newBuilder();
+        if (limits.groups() != StoreLimits.NONE) {
+            encoded.setGroups(limits.groups());
+        }
+        if (limits.series() != StoreLimits.NONE) {
+            encoded.setSeries(limits.series());
+        }
+        return encoded.build();
+    }
+
+    private static dev.quorumgate.proto.log.GroupingKey encode(GroupingKey key) {
+        dev.quorumgate.proto.log.GroupingKey.Builder encoded = dev.quorumgate.proto.log.GroupingKey.newBuilder();
+        for (Label label : key.labels()) {
+            encoded.addLabelsBuilder().setName(label.name()).setValue(label.value());
+        }
+        return encoded.build();
+    }
+}

@@ -1,0 +1,16 @@
+package dev.quorumgate.storage.codec;
+
+import com.google.protobuf.ByteString;
+
+/**
+ * A command as encoded in an entry.
+ *
+ * @param bytes a {@code quorumgate.log.v1.Command}
+ * @param format the lowest format of entries that supports its content
+ * @param stores whether it stores something, and does not delete
+ */
+public record EncodedCommand(ByteString bytes, int format, boolean stores) {
+    public int size() {
+        return bytes.size();
+    }
+}

@@ -1,0 +1,123 @@
+package dev.quorumgate.storage.codec;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.quorumgate.proto.log.Outcomes;
+import dev.quorumgate.proto.log.Restored;
+import dev.quorumgate.state.command.Hint;
+import dev.quorumgate.state.command.Outcome;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/** Encodes and decodes the results of the commands of an entry. They are kept for a while, so they are small. */
+public final class OutcomeCodec {
+    private OutcomeCodec() {}
+
+    public static ByteString encode(List<Outcome> outcomes) {
+        Outcomes.Builder encoded = Outcomes.newBuilder();
+        outcomes.forEach(outcome -> encoded.addOutcomes(encode(outcome)));
+        return encoded.build().toByteString();
+    }
+
+    /**
+     * Decodes the result of {@link #encode} on the leader.
+     *
+     * @throws IOException if these are not the results of this number of commands
+     */
+    public static List<Outcome> decode(ByteString bytes, int commands) throws IOException {
+        List<Outcome> outcomes = decode(bytes);
+        if (outcomes.size() != commands) {
+            throw new IOException(outcomes.size() + " outcomes for " + commands + " commands");
+        }
+        return outcomes;
+    }
+
+    public static List<Outcome> decode(ByteString bytes) throws InvalidProtocolBufferException {
+        return Outcomes.parseFrom(bytes).getOutcomesList().stream()
+                .map(one -> decode(one))
+                .toList();
+    }
+
+    private static dev.quorumgate.proto.log.Outcome encode(Outcome outcome) {
+        dev.quorumgate.proto.log.Outcome.Builder encoded = dev.quorumgate.proto.log.Outcome.newBuilder();
+        if (outcome instanceof Outcome.Rejected rejected) {
+            encoded.setRejectedBecause(rejected.reason())
+                    .setRejectedCause(dev.quorumgate.proto.log.Outcome.Cause.valueOf(
+                            rejected.cause().name()))
+                    .setRejectedPosition(rejected.position());
+        } else if (outcome instanceof Outcome.UnexpectedCount unexpected) {
+            encoded.setUnexpectedCount(unexpected.matching());
+        } else if (outcome instanceof Outcome.Restored restored) {
+            encoded.getRestoredBuilder()
+                    .setGroups(restored.groups())
+                    .setSkipped(restored.skipped())
+                    .setReason(restored.reason());
+        } else if (outcome instanceof Outcome.Forgotten) {
+            encoded.setForgotten(true);
+        } else if (outcome instanceof Outcome.Deferred) {
+            encoded.setForgotten(true).setDeferred(true);
+        } else if (outcome instanceof Outcome.Unfinished unfinished) {
+            encoded.mergeFrom(encode(unfinished.soFar()))
+                    .setForgotten(true)
+                    .getUnfinishedBuilder()
+                    .setId(unfinished.id())
+                    .setKeysDone(unfinished.keysDone());
+        } else if (outcome instanceof Outcome.Accepted accepted) {
+            encoded.setDeletedGroups(accepted.deletedGroups());
+            accepted.hint().ifPresent(hint -> encode(hint, encoded));
+        }
+        return encoded.build();
+    }
+
+    private static void encode(Hint hint, dev.quorumgate.proto.log.Outcome.Builder encoded) {
+        if (hint instanceof Hint.NoSuchGroup noSuchGroup) {
+            encoded.setGroupsOfJob(noSuchGroup.groupsOfJob());
+        } else if (hint instanceof Hint.AlternatingSources alternating) {
+            encoded.setAlternatingHost(alternating.otherHost());
+        } else if (hint instanceof Hint.NotRestorable lost) {
+            encoded.setNotRestorable(lost.groups());
+        } else if (hint instanceof Hint.Repeated) {
+            encoded.setRepeatedKey(true);
+        } else if (hint instanceof Hint.PushedSince) {
+            encoded.setPushedSince(true);
+        }
+    }
+
+    private static Outcome decode(dev.quorumgate.proto.log.Outcome one) {
+        if (one.hasRejectedBecause()) {
+            Outcome.Cause cause = one.getRejectedCause() == dev.quorumgate.proto.log.Outcome.Cause.UNRECOGNIZED
+                    ? Outcome.Cause.INCONSISTENT
+                    : Outcome.Cause.valueOf(one.getRejectedCause().name());
+            return new Outcome.Rejected(cause, one.getRejectedBecause(), one.getRejectedPosition());
+        }
+        if (one.hasUnfinished()) {
+            return new Outcome.Unfinished(
+                    one.getUnfinished().getId(), one.getUnfinished().getKeysDone(), effect(one));
+        }
+        if (one.getForgotten()) {
+            return one.getDeferred() ? new Outcome.Deferred() : new Outcome.Forgotten();
+        }
+        return effect(one);
+    }
+
+    private static Outcome effect(dev.quorumgate.proto.log.Outcome one) {
+        if (one.hasRestored()) {
+            Restored restored = one.getRestored();
+            return new Outcome.Restored(restored.getGroups(), restored.getSkipped(), restored.getReason());
+        }
+        if (one.hasUnexpectedCount()) {
+            return new Outcome.UnexpectedCount(one.getUnexpectedCount());
+        }
+        return new Outcome.Accepted(
+                one.getDeletedGroups(),
+                switch (one.getHintCase()) {
+                    case GROUPS_OF_JOB -> Optional.of(new Hint.NoSuchGroup(one.getGroupsOfJob()));
+                    case ALTERNATING_HOST -> Optional.of(new Hint.AlternatingSources(one.getAlternatingHost()));
+                    case PUSHED_SINCE -> Optional.of(new Hint.PushedSince());
+                    case NOT_RESTORABLE -> Optional.of(new Hint.NotRestorable(one.getNotRestorable()));
+                    case REPEATED_KEY -> Optional.of(new Hint.Repeated());
+                    case HINT_NOT_SET -> Optional.empty();
+                });
+    }
+}

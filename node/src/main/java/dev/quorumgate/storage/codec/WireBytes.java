@@ -1,0 +1,25 @@
+package dev.quorumgate.storage.codec;
+
+import com.google.protobuf.CodedOutputStream;
+import java.io.IOException;
+
+/** Writes protobuf fields whose total size is known. */
+final class WireBytes {
+    private WireBytes() {}
+
+    interface Fields {
+        void writeTo(CodedOutputStream out) throws IOException;
+    }
+
+    static byte[] of(int size, Fields fields) {
+        byte[] bytes = new byte[size];
+        try {
+            CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+            fields.writeTo(out);
+            out.checkNoSpaceLeft();
+        } catch (IOException e) {
+            throw new IllegalStateException("the fields have more than " + size + " bytes", e);
+        }
+        return bytes;
+    }
+}

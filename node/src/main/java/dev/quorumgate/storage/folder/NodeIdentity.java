@@ -1,0 +1,48 @@
+package dev.quorumgate.storage.folder;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+
+/** The identity of this node, and the data folders by which it knows the other members. Kept in memory and on disk. Calls may overlap. */
+public final class NodeIdentity {
+    private final DataFolder folder;
+    private DataFolder.Identity identity;
+
+    public NodeIdentity(DataFolder folder, DataFolder.Identity identity) {
+        this.folder = folder;
+        this.identity = identity;
+    }
+
+    public synchronized DataFolder.Identity get() {
+        return identity;
+    }
+
+    public Path folder() {
+        return folder.path();
+    }
+
+    public String clusterId() {
+        return get().clusterId();
+    }
+
+    /** Changes the identity. It is on the disk when this returns. */
+    public synchronized void become(UnaryOperator<DataFolder.Identity> change) throws IOException {
+        DataFolder.Identity next = change.apply(identity);
+        if (!next.equals(identity)) {
+            folder.mark(next);
+            identity = next;
+        }
+    }
+
+    /** Like {@link DataFolder#knownMembers}. */
+    public synchronized Map<String, String> knownMembers() throws IOException {
+        return folder.knownMembers();
+    }
+
+    /** Like {@link DataFolder#rememberMember}. */
+    public synchronized void rememberMember(String name, String incarnation) throws IOException {
+        folder.rememberMember(name, incarnation);
+    }
+}

@@ -1,0 +1,55 @@
+package dev.quorumgate.storage.folder;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * The shell command that starts a node.
+ *
+ * @param flags {@code --name=value} each
+ */
+public record StartLine(List<String> flags) {
+    private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9@%+=:,./_\\[\\]-]+");
+
+    public StartLine {
+        flags = List.copyOf(flags);
+    }
+
+    /** The same command with this flag in place of the one with the same name. */
+    public StartLine with(String name, String value) {
+        String flag = "--" + name + "=" + value;
+        List<String> changed = new ArrayList<>(flags);
+        int at = 0;
+        while (at < changed.size() && !nameOf(changed.get(at)).equals(name)) {
+            at++;
+        }
+        if (at < changed.size()) {
+            changed.set(at, flag);
+        } else {
+            changed.add(flag);
+        }
+        return new StartLine(changed);
+    }
+
+    /** The same command without flags of these names. */
+    public StartLine without(Set<String> names) {
+        return new StartLine(
+                flags.stream().filter(flag -> !names.contains(nameOf(flag))).toList());
+    }
+
+    @Override
+    public String toString() {
+        return "quorumgate serve " + flags.stream().map(StartLine::quoted).collect(Collectors.joining(" "));
+    }
+
+    private static String nameOf(String flag) {
+        return flag.replaceFirst("^--", "").replaceFirst("(?s)=.*", "");
+    }
+
+    private static String quoted(String flag) {
+        return PLAIN.matcher(flag).matches() ? flag : "'" + flag.replace("'", "'\\''") + "'";
+    }
+}

@@ -1,0 +1,8 @@
+/**
+ * The state as bytes: in log entries, in RocksDB, in backup files and in the data folder. Each format here is a promise
+ * to users.
+ */
+@NullMarked
+package dev.quorumgate.storage;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,147 @@
+package dev.quorumgate.storage.rocks;
+
+import dev.quorumgate.state.view.Groups;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.Checkpoint;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.WriteBatch;
+import org.rocksdb.WriteOptions;
+
+/** The open database of one node. For one thread at a time. */
+public final class GroupStore implements Closeable {
+    /** Format of the records. A store with a higher version is not opened. */
+    public static final int FORMAT_VERSION = 4;
+
+    private static final int FORMAT_WITHOUT_BACKLOG = 3;
+    private static final int FORMAT_WITHOUT_RULES = 2;
+    private static final int FORMAT_WITHOUT_HISTORY = 1;
+
+    private final Path folder;
+    private final String clusterId;
+    private final Options options;
+    private final RocksDB database;
+    private final WriteBatch batch = new WriteBatch();
+    /** The Raft log is the write-ahead log. */
+    private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
+
+    /** The view that the records correspond to; null until they were read. */
+    private @Nullable Groups written;
+
+    private GroupStore(Path folder, String clusterId, Options options, RocksDB database) {
+        this.folder = folder;
+        this.clusterId = clusterId;
+        this.options = options;
+        this.database = database;
+    }
+
+    /** The content of a store: the view, and the term of the last entry in it. */
+    public record Content(Groups groups, long appliedTerm) {}
+
+    /**
+     * Opens the database in {@code folder}, or creates an empty one.
+     *
+     * @throws CorruptStoreException if it is damaged
+     * @throws IOException if it is in use, or the disk fails
+     */
+    public static GroupStore open(Path folder, String clusterId) throws IOException {
+        Files.createDirectories(folder);
+        NativeLibrary.load(folder);
+        Options options = RocksSettings.options();
+        try {
+            return new GroupStore(folder, clusterId, options, RocksDB.open(options, folder.toString()));
+        } catch (RocksDBException e) {
+            options.close();
+            throw CorruptStoreException.of("cannot open the store in '" + folder + "': " + e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Reads everything, and checks that it is the data that was written.
+     *
+     * @throws CorruptStoreException if it is not, or belongs to another cluster
+     * @throws NewerFormatException if a newer version has written it
+     */
+    public Content load() throws IOException {
+        String name = "the store in '" + folder + "'";
+        try (StoreScan records = new StoreScan(name, database)) {
+            Content content = StoreLoader.load(name, clusterId, records);
+            written = content.groups();
+            return content;
+        }
+    }
+
+    /** Returns the approximate size in memory and on disk. */
+    public long bytes() {
+        return unwrittenBytes() + figure("rocksdb.total-sst-files-size");
+    }
+
+    /** Returns the maximum number of bytes that are still to be written to disk. */
+    public long unwrittenBytes() {
+        return figure("rocksdb.cur-size-all-mem-tables");
+    }
+
+    private long figure(String property) {
+        try {
+            return database.getLongProperty(property);
+        } catch (RocksDBException e) {
+            throw new IllegalStateException("the store in '" + folder + "' does not know its size", e);
+        }
+    }
+
+    /**
+     * Writes what has changed since the last call, or since the store was loaded.
+     *
+     * @throws IOException if the disk fails; this store is then useless
+     */
+    public void write(Groups groups) throws IOException {
+        if (written == null) {
+            throw new IllegalStateException("the store in '" + folder + "' was not loaded");
+        }
+        new ViewWriter(database, unlogged, batch).write(written, groups);
+        written = groups;
+    }
+
+    /**
+     * Writes the view to disk, and creates a consistent copy in {@code target}, which must not exist. The copy shares files by hard
+     * links.
+     *
+     * @param term term of the entry at the applied index of the view
+     */
+    public void checkpoint(Groups groups, long term, Path target) throws IOException {
+        write(groups);
+        try (Checkpoint checkpoint = Checkpoint.create(database)) {
+            database.put(
+                    unlogged,
+                    StoreKeys.meta(),
+                    StoreRecords.meta(formatOf(groups), clusterId, term, groups.position()));
+            checkpoint.createCheckpoint(target.toString());
+        } catch (RocksDBException e) {
+            throw new IOException("cannot write a checkpoint to '" + target + "': " + e.getMessage(), e);
+        }
+    }
+
+    /** A store has the lowest possible format, so that members of an earlier version can install its snapshots. */
+    private static int formatOf(Groups groups) {
+        if (groups.backlog().isKept()) {
+            return FORMAT_VERSION;
+        }
+        if (groups.rules().version() > 0) {
+            return FORMAT_WITHOUT_BACKLOG;
+        }
+        return groups.history().isEmpty() ? FORMAT_WITHOUT_HISTORY : FORMAT_WITHOUT_RULES;
+    }
+
+    @Override
+    public void close() {
+        unlogged.close();
+        batch.close();
+        database.close();
+        options.close();
+    }
+}

@@ -1,0 +1,49 @@
+package dev.quorumgate.storage.rocks;
+
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.CompressionType;
+import org.rocksdb.InfoLogLevel;
+import org.rocksdb.LRUCache;
+import org.rocksdb.Options;
+
+/** Options of the database, including important defaults. One thread at a time writes the database, and it is read only at a start. */
+final class RocksSettings {
+    private static final long MEMTABLE_BYTES = 16L << 20;
+    private static final int MEMTABLES = 2;
+    private static final long BLOCK_CACHE_BYTES = 4L << 20;
+
+    /** Eight times the default: the database is only read in order, and larger blocks compress better. */
+    private static final long BLOCK_BYTES = 32L << 10;
+
+    /** Twice the default. Pushes go to all groups, so each compaction rewrites the whole database. */
+    private static final int FILES_PER_COMPACTION = 8;
+
+    private RocksSettings() {}
+
+    static Options options() {
+        // The options keep the cache itself. This closes only the handle.
+        try (LRUCache cache = new LRUCache(BLOCK_CACHE_BYTES)) {
+            return options(cache);
+        }
+    }
+
+    private static Options options(LRUCache cache) {
+        return new Options()
+                .setCreateIfMissing(true)
+                .setWriteBufferSize(MEMTABLE_BYTES)
+                .setMaxWriteBufferNumber(MEMTABLES)
+                .setMaxBackgroundJobs(2)
+                .setAllowConcurrentMemtableWrite(false)
+                .setEnableWriteThreadAdaptiveYield(false)
+                .setCompressionType(CompressionType.LZ4_COMPRESSION)
+                .setTableFormatConfig(
+                        new BlockBasedTableConfig().setBlockCache(cache).setBlockSize(BLOCK_BYTES))
+                .setLevel0FileNumCompactionTrigger(FILES_PER_COMPACTION)
+                .setMaxOpenFiles(256)
+                // The next start discards the open database, so it need not be saved when the node stops.
+                .setAvoidFlushDuringShutdown(true)
+                .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
+                .setKeepLogFileNum(2)
+                .setStatsDumpPeriodSec(0);
+    }
+}

@@ -1,0 +1,89 @@
+package dev.quorumgate.storage.rocks;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.quorumgate.proto.store.KeyRecord;
+import dev.quorumgate.proto.store.RulesRecord;
+import dev.quorumgate.proto.store.SenderRecord;
+import dev.quorumgate.proto.store.Usage;
+import dev.quorumgate.state.apply.Restorer;
+import dev.quorumgate.state.view.ActiveRules;
+import dev.quorumgate.state.view.AppliedBatches;
+import dev.quorumgate.state.view.ExpiryClock;
+import dev.quorumgate.state.view.IdempotencyKeys;
+import dev.quorumgate.storage.codec.OutcomeCodec;
+import dev.quorumgate.storage.codec.RulesCodec;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+
+/** Converts the records that exist only in a store with rules. */
+final class RuleRecords {
+    private RuleRecords() {}
+
+    static byte[] rules(ActiveRules rules) {
+        return RulesRecord.newBuilder()
+                .setDocument(RulesCodec.encode(rules.document()))
+                .setVersion(rules.version())
+                .setClockStartNanos(rules.clock().startNanos())
+                .setClockNanos(rules.clock().nowNanos())
+                .addAllUsage(usage(rules.usage()))
+                .build()
+                .toByteArray();
+    }
+
+    static void restoreRules(byte[] value, Restorer restorer) throws InvalidProtocolBufferException {
+        RulesRecord record = RulesRecord.parseFrom(value);
+        restorer.rules(
+                RulesCodec.decode(record.getDocument()),
+                record.getVersion(),
+                new ExpiryClock(record.getClockStartNanos(), record.getClockNanos()),
+                usageOf(record.getUsageList()));
+    }
+
+    static List<Usage> usage(List<ActiveRules.Usage> usage) {
+        return usage.stream()
+                .map(each -> Usage.newBuilder()
+                        .setGroups(each.groups())
+                        .setSeries(each.series())
+                        .build())
+                .toList();
+    }
+
+    static List<ActiveRules.Usage> usageOf(List<Usage> records) {
+        return records.stream()
+                .map(each -> new ActiveRules.Usage(each.getGroups(), each.getSeries()))
+                .toList();
+    }
+
+    static byte[] key(IdempotencyKeys.Use use) {
+        return KeyRecord.newBuilder()
+                .setFingerprint(use.fingerprint())
+                .setSequence(use.sequence())
+                .setTimeNanos(use.timeNanos())
+                .build()
+                .toByteArray();
+    }
+
+    static IdempotencyKeys.Use keyOf(String id, byte[] value) throws InvalidProtocolBufferException {
+        KeyRecord record = KeyRecord.parseFrom(value);
+        return new IdempotencyKeys.Use(
+                UUID.fromString(id), record.getFingerprint(), record.getSequence(), record.getTimeNanos());
+    }
+
+    static byte[] sender(AppliedBatches.Sender sender) {
+        SenderRecord.Builder record = SenderRecord.newBuilder().setSequence(sender.sequence());
+        sender.calls()
+                .forEach(call ->
+                        record.addCallsBuilder().setId(call.id()).setOutcomes(OutcomeCodec.encode(call.outcomes())));
+        return record.build().toByteArray();
+    }
+
+    static AppliedBatches.Sender senderOf(String id, byte[] value) throws InvalidProtocolBufferException {
+        SenderRecord record = SenderRecord.parseFrom(value);
+        List<AppliedBatches.Call> calls = new ArrayList<>();
+        for (SenderRecord.Call call : record.getCallsList()) {
+            calls.add(new AppliedBatches.Call(call.getId(), OutcomeCodec.decode(call.getOutcomes())));
+        }
+        return new AppliedBatches.Sender(id, record.getSequence(), calls);
+    }
+}

@@ -1,0 +1,118 @@
+package dev.quorumgate.storage.rocks;
+
+import dev.quorumgate.metrics.model.GroupingKey;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.UUID;
+
+/**
+ * Keys of the records. The first byte is the kind, in the order in which a start needs them: meta, names, groups, deleted groups, jobs,
+ * rules, idempotency keys, senders, backlog.
+ *
+ * <p>The families of a group follow its record: {@code 03 <grouping key> 00 00} and {@code 03 <grouping key> 00 00 <name>}. {@code 00 00} sorts
+ * before anything that can follow in a longer grouping key.
+ */
+final class StoreKeys {
+    static final byte META = 1;
+    static final byte NAME = 2;
+    static final byte GROUP = 3;
+    static final byte DELETED = 4;
+    static final byte JOB = 5;
+    static final byte RULES = 6;
+    static final byte IDEMPOTENCY_KEY = 7;
+    static final byte SENDER = 8;
+    static final byte BACKLOG = 9;
+
+    private StoreKeys() {}
+
+    static byte[] meta() {
+        return new byte[] {META};
+    }
+
+    static boolean isMeta(byte[] key) {
+        return key.length == 1 && key[0] == META;
+    }
+
+    /** Returns the lowest key of names and groups. */
+    static byte[] recordsStart() {
+        return new byte[] {NAME};
+    }
+
+    /** Returns a key above those of names and groups. */
+    static byte[] recordsEnd() {
+        return new byte[] {GROUP + 1};
+    }
+
+    static byte[] name(String name) {
+        return named(NAME, name);
+    }
+
+    static byte[] job(String job) {
+        return named(JOB, job);
+    }
+
+    static byte[] rules() {
+        return new byte[] {RULES};
+    }
+
+    static byte[] backlog() {
+        return new byte[] {BACKLOG};
+    }
+
+    static byte[] idempotencyKey(UUID id) {
+        return named(IDEMPOTENCY_KEY, id.toString());
+    }
+
+    static byte[] sender(String id) {
+        return named(SENDER, id);
+    }
+
+    private static byte[] named(byte kind, String name) {
+        byte[] text = name.getBytes(StandardCharsets.UTF_8);
+        byte[] key = new byte[1 + text.length];
+        key[0] = kind;
+        System.arraycopy(text, 0, key, 1, text.length);
+        return key;
+    }
+
+    static byte[] group(GroupingKey group) {
+        return keyed(GROUP, group);
+    }
+
+    static byte[] deleted(GroupingKey group) {
+        return keyed(DELETED, group);
+    }
+
+    private static byte[] keyed(byte kind, GroupingKey group) {
+        byte[] encoded = group.encoded();
+        byte[] key = new byte[1 + encoded.length + 2];
+        key[0] = kind;
+        System.arraycopy(encoded, 0, key, 1, encoded.length);
+        return key;
+    }
+
+    /** @param prefix key of a group or of a deleted group */
+    static byte[] family(byte[] prefix, String name) {
+        byte[] text = name.getBytes(StandardCharsets.UTF_8);
+        byte[] key = Arrays.copyOf(prefix, prefix.length + text.length);
+        System.arraycopy(text, 0, key, prefix.length, text.length);
+        return key;
+    }
+
+    static String nameOf(byte[] key) {
+        return new String(key, 1, key.length - 1, StandardCharsets.UTF_8);
+    }
+
+    static GroupingKey groupOf(byte[] groupKey) {
+        return GroupingKey.decode(Arrays.copyOfRange(groupKey, 1, groupKey.length - 2));
+    }
+
+    /** Returns whether {@code key} belongs to a family of the group with the key {@code groupKey}. */
+    static boolean isFamilyOf(byte[] groupKey, byte[] key) {
+        return key.length > groupKey.length && Arrays.equals(key, 0, groupKey.length, groupKey, 0, groupKey.length);
+    }
+
+    static String familyNameOf(byte[] groupKey, byte[] key) {
+        return new String(key, groupKey.length, key.length - groupKey.length, StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,122 @@
+package dev.quorumgate.storage.rocks;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.proto.store.FamilyRecord;
+import dev.quorumgate.proto.store.GroupRecord;
+import dev.quorumgate.proto.store.MetaRecord;
+import dev.quorumgate.state.apply.Restorer;
+import dev.quorumgate.state.view.DeletedGroup;
+import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.GroupFamilies;
+import dev.quorumgate.state.view.GroupFamily;
+import dev.quorumgate.state.view.Groups;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Creates a view from the records of a store, and checks that they are complete and unchanged. For one use. */
+public final class StoreLoader {
+    private final String name;
+    private final String clusterId;
+    private final RecordCursor records;
+    private boolean atRecord;
+
+    private StoreLoader(String name, String clusterId, RecordCursor records) {
+        this.name = name;
+        this.clusterId = clusterId;
+        this.records = records;
+    }
+
+    /**
+     * Reads everything.
+     *
+     * @param name name of the store for messages, such as {@code the store in '…'}
+     * @param clusterId the cluster to which the store must belong
+     * @throws CorruptStoreException if the store is damaged or belongs to another cluster
+     * @throws NewerFormatException if a newer version has written it
+     */
+    public static GroupStore.Content load(String name, String clusterId, RecordCursor records) throws IOException {
+        try {
+            return new StoreLoader(name, clusterId, records).load();
+        } catch (InvalidProtocolBufferException
+                | IllegalArgumentException
+                | IllegalStateException
+                | IndexOutOfBoundsException e) {
+            throw new CorruptStoreException(name + " is damaged: " + e.getMessage(), e);
+        }
+    }
+
+    private GroupStore.Content load() throws IOException {
+        advance();
+        if (!atRecord) {
+            return new GroupStore.Content(Groups.EMPTY, 0);
+        }
+        MetaRecord meta = meta(records.key(), records.value());
+        advance();
+        Restorer restorer = new Restorer();
+        restoreNames(restorer);
+        restoreGroups(restorer);
+        restoreOthers(restorer);
+        return new GroupStore.Content(restorer.finish(StoreRecords.position(meta)), meta.getAppliedTerm());
+    }
+
+    private void advance() throws IOException {
+        atRecord = records.next();
+    }
+
+    private MetaRecord meta(byte[] key, byte[] value) throws IOException {
+        if (!StoreKeys.isMeta(key)) {
+            throw new CorruptStoreException(name + " has records, but no meta record");
+        }
+        MetaRecord meta = StoreRecords.meta(value);
+        if (meta.getFormatVersion() > GroupStore.FORMAT_VERSION) {
+            throw new NewerFormatException(name + " has format " + meta.getFormatVersion()
+                    + ", this program reads up to " + GroupStore.FORMAT_VERSION + "; upgrade it, the data is intact");
+        }
+        if (!meta.getClusterId().equals(clusterId)) {
+            throw new CorruptStoreException(
+                    name + " belongs to cluster " + meta.getClusterId() + ", this node to " + clusterId);
+        }
+        return meta;
+    }
+
+    private void restoreNames(Restorer restorer) throws IOException {
+        for (; atRecord && records.key()[0] == StoreKeys.NAME; advance()) {
+            StoreRecords.restoreName(StoreKeys.nameOf(records.key()), records.value(), restorer);
+        }
+    }
+
+    private void restoreGroups(Restorer restorer) throws IOException {
+        while (atRecord && records.key()[0] < StoreKeys.JOB) {
+            byte[] groupKey = records.key();
+            GroupRecord record = GroupRecord.parseFrom(records.value());
+            List<GroupFamily> families = new ArrayList<>();
+            for (advance(); atRecord && StoreKeys.isFamilyOf(groupKey, records.key()); advance()) {
+                families.add(StoreRecords.familyOf(
+                        StoreKeys.familyNameOf(groupKey, records.key()), FamilyRecord.parseFrom(records.value())));
+            }
+            GroupingKey key = StoreKeys.groupOf(groupKey);
+            if (groupKey[0] == StoreKeys.DELETED) {
+                Group group = StoreRecords.groupOf(key, record, GroupFamilies.of(families));
+                restorer.deleted(new DeletedGroup(group, record.getDeletion(), record.getDeletedAtNanos()));
+            } else {
+                restorer.group(StoreRecords.groupOf(key, record, GroupFamilies.none()), families);
+            }
+        }
+    }
+
+    private void restoreOthers(Restorer restorer) throws IOException {
+        for (; atRecord; advance()) {
+            String id = StoreKeys.nameOf(records.key());
+            switch (records.key()[0]) {
+                case StoreKeys.JOB -> restorer.job(id, StoreRecords.jobOf(records.value()));
+                case StoreKeys.RULES -> RuleRecords.restoreRules(records.value(), restorer);
+                case StoreKeys.IDEMPOTENCY_KEY -> restorer.key(RuleRecords.keyOf(id, records.value()));
+                case StoreKeys.SENDER -> restorer.sender(RuleRecords.senderOf(id, records.value()));
+                case StoreKeys.BACKLOG -> restorer.backlog(BacklogRecords.backlogOf(records.value()));
+                default -> throw new IllegalStateException("a record has the unknown kind " + records.key()[0]);
+            }
+        }
+    }
+}

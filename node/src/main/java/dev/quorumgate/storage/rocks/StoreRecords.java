@@ -1,0 +1,196 @@
+package dev.quorumgate.storage.rocks;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnsafeByteOperations;
+import dev.quorumgate.metrics.model.FamilyMetadata;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Hash64;
+import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.metrics.model.MetricType;
+import dev.quorumgate.proto.store.FamilyRecord;
+import dev.quorumgate.proto.store.GroupRecord;
+import dev.quorumgate.proto.store.HeldType;
+import dev.quorumgate.proto.store.JobRecord;
+import dev.quorumgate.proto.store.MetaRecord;
+import dev.quorumgate.proto.store.NameRecord;
+import dev.quorumgate.state.apply.Restorer;
+import dev.quorumgate.state.view.DeletedGroup;
+import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.GroupFamilies;
+import dev.quorumgate.state.view.GroupFamily;
+import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.PushHistory;
+import dev.quorumgate.state.view.RecentPushers;
+import dev.quorumgate.state.view.SharedFamily;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/** Converts the values of records to bytes, and back into a {@link Restorer}. */
+final class StoreRecords {
+    /** Tag and value of the last field of a {@link MetaRecord}. */
+    private static final int CHECKSUM_BYTES = 1 + Long.BYTES;
+
+    private StoreRecords() {}
+
+    static byte[] meta(int format, String clusterId, long term, Groups.Position position) {
+        byte[] record = MetaRecord.newBuilder()
+                .setFormatVersion(format)
+                .setClusterId(clusterId)
+                .setAppliedTerm(term)
+                .setAppliedIndex(position.appliedIndex())
+                .setSequence(position.sequence())
+                .setTimeNanos(position.timeNanos())
+                .setStateHash(position.stateHash())
+                .build()
+                .toByteArray();
+        byte[] checked = Arrays.copyOf(record, record.length + CHECKSUM_BYTES);
+        System.arraycopy(checksum(record), 0, checked, record.length, CHECKSUM_BYTES);
+        return checked;
+    }
+
+    private static byte[] checksum(byte[] record) {
+        return MetaRecord.newBuilder().setChecksum(Hash64.of(record)).build().toByteArray();
+    }
+
+    /**
+     * Reads the meta record.
+     *
+     * @throws IllegalStateException if it is damaged
+     */
+    static MetaRecord meta(byte[] value) throws InvalidProtocolBufferException {
+        MetaRecord meta = MetaRecord.parseFrom(value);
+        int end = Math.max(0, value.length - CHECKSUM_BYTES);
+        boolean sound = meta.hasChecksum()
+                ? Arrays.equals(checksum(Arrays.copyOf(value, end)), Arrays.copyOfRange(value, end, value.length))
+                // An earlier version writes no checksum, and none of the newer fields. If there are such fields, the
+                // checksum is damaged.
+                : meta.getUnknownFields().asMap().isEmpty();
+        if (!sound) {
+            throw new IllegalStateException("the meta record has a wrong checksum");
+        }
+        return meta;
+    }
+
+    static Groups.Position position(MetaRecord meta) {
+        return new Groups.Position(
+                meta.getAppliedIndex(), meta.getSequence(), meta.getTimeNanos(), meta.getStateHash());
+    }
+
+    static byte[] name(SharedFamily named) {
+        NameRecord.Builder record = NameRecord.newBuilder();
+        named.help().ifPresent(record::setHelp);
+        named.unit().ifPresent(record::setUnit);
+        for (SharedFamily.Holders holders : named.holders()) {
+            record.addTypes(
+                    HeldType.newBuilder().setType(holders.type().number()).setSince(holders.since()));
+        }
+        return record.build().toByteArray();
+    }
+
+    static void restoreName(String name, byte[] value, Restorer restorer) throws InvalidProtocolBufferException {
+        NameRecord record = NameRecord.parseFrom(value);
+        List<Restorer.HeldType> types = new ArrayList<>();
+        for (HeldType each : record.getTypesList()) {
+            types.add(new Restorer.HeldType(type(each.getType(), name), each.getSince()));
+        }
+        restorer.name(
+                name,
+                record.hasHelp() ? Optional.of(record.getHelp()) : Optional.empty(),
+                record.hasUnit() ? Optional.of(record.getUnit()) : Optional.empty(),
+                types);
+    }
+
+    static byte[] job(PushHistory pushes) {
+        JobRecord.Builder record = JobRecord.newBuilder()
+                .setFirstPush(pushes.first())
+                .setLastPush(pushes.last())
+                .setHasRepeated(pushes.hasRepeated());
+        pushes.pauses()
+                .forEach(pause ->
+                        record.addPausesBuilder().setStart(pause.start()).setEnd(pause.end()));
+        return record.build().toByteArray();
+    }
+
+    static PushHistory jobOf(byte[] value) throws InvalidProtocolBufferException {
+        JobRecord record = JobRecord.parseFrom(value);
+        return new PushHistory(
+                record.getFirstPush(),
+                record.getLastPush(),
+                record.getHasRepeated(),
+                record.getPausesList().stream()
+                        .map(pause -> new PushHistory.Pause(pause.getStart(), pause.getEnd()))
+                        .toList());
+    }
+
+    static byte[] deleted(DeletedGroup deleted) {
+        return groupRecord(deleted.group())
+                .setDeletion(deleted.deletion())
+                .setDeletedAtNanos(deleted.deletedAtNanos())
+                .build()
+                .toByteArray();
+    }
+
+    static byte[] group(Group group) {
+        return groupRecord(group).build().toByteArray();
+    }
+
+    private static GroupRecord.Builder groupRecord(Group group) {
+        return GroupRecord.newBuilder()
+                .setSince(group.since())
+                .setPushSequence(group.pushSequence())
+                .setPushTimeNanos(group.pushTimeNanos())
+                .setFailureTimeNanos(group.failure().timeNanos())
+                .setFailureReason(group.failure().reason())
+                .setFailureSource(group.failure().source())
+                .setLastHost(group.sources().last())
+                .setHostBefore(group.sources().before())
+                .setHostReturns(group.sources().returns())
+                .setRenewedNanos(group.renewedNanos())
+                .setExpired(group.isExpired());
+    }
+
+    static Group groupOf(GroupingKey key, GroupRecord record, GroupFamilies families) {
+        return new Group(
+                key,
+                record.getSince(),
+                record.getPushSequence(),
+                record.getPushTimeNanos(),
+                new Group.Failure(record.getFailureTimeNanos(), record.getFailureReason(), record.getFailureSource()),
+                new RecentPushers(record.getLastHost(), record.getHostBefore(), record.getHostReturns()),
+                families,
+                record.getRenewedNanos(),
+                record.getExpired());
+    }
+
+    static byte[] family(GroupFamily held) {
+        MetricFamily family = held.family();
+        FamilyMetadata metadata = family.metadata();
+        FamilyRecord.Builder record = FamilyRecord.newBuilder()
+                .setType(metadata.type().number())
+                .setMetrics(UnsafeByteOperations.unsafeWrap(family.metrics()))
+                .setHeldSince(held.heldSince())
+                .setPushedAtNanos(held.pushedAtNanos());
+        metadata.help().ifPresent(record::setHelp);
+        metadata.unit().ifPresent(record::setUnit);
+        return record.build().toByteArray();
+    }
+
+    static GroupFamily familyOf(String name, FamilyRecord record) {
+        FamilyMetadata metadata = new FamilyMetadata(
+                name,
+                type(record.getType(), name),
+                record.hasHelp() ? Optional.of(record.getHelp()) : Optional.empty(),
+                record.hasUnit() ? Optional.of(record.getUnit()) : Optional.empty());
+        return new GroupFamily(
+                MetricFamily.ofCanonical(metadata, record.getMetrics().toByteArray()),
+                record.getHeldSince(),
+                record.getPushedAtNanos());
+    }
+
+    private static MetricType type(int number, String name) {
+        return MetricType.ofNumber(number)
+                .orElseThrow(() -> new IllegalStateException("'" + name + "' has the unknown type " + number));
+    }
+}

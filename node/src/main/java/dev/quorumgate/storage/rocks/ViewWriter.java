@@ -1,0 +1,127 @@
+package dev.quorumgate.storage.rocks;
+
+import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.GroupFamilies;
+import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.History;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.WriteBatch;
+import org.rocksdb.WriteOptions;
+
+/**
+ * Writes the records that differ between two views. It finds them by comparing the trees of the views, so a record that has changed
+ * a hundred times since is written once. For one use.
+ */
+final class ViewWriter {
+    private static final int BATCH_BYTES = 1 << 20;
+
+    private final RocksDB database;
+    private final WriteOptions options;
+    private final WriteBatch batch;
+
+    /** @param batch is cleared and used; the caller closes it */
+    ViewWriter(RocksDB database, WriteOptions options, WriteBatch batch) {
+        this.database = database;
+        this.options = options;
+        this.batch = batch;
+    }
+
+    /** Changes the records of {@code before} into those of {@code after}. If that fails, some of them may have changed. */
+    void write(Groups before, Groups after) throws IOException {
+        try {
+            batch.clear();
+            Groups base = before;
+            if (after.byKey().size() < before.byKey().size() / 2) {
+                // one record for the whole range, instead of one for each record that is gone
+                batch.deleteRange(StoreKeys.recordsStart(), StoreKeys.recordsEnd());
+                base = Groups.EMPTY;
+            }
+            writeChanges(base, after);
+            writeHistory(before.history(), after.history());
+            if (!after.rules().equals(before.rules())) {
+                put(StoreKeys.rules(), RuleRecords.rules(after.rules()));
+            }
+            if (!after.backlog().equals(before.backlog())) {
+                put(StoreKeys.backlog(), BacklogRecords.backlog(after.backlog()));
+            }
+            database.write(options, batch);
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        } catch (RocksDBException e) {
+            throw failure(e);
+        }
+    }
+
+    private void writeChanges(Groups before, Groups after) {
+        after.byName().visitDifferences(before.byName(), (name, old, now) -> {
+            if (old == null || now == null || now.differsInRecord(old)) {
+                put(StoreKeys.name(name), now == null ? null : StoreRecords.name(now));
+            }
+        });
+        after.byKey().visitDifferences(before.byKey(), (group, old, now) -> {
+            byte[] key = StoreKeys.group(group);
+            put(key, now == null ? null : StoreRecords.group(now));
+            writeFamilies(key, old, now);
+        });
+    }
+
+    private void writeHistory(History before, History after) {
+        after.jobs()
+                .visitDifferences(
+                        before.jobs(),
+                        (job, old, now) -> put(StoreKeys.job(job), now == null ? null : StoreRecords.job(now)));
+        after.keys()
+                .byId()
+                .visitDifferences(
+                        before.keys().byId(),
+                        (id, old, now) -> put(StoreKeys.idempotencyKey(id), now == null ? null : RuleRecords.key(now)));
+        after.batches()
+                .senders()
+                .visitDifferences(
+                        before.batches().senders(),
+                        (id, old, now) -> put(StoreKeys.sender(id), now == null ? null : RuleRecords.sender(now)));
+        after.trash().byKey().visitDifferences(before.trash().byKey(), (group, old, now) -> {
+            byte[] key = StoreKeys.deleted(group);
+            put(key, now == null ? null : StoreRecords.deleted(now));
+            writeFamilies(key, old == null ? null : old.group(), now == null ? null : now.group());
+        });
+    }
+
+    /** @param groupKey key of the record of a group or of a deleted group */
+    private void writeFamilies(byte[] groupKey, @Nullable Group before, @Nullable Group after) {
+        familiesOf(after)
+                .visitDifferences(
+                        familiesOf(before),
+                        (name, old, now) ->
+                                put(StoreKeys.family(groupKey, name), now == null ? null : StoreRecords.family(now)));
+    }
+
+    private static GroupFamilies familiesOf(@Nullable Group group) {
+        return group == null ? GroupFamilies.none() : group.families();
+    }
+
+    private void put(byte[] key, byte @Nullable [] value) {
+        try {
+            if (value == null) {
+                batch.delete(key);
+            } else {
+                batch.put(key, value);
+            }
+            if (batch.getDataSize() >= BATCH_BYTES) {
+                database.write(options, batch);
+                batch.clear();
+            }
+        } catch (RocksDBException e) {
+            throw new UncheckedIOException(failure(e));
+        }
+    }
+
+    private IOException failure(RocksDBException cause) {
+        return new IOException(
+                "cannot write to the store in '" + database.getName() + "': " + cause.getMessage(), cause);
+    }
+}

@@ -1,0 +1,77 @@
+package dev.quorumgate.storage.rocks;
+
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Creates the disposable folder of the open database from a checkpoint. */
+public final class WorkingCopy {
+    private static final String TABLE_SUFFIX = ".sst";
+    /** Ratis adds such a file for each file of a received snapshot. */
+    private static final String DIGEST_SUFFIX = ".md5";
+
+    private WorkingCopy() {}
+
+    /** Replaces {@code live} by a copy of {@code checkpoint}, or by an empty folder if there is none. */
+    public static void make(Optional<Path> checkpoint, Path live) throws IOException {
+        delete(live);
+        Files.createDirectories(live);
+        if (checkpoint.isEmpty()) {
+            return;
+        }
+        for (Path file : filesIn(checkpoint.get())) {
+            String name = file.getFileName().toString();
+            if (name.endsWith(TABLE_SUFFIX)) {
+                linkOrCopy(file, live.resolve(name)); // tables never change
+            } else if (!name.endsWith(DIGEST_SUFFIX)) {
+                Files.copy(file, live.resolve(name)); // RocksDB continues to write to the others
+            }
+        }
+    }
+
+    /** The folder {@code raft} may be on another disk, and some file systems have no hard links. */
+    private static void linkOrCopy(Path file, Path copy) throws IOException {
+        try {
+            Files.createLink(copy, file);
+        } catch (FileSystemException | UnsupportedOperationException e) {
+            Files.copy(file, copy);
+        }
+    }
+
+    /** Deletes a folder and its content, if it exists. */
+    public static void delete(Path folder) throws IOException {
+        if (!Files.exists(folder)) {
+            return;
+        }
+        Files.walkFileTree(folder, new SimpleFileVisitor<>() {
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
+                Files.delete(file);
+                return FileVisitResult.CONTINUE;
+            }
+
+            @Override
+            public FileVisitResult postVisitDirectory(Path visited, @Nullable IOException failure) throws IOException {
+                if (failure != null) {
+                    throw failure;
+                }
+                Files.delete(visited);
+                return FileVisitResult.CONTINUE;
+            }
+        });
+    }
+
+    private static List<Path> filesIn(Path folder) throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.filter(Files::isRegularFile).sorted().toList();
+        }
+    }
+}

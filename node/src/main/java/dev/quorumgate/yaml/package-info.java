@@ -1,5 +1,0 @@
-/** Reads YAML files, and reports all their mistakes with line and column. */
-@NullMarked
-package dev.quorumgate.yaml;
-
-import org.jspecify.annotations.NullMarked;

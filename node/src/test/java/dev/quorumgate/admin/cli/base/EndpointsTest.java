@@ -1,0 +1,36 @@
+package dev.quorumgate.admin.cli.base;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.admin.cli.Cli;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Goal: a command that may take hours does not wait that long for a frozen node. Method: a port that never answers. */
+class EndpointsTest {
+    @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    @ParameterizedTest
+    @ValueSource(strings = {"backup save FILE", "member add n4=127.0.0.1:1:2 --wait=1h"})
+    void connectingEndsAfterTheTimeout(String command, @TempDir Path folder) throws Exception {
+        try (ServerSocket frozen = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
+            List<String> arguments = new ArrayList<>(List.of(
+                    command.replace("FILE", folder.resolve("backup").toString()).split(" ")));
+            arguments.addAll(List.of("--timeout=200ms", "--endpoints=127.0.0.1:" + frozen.getLocalPort()));
+            StringWriter out = new StringWriter();
+
+            int code = Cli.run(arguments, new PrintWriter(out), new PrintWriter(out));
+
+            assertThat(out.toString()).contains("no connection within");
+            assertThat(code).isEqualTo(ExitCode.UNREACHABLE.number());
+        }
+    }
+}

@@ -1,0 +1,182 @@
+package dev.quorumgate.admin.service;
+
+import dev.quorumgate.cluster.model.Alarm;
+import dev.quorumgate.cluster.model.ClusterAdmin;
+import dev.quorumgate.cluster.model.ClusterView;
+import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.GroupDigest;
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.NodeReport;
+import dev.quorumgate.proto.admin.NodeReport.Follower;
+import dev.quorumgate.proto.admin.Role;
+import dev.quorumgate.storage.folder.NodeId;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+
+/** Members that hold what a test says, and answer at once. */
+public final class FakeCluster implements ClusterAdmin {
+    /** Group digests of each member, in the order of their keys. */
+    public final Map<String, List<GroupDigest>> held = new TreeMap<>();
+
+    /** Members without a vote; they hold nothing. */
+    public final Set<String> nonVoters = new TreeSet<>();
+
+    /** Members that do not answer. */
+    final Set<String> silent = new TreeSet<>();
+
+    final Set<String> drained = new TreeSet<>();
+
+    /** Who holds what the majority does, as they were told. */
+    final Map<String, Boolean> told = new TreeMap<>();
+
+    /** How many marks of others come right after those of this node. */
+    int otherMarks;
+
+    boolean forgetful;
+    private long index = 100;
+
+    @Override
+    public Configuration configuration() {
+        return new Configuration(1, members(held.keySet()), members(nonVoters));
+    }
+
+    private static List<Member> members(Set<String> names) {
+        return names.stream().map(FakeCluster::member).toList();
+    }
+
+    @Override
+    public CompletableFuture<Long> mark(Duration patience) {
+        return CompletableFuture.completedFuture(++index);
+    }
+
+    @Override
+    public CompletableFuture<NodeReport> reportOf(Member member, long appliedIndex, Duration patience) {
+        if (silent.contains(member.name())) {
+            return CompletableFuture.failedFuture(new IOException(member.name() + " is silent"));
+        }
+        long marked = index;
+        if (otherMarks > 0) {
+            otherMarks--;
+            marked++;
+        }
+        List<GroupDigest> groups = held(member);
+        long hash = groups.stream().mapToLong(GroupDigest::hash).sum();
+        return CompletableFuture.completedFuture(report(member, marked, hash, groups.size()));
+    }
+
+    @Override
+    public Iterator<GroupDigest> digestsOf(Member member, long at, Duration patience) throws IOException {
+        if (forgetful) {
+            throw new IOException(member.name() + " does not keep what it had at log index " + at);
+        }
+        return held(member).iterator();
+    }
+
+    @Override
+    public void sendComparison(Member member, boolean holdsTheSame, long at) {
+        told.put(member.name(), holdsTheSame);
+    }
+
+    private List<GroupDigest> held(Member member) {
+        return held.getOrDefault(member.name(), List.of());
+    }
+
+    private NodeReport report(Member member, long marked, long hash, int groups) {
+        return new NodeReport(dev.quorumgate.proto.admin.NodeReport.newBuilder()
+                .setMember(member.toMessage())
+                .setVersion("1")
+                .setRole(Role.FOLLOWER)
+                .setTerm(1)
+                .setCommitIndex(marked)
+                .setAppliedIndex(marked)
+                .setConfigurationIndex(configuration().index())
+                .addAllVoters(
+                        configuration().voters().stream().map(Member::toMessage).toList())
+                .addAllNonVoters(configuration().nonVoters().stream()
+                        .map(Member::toMessage)
+                        .toList())
+                .setDrained(drained.contains(member.name()))
+                .setMarkedIndex(marked)
+                .setMarkedHash(hash)
+                .setMarkedGroups(groups)
+                .addAllFollowers(followers(member))
+                .build());
+    }
+
+    private List<Follower> followers(Member leader) {
+        return configuration().all().stream()
+                .filter(member -> leader.equals(self()) && !member.equals(leader))
+                .map(member ->
+                        Follower.newBuilder().setPeerId(member.id().toString()).build())
+                .toList();
+    }
+
+    private static Member member(String name) {
+        return new Member(NodeId.of(name), name + ":1", name + ":2");
+    }
+
+    @Override
+    public String clusterId() {
+        return "c1";
+    }
+
+    @Override
+    public Member self() {
+        return member("n1");
+    }
+
+    @Override
+    public Optional<Member> leader() {
+        return Optional.of(self());
+    }
+
+    @Override
+    public NodeReport report() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletableFuture<Member> confirmedLeader(Duration patience) {
+        return 2 * silent.size() < held.size()
+                ? CompletableFuture.completedFuture(self())
+                : CompletableFuture.failedFuture(new IOException("there is no majority"));
+    }
+
+    @Override
+    public CompletableFuture<Member> transferLeadership(NodeId to, Duration patience) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletableFuture<Member> stepDown(Duration patience) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public boolean setDrained(boolean drained) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public boolean recheck(Alarm alarm, boolean dryRun) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletableFuture<Long> snapshot(Duration patience) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletableFuture<ClusterView> survey() {
+        return ClusterView.gather(this, 0, Duration.ofSeconds(1));
+    }
+}

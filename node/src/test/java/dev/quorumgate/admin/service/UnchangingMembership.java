@@ -1,0 +1,32 @@
+package dev.quorumgate.admin.service;
+
+import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.Membership;
+import dev.quorumgate.cluster.model.WaitingNode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/** Members that must stay as they are: a change fails the test. */
+public final class UnchangingMembership implements Membership {
+    private final List<WaitingNode> waiting = new ArrayList<>();
+
+    /** A new node waits to be added. */
+    public void waits(Member node) {
+        waiting.add(new WaitingNode(node, Optional.empty(), true, 0));
+    }
+
+    @Override
+    public List<WaitingNode> waiting() {
+        return waiting;
+    }
+
+    @Override
+    public CompletableFuture<Long> change(
+            Configuration from, Configuration to, String why, Consumer<ChangeProgress> progress) {
+        throw new AssertionError("the members must not change: " + why);
+    }
+}

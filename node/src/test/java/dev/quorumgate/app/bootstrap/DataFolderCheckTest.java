@@ -1,0 +1,158 @@
+package dev.quorumgate.app.bootstrap;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorumgate.config.NodeConfig;
+import dev.quorumgate.config.NodeConfigReader;
+import dev.quorumgate.storage.folder.DataFolder;
+import dev.quorumgate.storage.rocks.WorkingCopy;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Goal: a folder is used by the node that it belongs to, or not at all. Method: folders as others made them. */
+class DataFolderCheckTest {
+    private static final String MEMBERS = "n1=h1:9191:9192,n2=h2:9191:9192,n3=h3:9191:9192";
+    private static final String OTHERS = "n1=h1:9191:9192,n2=h2:9191:9192,n4=h4:9191:9192";
+
+    private static final String RECORDED_MEMBERS =
+            "n1=127.0.0.1:11502:11503,n2=127.0.0.1:11505:11506,n3=127.0.0.1:11508:11509";
+
+    @TempDir
+    Path path;
+
+    private DataFolder folder;
+
+    @BeforeEach
+    void open() throws IOException {
+        folder = DataFolder.open(path);
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        folder.close();
+    }
+
+    @Test
+    void marksTheFolderOfAnAbandonedFirstStartAgain() throws Exception {
+        DataFolder.Identity given = DataFolderCheck.of(folder, flags("n1", MEMBERS));
+
+        DataFolder.Identity taken = DataFolderCheck.of(folder, flags("n1", OTHERS));
+
+        assertThat(taken.clusterId()).isNotEqualTo(given.clusterId());
+        assertThat(taken.incarnation()).isEqualTo(given.incarnation());
+    }
+
+    @Test
+    void startsFromARestoredFolder() throws Exception {
+        folder.mark(restored());
+
+        assertThat(DataFolderCheck.of(folder, flags("n1", MEMBERS))).isEqualTo(restored());
+    }
+
+    @Test
+    void refusesDifferentFlagsForARestoredFolder() throws Exception {
+        folder.mark(restored());
+
+        assertThatThrownBy(() -> DataFolderCheck.of(folder, flags("n1", OTHERS)))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("start it with --cluster.initial-members=" + MEMBERS + ", or restore the backup");
+        assertThatThrownBy(() -> DataFolderCheck.of(folder, flags("n2", MEMBERS)))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("belongs to node 'n1' and this one is started as 'n2'");
+        assertThat(folder.identity()).contains(restored());
+    }
+
+    /** Raft's leader never forgets the address of an id. */
+    @Test
+    void createsANewIdForANodeThatWaitsAtAnotherAddress() throws Exception {
+        DataFolder.Identity mistaken = DataFolderCheck.of(folder, joining("wrong:9191"));
+
+        DataFolder.Identity corrected = DataFolderCheck.of(folder, joining("h4:9191"));
+
+        assertThat(corrected.id()).isNotEqualTo(mistaken.id());
+        assertThat(corrected.previousId()).isEmpty();
+        assertThat(DataFolderCheck.of(folder, joining("h4:9191"))).isEqualTo(corrected);
+    }
+
+    @Test
+    void opensADataFolderOfTheFirstVersions() throws Exception {
+        unpackMemberOfTheFirstVersions();
+
+        DataFolder.Identity known = DataFolderCheck.of(folder, flags("n1", RECORDED_MEMBERS));
+
+        assertThat(known.clusterId()).isEqualTo("b8e19e6e-b9e4-3e20-95e8-20afa943816e");
+        assertThat(known.founded()).isTrue();
+        assertThat(known.isUsed()).isFalse();
+    }
+
+    /** The folder says nothing of its use, but each start has left a folder 'live'. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "/current", "/current/raft-meta"})
+    void refusesADataFolderOfTheFirstVersionsWithoutItsVote(String deleted) throws Exception {
+        unpackMemberOfTheFirstVersions();
+        WorkingCopy.delete(path.resolve("raft/b8e19e6e-b9e4-3e20-95e8-20afa943816e" + deleted));
+
+        assertThatThrownBy(() -> DataFolderCheck.of(folder, flags("n1", RECORDED_MEMBERS)))
+                .isInstanceOf(IOException.class)
+                .hasMessageStartingWith(
+                        "data folder '" + path + "' of node 'n1' has been used and lacks 'raft/b8e19e6e")
+                .hasMessageContaining("If it was moved away, put it back")
+                .hasMessageEndingWith("quorumgate member replace n1");
+    }
+
+    @Test
+    void restartsAfterAFirstStartThatFailedBeforeRaft() throws Exception {
+        NodeConfig.Cluster alone = NodeConfigReader.read(List.of(), Map.of()).cluster();
+        DataFolder.Identity first = DataFolderCheck.of(folder, alone);
+
+        assertThat(DataFolderCheck.of(folder, alone)).isEqualTo(first);
+    }
+
+    @Test
+    void refusesTheUsedFolderOfASingleNodeWithoutItsLog() throws Exception {
+        NodeConfig.Cluster alone = NodeConfigReader.read(List.of(), Map.of()).cluster();
+        folder.mark(DataFolderCheck.of(folder, alone).used());
+
+        assertThatThrownBy(() -> DataFolderCheck.of(folder, alone))
+                .hasMessageContaining("has been used and lacks 'raft/")
+                .hasMessageContaining("restore a backup to an empty folder (quorumgate backup restore)");
+    }
+
+    private void unpackMemberOfTheFirstVersions() throws Exception {
+        Path record = Path.of("src/test/resources/formats/v0.1/members.tar.gz");
+        Process tar = new ProcessBuilder(
+                        "tar", "-xzf", record.toString(), "-C", path.toString(), "--strip-components=2", "members/n1")
+                .inheritIO()
+                .start();
+        assertThat(tar.waitFor()).isZero();
+    }
+
+    private static NodeConfig.Cluster joining(String address) throws Exception {
+        return NodeConfigReader.read(
+                        List.of(
+                                "--cluster.node-id=n4",
+                                "--cluster.join=h1:9192",
+                                "--cluster.advertise-address=" + address),
+                        Map.of())
+                .cluster();
+    }
+
+    private static DataFolder.Identity restored() {
+        return DataFolder.Identity.restored("n1", "c1", "i1", MEMBERS);
+    }
+
+    private static NodeConfig.Cluster flags(String node, String members) throws Exception {
+        return NodeConfigReader.read(
+                        List.of("--cluster.node-id=" + node, "--cluster.initial-members=" + members), Map.of())
+                .cluster();
+    }
+}

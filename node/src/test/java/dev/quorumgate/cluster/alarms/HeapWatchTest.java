@@ -1,0 +1,223 @@
+package dev.quorumgate.cluster.alarms;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.cluster.model.Alarm;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Goal: the alarm is raised when groups fill the heap, and not for garbage. Method: the test sets how much of the heap is in use. */
+class HeapWatchTest {
+    private int alarms;
+    private final AlarmBoard board = new AlarmBoard(Clock.systemUTC(), () -> alarms++);
+    private long used;
+    private long garbage;
+    private int collections;
+    private long series;
+    private long cached;
+    private long heldByReads;
+    private final List<Long> offered = new ArrayList<>();
+    private final HeapWatch.Reads reads = new HeapWatch.Reads() {
+        @Override
+        public void limitGrowth(long room) {
+            offered.add(room);
+        }
+
+        @Override
+        public long giveWay() {
+            garbage += cached;
+            cached = 0;
+            return heldByReads;
+        }
+    };
+    private final HeapWatch watch = new HeapWatch(
+            () -> used + garbage + cached + heldByReads, () -> series, 100, this::collect, reads, "n1", board);
+
+    @Test
+    void isRaisedWhenTwoCollectionsFreeNothing() {
+        used = 80;
+        look(2);
+        assertThat(isRaised()).isFalse();
+
+        look(1);
+
+        assertThat(isRaised()).isTrue();
+        assertThat(alarms).isOne();
+        assertThat(watch.hasRoom()).isFalse();
+        assertThat(collections).isEqualTo(2);
+    }
+
+    @Test
+    void theAlarmShowsHowMuchIsLeftToDelete() {
+        used = 85;
+        look(12);
+        used = 78;
+
+        look(240);
+
+        assertThat(board.all())
+                .singleElement()
+                .extracting(Alarm::detail)
+                .asString()
+                .contains("78 ", "until that is below 75 ");
+        assertThat(alarms).isOne();
+    }
+
+    @Test
+    void garbageRaisesNoAlarmAndIsCollectedRarely() {
+        used = 30;
+        for (int i = 0; i < 240; i++) {
+            garbage = i % 10 == 9 ? 55 : garbage;
+            look(1);
+        }
+
+        assertThat(isRaised()).isFalse();
+        assertThat(collections).isEqualTo(2);
+    }
+
+    @Test
+    void checksMoreOftenWhenTheHeapIsNearlyFull() {
+        used = 30;
+        garbage = 55;
+        look(2);
+        used = 90;
+
+        look(6);
+
+        assertThat(isRaised()).isTrue();
+    }
+
+    @Test
+    void doesNotWaitForTheNextCollectionWhileTheStoreGrows() {
+        used = 70;
+        series = 7000;
+        garbage = 12;
+        look(2);
+        used = 80;
+        series = 8000;
+
+        look(2);
+        assertThat(watch.periodMillis()).isEqualTo(50);
+        look(1);
+
+        assertThat(isRaised()).isTrue();
+        assertThat(watch.periodMillis()).isEqualTo(250);
+    }
+
+    @Test
+    void checksLessOftenOnlyWhileMuchOfTheHeapIsFree() {
+        HeapWatch large = new HeapWatch(() -> used, () -> series, 1000L << 20, this::collect, reads, "n1", board);
+        used = 500L << 20;
+        assertThat(large.periodMillis()).isEqualTo(1000);
+
+        used = 600L << 20;
+        assertThat(large.periodMillis()).isEqualTo(250);
+    }
+
+    @Test
+    void waitsHalfAMinuteBetweenCollectionsAlsoWithFewerChecks() {
+        HeapWatch large =
+                new HeapWatch(() -> used + garbage, () -> series, 1000L << 20, this::collect, reads, "n1", board);
+        garbage = 850L << 20;
+        large.look();
+        for (int second = 0; second < 30; second++) {
+            large.look();
+        }
+        garbage = 850L << 20;
+        large.look();
+
+        assertThat(collections).isEqualTo(2);
+    }
+
+    /** A large request may take half of the heap for a moment. */
+    @Test
+    void aSingleRequestRaisesNoAlarm() {
+        used = 85;
+        look(2);
+        used = 40;
+        look(2);
+
+        assertThat(isRaised()).isFalse();
+    }
+
+    @Test
+    void theCacheGivesWayInsteadOfRaisingTheAlarm() {
+        used = 70;
+        cached = 12;
+
+        look(10);
+
+        assertThat(isRaised()).isFalse();
+        assertThat(cached).isZero();
+        assertThat(offered).containsExactly(0L, 5L);
+    }
+
+    @Test
+    void garbageDoesNotEmptyTheCache() {
+        used = 30;
+        cached = 12;
+        garbage = 45;
+
+        look(10);
+
+        assertThat(cached).isEqualTo(12);
+    }
+
+    @Test
+    void oldViewsNeitherRaiseTheAlarmNorProlongIt() {
+        used = 78;
+        heldByReads = 6;
+        look(240);
+        assertThat(isRaised()).isFalse();
+
+        used = 85;
+        look(10);
+        assertThat(isRaised()).isTrue();
+
+        used = 72;
+        look(20);
+        assertThat(isRaised()).isFalse();
+    }
+
+    @Test
+    void clearsWhenGroupsAreDeleted() {
+        used = 85;
+        look(3);
+        used = 20;
+        garbage = 58; // until somebody collects it
+        look(4);
+
+        assertThat(isRaised()).isFalse();
+    }
+
+    @Test
+    void collectsLessOftenWhileTheAlarmLasts() {
+        used = 85;
+        look(3 + 240);
+        assertThat(collections).isEqualTo(2 + 5);
+
+        used = 79;
+        look(240);
+        assertThat(isRaised()).isTrue();
+        used = 74;
+        look(1);
+        assertThat(isRaised()).isFalse();
+    }
+
+    private void look(int times) {
+        for (int i = 0; i < times; i++) {
+            watch.look();
+        }
+    }
+
+    private void collect() {
+        garbage = 0;
+        collections++;
+    }
+
+    private boolean isRaised() {
+        return board.has(Alarm.Kind.NOMEMORY, "n1");
+    }
+}

@@ -1,0 +1,85 @@
+package dev.quorumgate.cluster.model;
+
+import dev.quorumgate.proto.admin.Role;
+import dev.quorumgate.storage.folder.NodeId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+
+/** What a node of a cluster of three voters and a non-voter says of itself, where n2 leads. */
+public final class SampleReport {
+    public static final Configuration MEMBERS =
+            new Configuration(3, List.of(member("n1"), member("n2"), member("n3")), List.of(member("n4")));
+
+    private final dev.quorumgate.proto.admin.NodeReport.Builder message;
+
+    private SampleReport(String name) {
+        message = dev.quorumgate.proto.admin.NodeReport.newBuilder()
+                .setMember(member(name).toMessage())
+                .setVersion("0.1.0")
+                .setRole(Role.FOLLOWER)
+                .setLeader("n2")
+                .setTerm(7)
+                .setCommitIndex(41)
+                .setAppliedIndex(40)
+                .setSnapshotIndex(-1)
+                .setGroups(12)
+                .setSeries(345)
+                .setStoreBytes(1 << 20)
+                .setLogBytes(1 << 10)
+                .setDiskFreeBytes(5L << 30)
+                .setDiskTotalBytes(20L << 30)
+                .setDiskReserveBytes(1L << 30)
+                .setUptimeSeconds(300);
+        configuration(MEMBERS);
+    }
+
+    public static SampleReport of(String name) {
+        return new SampleReport(name);
+    }
+
+    public static Member member(String name) {
+        return new Member(NodeId.of(name), name + ".host:9191", name + ".host:9192");
+    }
+
+    public SampleReport configuration(Configuration other) {
+        message.setConfigurationIndex(other.index()).clearVoters().clearNonVoters();
+        other.voters().forEach(voter -> message.addVoters(voter.toMessage()));
+        other.nonVoters().forEach(member -> message.addNonVoters(member.toMessage()));
+        return this;
+    }
+
+    public SampleReport role(RaftStatus.Role other) {
+        message.setRole(Role.valueOf(other.name()));
+        return this;
+    }
+
+    public SampleReport alarm(Alarm.Kind kind, String detail) {
+        message.addAlarms(new Alarm(kind, message.getMember().getName(), Instant.EPOCH, detail).toMessage());
+        return this;
+    }
+
+    public SampleReport drained() {
+        message.setDrained(true).setUnreadyBecause("an operator has drained this node");
+        return this;
+    }
+
+    public SampleReport refusesPushesBecause(String reason) {
+        message.setPushesRefusedBecause(reason);
+        return this;
+    }
+
+    public SampleReport follower(String other, long lagEntries, Duration silence) {
+        message.addFollowersBuilder().setPeerId(other).setLagEntries(lagEntries).setSilenceMillis(silence.toMillis());
+        return this;
+    }
+
+    public SampleReport waiting(Member other) {
+        message.addWaiting(other.toMessage());
+        return this;
+    }
+
+    public NodeReport build() {
+        return new NodeReport(message.build());
+    }
+}

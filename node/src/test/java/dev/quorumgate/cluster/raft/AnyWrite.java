@@ -1,0 +1,35 @@
+package dev.quorumgate.cluster.raft;
+
+import dev.quorumgate.cluster.raft.base.WriteAdmission;
+import java.util.Optional;
+
+/** Admits all entries, unless a test overrides that. */
+public class AnyWrite implements WriteAdmission {
+    @Override
+    public Optional<String> refusesPushesBecause() {
+        return Optional.empty();
+    }
+
+    @Override
+    public boolean knowsEntryLimits() {
+        return true;
+    }
+
+    @Override
+    public int commonFormat() {
+        return Integer.MAX_VALUE;
+    }
+
+    @Override
+    public long trashBytesMax() {
+        return 0;
+    }
+
+    @Override
+    public void askOthers() {}
+
+    @Override
+    public Optional<String> refusesEntryBecause(int bytes) {
+        return Optional.empty();
+    }
+}

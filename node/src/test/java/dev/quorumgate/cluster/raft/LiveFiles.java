@@ -1,0 +1,40 @@
+package dev.quorumgate.cluster.raft;
+
+import java.io.IOException;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The files below a folder in which a node goes on writing, renaming and deleting while one looks. */
+public final class LiveFiles {
+    private LiveFiles() {}
+
+    record State(long size, FileTime changed) {}
+
+    /** All files there are, by path; without those that went meanwhile. */
+    public static Map<Path, State> under(Path folder) throws IOException {
+        Map<Path, State> files = new TreeMap<>();
+        Files.walkFileTree(folder, new SimpleFileVisitor<>() {
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+                files.put(file, new State(attributes.size(), attributes.lastModifiedTime()));
+                return FileVisitResult.CONTINUE;
+            }
+
+            @Override
+            public FileVisitResult visitFileFailed(Path file, IOException failure) throws IOException {
+                if (failure instanceof NoSuchFileException) {
+                    return FileVisitResult.CONTINUE;
+                }
+                throw failure;
+            }
+        });
+        return files;
+    }
+}

@@ -1,0 +1,53 @@
+package dev.quorumgate.cluster.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.quorumgate.cluster.raft.base.WriteAdmission;
+import dev.quorumgate.state.apply.TestPushes;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Outcome;
+import java.nio.file.Path;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Goal: the attempts of a leader to append its own pushes have a time limit. Method: a real node whose log stands still. */
+class OwnAttemptTest {
+    private final AtomicInteger attempts = new AtomicInteger();
+    private final CompletableFuture<Long> logMoves = new CompletableFuture<>();
+
+    private final WriteAdmission admission = new AnyWrite() {
+        /** Asked once in each attempt. */
+        @Override
+        public boolean knowsEntryLimits() {
+            attempts.incrementAndGet();
+            return true;
+        }
+
+        /** Asked while an entry is appended. */
+        @Override
+        public long trashBytesMax() {
+            return logMoves.join();
+        }
+    };
+
+    @Test
+    void anOverdueAttemptIsRepeatedAndStoredOnce(@TempDir Path storage) throws Exception {
+        try (TestNode node = TestNode.start(storage, UUID.randomUUID(), 20_000, admission)) {
+            long before = node.read().position().appliedIndex();
+            CompletableFuture<Outcome> outcome = node.append(new Command.Delete(TestPushes.key("a")));
+            try {
+                await().until(() -> attempts.get() > 1);
+            } finally {
+                logMoves.complete(0L);
+            }
+
+            outcome.get(30, TimeUnit.SECONDS);
+            assertThat(node.read().position().appliedIndex()).isEqualTo(before + 1);
+        }
+    }
+}

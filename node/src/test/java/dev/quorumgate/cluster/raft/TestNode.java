@@ -1,0 +1,145 @@
+package dev.quorumgate.cluster.raft;
+
+import static org.awaitility.Awaitility.await;
+
+import dev.quorumgate.FreePorts;
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.Members;
+import dev.quorumgate.cluster.model.RaftStatus;
+import dev.quorumgate.cluster.raft.base.ProposeResult;
+import dev.quorumgate.cluster.raft.base.RaftSettings;
+import dev.quorumgate.cluster.raft.base.WriteAdmission;
+import dev.quorumgate.state.apply.RandomLog;
+import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.storage.codec.Proposal;
+import dev.quorumgate.storage.rocks.WorkingCopy;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** A cluster of one in this process. */
+public final class TestNode implements Closeable {
+    private static final long TIMEOUT_SECONDS = 30;
+
+    private final Path storage;
+    private final RaftNode node;
+    private final long snapshotEntries;
+
+    private TestNode(Path storage, RaftNode node, long snapshotEntries) {
+        this.snapshotEntries = snapshotEntries;
+        this.storage = storage;
+        this.node = node;
+    }
+
+    /** Starts n1 with a data folder that may have one already. */
+    public static TestNode start(Path storage, UUID clusterId, long snapshotEntries) throws IOException {
+        return start(storage, clusterId, snapshotEntries, new AnyWrite());
+    }
+
+    static TestNode start(Path storage, UUID clusterId, long snapshotEntries, WriteAdmission admission)
+            throws IOException {
+        int port = FreePorts.take();
+        Member self = new Member("n1", "127.0.0.1", port, 1);
+        RaftSettings settings = new RaftSettings(
+                self,
+                Optional.of(new Members(List.of(self))),
+                RaftSettings.JoinState.MEMBER,
+                "127.0.0.1",
+                port,
+                Optional.empty(),
+                storage,
+                1 << 20,
+                Duration.ofSeconds(15),
+                Duration.ofSeconds(15),
+                Duration.ofMillis(500),
+                snapshotEntries,
+                64 << 20);
+        RaftNode node = new RaftNode(
+                settings, new NoPeers(), Clock.systemUTC(), (fault, detail) -> {}, admission, () -> "starting");
+        node.start(clusterId);
+        return new TestNode(storage, node, snapshotEntries);
+    }
+
+    /** Appends the commands of a seeded log, each as an entry of its own. It waits for due snapshots, so that their indexes do not vary. */
+    public void fill(int seed, int batches) throws Exception {
+        for (Batch batch : new RandomLog(seed, 20).batches(batches)) {
+            for (Command command : batch.commands()) {
+                node.commandLog().append(command).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+                if (isSnapshotDue()) {
+                    await().until(() -> !isSnapshotDue());
+                }
+            }
+        }
+    }
+
+    private boolean isSnapshotDue() {
+        return node.latest().position().appliedIndex() - snapshotIndex() >= snapshotEntries;
+    }
+
+    ProposeResult propose(Proposal proposal) throws Exception {
+        read(); // waits for the election
+        return node.propose(proposal, Duration.ZERO).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    }
+
+    public Groups read() throws Exception {
+        return node.linearizable().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    }
+
+    public CompletableFuture<Outcome> append(Command command) {
+        return node.commandLog().append(command);
+    }
+
+    public long takeSnapshot() throws Exception {
+        return node.takeSnapshot(Duration.ofSeconds(TIMEOUT_SECONDS)).get();
+    }
+
+    public RaftStatus status() {
+        return node.status().orElseThrow();
+    }
+
+    public long snapshotIndex() {
+        return status().snapshotIndex();
+    }
+
+    /**
+     * Copies the data folder as it is on disk: what a machine has that lost its power while the node had nothing to do. A
+     * snapshot that is due may still be under way; then the copy is made again.
+     */
+    public void copyTo(Path target) throws IOException {
+        while (!isCopiedUnchanged(target)) {
+            WorkingCopy.delete(target);
+        }
+    }
+
+    private boolean isCopiedUnchanged(Path target) throws IOException {
+        Map<Path, LiveFiles.State> files = LiveFiles.under(storage);
+        for (Path each : files.keySet()) {
+            Path copy = target.resolve(storage.relativize(each).toString());
+            Files.createDirectories(copy.getParent());
+            try {
+                Files.copy(each, copy);
+            } catch (NoSuchFileException e) {
+                return false;
+            }
+        }
+        return LiveFiles.under(storage).equals(files);
+    }
+
+    @Override
+    public void close() throws IOException {
+        node.close();
+    }
+}

@@ -1,0 +1,112 @@
+package dev.quorumgate.cluster.raft.logfile;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.Members;
+import dev.quorumgate.cluster.raft.snapshot.SnapshotSeed;
+import dev.quorumgate.storage.rocks.WorkingCopy;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Goal: a node never starts without its vote or its log, and always starts when neither can be there yet. */
+class RaftFolderTest {
+    private static final String CLUSTER = "b8e19e6e-b9e4-3e20-95e8-20afa943816e";
+
+    @TempDir
+    Path storage;
+
+    private RaftFolder folder;
+
+    @BeforeEach
+    void open() {
+        folder = RaftFolder.of(storage, CLUSTER);
+    }
+
+    @Test
+    void isCompleteBeforeRatisHasRun() throws IOException {
+        folder.prepare();
+
+        assertThat(folder.missing(true)).isEmpty();
+        assertThat(OfflineRaft.in(storage, CLUSTER).term()).hasValue(0);
+    }
+
+    @Test
+    void canBePreparedAgainAfterACrash() throws IOException {
+        folder.prepare();
+        Files.delete(group().resolve("current/raft-meta"));
+
+        folder.prepare();
+
+        assertThat(folder.missing(true)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "current", "current/raft-meta"})
+    void detectsAMissingVoteFile(String deleted) throws IOException {
+        folder.prepare();
+        WorkingCopy.delete(group().resolve(deleted));
+
+        assertThat(folder.missing(true)).isPresent();
+        assertThat(folder.missing(false)).isPresent();
+    }
+
+    @Test
+    void detectsADamagedVoteFile() throws IOException {
+        folder.prepare();
+        Files.writeString(group().resolve("current/raft-meta"), "term=");
+
+        assertThat(folder.missing(true))
+                .contains("'raft/" + CLUSTER + "/current/raft-meta' with the term and the vote");
+    }
+
+    @Test
+    void detectsAMissingLog() throws IOException {
+        folder.prepare();
+        new AppliedMark(group()).entryApplied(1);
+
+        assertThat(folder.missing(true)).contains("'raft/" + CLUSTER + "/current/log_*' with the log");
+    }
+
+    /** Ratis deletes the log when a snapshot of the leader goes further. */
+    @Test
+    void allowsAnEmptyLogAfterASnapshotFromTheLeader() throws IOException {
+        folder.prepare();
+        new AppliedMark(group()).entryApplied(1);
+        Path snapshot = Files.createDirectories(group().resolve("sm/snapshot.1_20"));
+        Files.createFile(snapshot.resolve("CURRENT"));
+        assertThat(folder.missing(true)).isPresent();
+
+        Files.createFile(snapshot.resolve("CURRENT.md5"));
+
+        assertThat(folder.missing(true)).isEmpty();
+    }
+
+    /** The configuration comes with the first part of a snapshot. */
+    @Test
+    void allowsAnInterruptedFirstSnapshot() throws IOException {
+        folder.prepare();
+        Path snapshots = Files.createDirectories(group().resolve("sm"));
+        SnapshotSeed.writeConfiguration(
+                group().resolve("current/raft-meta.conf"),
+                new Members(List.of(new Member("n1", "127.0.0.1", 1, 2))),
+                1,
+                20);
+
+        assertThat(folder.missing(true)).isEmpty();
+
+        Files.delete(snapshots);
+        assertThat(folder.missing(true)).contains("'raft/" + CLUSTER + "/current/log_*' and the snapshots");
+    }
+
+    private Path group() {
+        return storage.resolve("raft").resolve(CLUSTER);
+    }
+}

@@ -1,0 +1,202 @@
+package dev.quorumgate.cluster.raft.read;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.raft.NoPeers;
+import dev.quorumgate.cluster.raft.base.ReadIndexResult;
+import dev.quorumgate.storage.folder.NodeId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** Goal: an index is given only when no later leader can exist. Method: voters that answer when the test says so. */
+class ReadIndexRoundsTest {
+    private static final Member SELF = new Member("n1", "host1", 1, 2);
+    private static final Member SECOND = new Member("n2", "host2", 1, 2);
+    private static final Member THIRD = new Member("n3", "host3", 1, 2);
+    private static final Member FOURTH = new Member("n4", "host4", 1, 2);
+
+    private final FakeLeadership leadership = new FakeLeadership();
+    private final FakeLink link = new FakeLink();
+    private final ReadIndexRounds rounds = new ReadIndexRounds(leadership, link, Duration.ofSeconds(1));
+
+    @Test
+    void confirmsTheCommitIndexOnceAMajorityKnowsNoHigherTerm() {
+        CompletableFuture<ReadIndexResult> answer = rounds.confirm();
+        assertThat(answer).isNotDone();
+
+        link.answer("n2", 5);
+
+        assertThat(answer).isCompletedWithValue(new ReadIndexResult.Confirmed(100));
+    }
+
+    @Test
+    void returnsTheCommitIndexOfTheStartOfTheRound() {
+        CompletableFuture<ReadIndexResult> answer = rounds.confirm();
+        leadership.commitIndex = 200;
+
+        link.answer("n2", 5);
+
+        assertThat(answer).isCompletedWithValue(new ReadIndexResult.Confirmed(100));
+    }
+
+    @Test
+    void yieldsToAHigherTerm() {
+        CompletableFuture<ReadIndexResult> answer = rounds.confirm();
+
+        link.answer("n3", 6);
+
+        assertThat(answer.join()).isInstanceOf(ReadIndexResult.Unconfirmed.class);
+    }
+
+    @Test
+    void failsWhenTheLeaderSteppedDownWhileItAsked() {
+        CompletableFuture<ReadIndexResult> answer = rounds.confirm();
+        leadership.ready = false;
+
+        link.answer("n2", 5);
+
+        assertThat(answer.join()).isEqualTo(new ReadIndexResult.Unconfirmed("the leader changed", List.of()));
+    }
+
+    @Test
+    void failsWhenItLeadsAgainInALaterTerm() {
+        CompletableFuture<ReadIndexResult> answer = rounds.confirm();
+        leadership.term = 7;
+
+        link.answer("n2", 5);
+
+        assertThat(answer.join()).isInstanceOf(ReadIndexResult.Unconfirmed.class);
+    }
+
+    @Test
+    void namesSilentMembers() {
+        CompletableFuture<ReadIndexResult> answer = rounds.confirm();
+
+        link.fail("n2");
+        assertThat(answer).isNotDone();
+        link.fail("n3");
+
+        assertThat(answer.join())
+                .isEqualTo(
+                        new ReadIndexResult.Unconfirmed("a majority did not confirm the leader", List.of("n2", "n3")));
+    }
+
+    @Test
+    void aReadDuringARoundWaitsForTheNextRound() {
+        CompletableFuture<ReadIndexResult> first = rounds.confirm();
+        leadership.commitIndex = 200;
+        CompletableFuture<ReadIndexResult> second = rounds.confirm();
+        CompletableFuture<ReadIndexResult> third = rounds.confirm();
+        assertThat(link.questions).hasSize(2);
+
+        link.answer("n2", 5);
+        assertThat(first).isCompletedWithValue(new ReadIndexResult.Confirmed(100));
+        assertThat(second).isNotDone();
+        link.answer("n3", 5);
+
+        assertThat(second).isCompletedWithValue(new ReadIndexResult.Confirmed(200));
+        assertThat(third).isCompletedWithValue(new ReadIndexResult.Confirmed(200));
+    }
+
+    @Test
+    void needsBothMajoritiesWhileTheMembershipChanges() {
+        leadership.voters = List.of(SELF, THIRD, FOURTH);
+        leadership.previousVoters = List.of(SELF, SECOND, THIRD);
+
+        CompletableFuture<ReadIndexResult> answer = rounds.confirm();
+        link.answer("n4", 5);
+        assertThat(answer).isNotDone();
+        link.answer("n2", 5);
+
+        assertThat(answer).isCompletedWithValue(new ReadIndexResult.Confirmed(100));
+    }
+
+    @Test
+    void asksNoOtherMemberInAClusterOfOne() {
+        leadership.voters = List.of(SELF);
+
+        assertThat(rounds.confirm()).isCompletedWithValue(new ReadIndexResult.Confirmed(100));
+        assertThat(link.questions).isEmpty();
+    }
+
+    @Test
+    void asksOnlyAsLeader() {
+        leadership.ready = false;
+
+        assertThat(rounds.confirm().join()).isInstanceOf(ReadIndexResult.Unconfirmed.class);
+        assertThat(link.questions).isEmpty();
+    }
+
+    private static final class FakeLeadership implements ReadIndexRounds.Leadership {
+        boolean ready = true;
+        long term = 5;
+        long commitIndex = 100;
+        List<Member> voters = List.of(SELF, SECOND, THIRD);
+        List<Member> previousVoters = List.of();
+
+        @Override
+        public NodeId self() {
+            return SELF.id();
+        }
+
+        @Override
+        public boolean isReadyLeader() {
+            return ready;
+        }
+
+        @Override
+        public long term() {
+            return term;
+        }
+
+        @Override
+        public long commitIndex() {
+            return commitIndex;
+        }
+
+        @Override
+        public List<Member> voters() {
+            return voters;
+        }
+
+        @Override
+        public List<Member> previousVoters() {
+            return previousVoters;
+        }
+    }
+
+    private static final class FakeLink extends NoPeers {
+        record Question(String voter, CompletableFuture<Long> answer) {}
+
+        final List<Question> questions = new ArrayList<>();
+
+        void answer(String voter, long term) {
+            take(voter).complete(term);
+        }
+
+        void fail(String voter) {
+            take(voter).completeExceptionally(new IllegalStateException("unreachable"));
+        }
+
+        /** The latest question to this voter: answers to earlier rounds are of no interest any more. */
+        private CompletableFuture<Long> take(String voter) {
+            for (int i = questions.size() - 1; i >= 0; i--) {
+                if (questions.get(i).voter.equals(voter)) {
+                    return questions.remove(i).answer;
+                }
+            }
+            throw new AssertionError(voter + " was not asked");
+        }
+
+        @Override
+        public CompletableFuture<Long> currentTerm(Member voter, Duration timeout) {
+            CompletableFuture<Long> answer = new CompletableFuture<>();
+            questions.add(new Question(voter.name(), answer));
+            return answer;
+        }
+    }
+}

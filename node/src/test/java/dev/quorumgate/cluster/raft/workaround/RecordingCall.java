@@ -1,0 +1,40 @@
+package dev.quorumgate.cluster.raft.workaround;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+
+/** A call on Ratis's port that leads nowhere, and what it was answered. */
+final class RecordingCall<Q, A> extends ServerCall<Q, A> {
+    final List<A> sent = new ArrayList<>();
+    final List<Status> closed = new ArrayList<>();
+
+    @Override
+    public void request(int messages) {}
+
+    @Override
+    public void sendHeaders(Metadata headers) {}
+
+    @Override
+    public void sendMessage(A message) {
+        sent.add(message);
+    }
+
+    @Override
+    public void close(Status status, Metadata trailers) {
+        closed.add(status);
+    }
+
+    @Override
+    public boolean isCancelled() {
+        return false;
+    }
+
+    @Override
+    public MethodDescriptor<Q, A> getMethodDescriptor() {
+        throw new UnsupportedOperationException("not asked for");
+    }
+}

@@ -1,0 +1,90 @@
+package dev.quorumgate.cluster.raft.workaround;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.quorumgate.cluster.model.RaftStatus;
+import dev.quorumgate.cluster.raft.TestNode;
+import dev.quorumgate.cluster.raft.logfile.OfflineRaft;
+import dev.quorumgate.cluster.raft.logfile.RaftFolder;
+import dev.quorumgate.state.apply.TestPushes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.UUID;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Goal: a term that cannot be written costs neither the stored one nor the election. Method: a real node, and a folder in the
+ * place of the temporary file.
+ */
+@Timeout(60)
+class VoteFileTest {
+    private static final UUID CLUSTER = UUID.randomUUID();
+
+    @TempDir
+    Path storage;
+
+    private long term;
+
+    @BeforeEach
+    void runOnce() throws Exception {
+        try (TestNode node = start()) {
+            node.append(TestPushes.put(TestPushes.key("a"))).get();
+            term = node.status().term();
+        }
+    }
+
+    @Test
+    void anElectionWaitsUntilItsTermIsOnDisk() throws Exception {
+        Path obstacle = Files.createDirectory(current().resolve("raft-meta.next"));
+        try (TestNode node = start()) {
+            await().until(() -> node.status().term() > term);
+            assertThat(node.status().role()).isEqualTo(RaftStatus.Role.CANDIDATE);
+            assertThat(storedTerm()).isEqualTo(term);
+
+            Files.delete(obstacle);
+
+            node.read();
+            assertThat(storedTerm()).isEqualTo(node.status().term()).isEqualTo(term + 1);
+        }
+    }
+
+    @Test
+    void aNodeThatWaitsForItsDiskCanBeStopped() throws Exception {
+        Files.createDirectory(current().resolve("raft-meta.next"));
+        try (TestNode node = start()) {
+            await().until(() -> node.status().term() > term);
+        }
+
+        assertThat(storedTerm()).isEqualTo(term);
+    }
+
+    @Test
+    void aNodeWithAnEmptiedFileContinuesInAMuchLaterTerm() throws Exception {
+        Files.write(current().resolve("raft-meta"), new byte[0]);
+        RaftFolder folder = RaftFolder.of(storage, CLUSTER.toString());
+        assertThat(folder.missing(true)).isEmpty();
+        folder.prepare(); // for a folder of the first versions
+
+        try (TestNode node = start()) {
+            assertThat(node.read().byKey().size()).isEqualTo(1);
+            assertThat(storedTerm()).isGreaterThan(term + LostVote.SKIPPED_TERMS);
+        }
+    }
+
+    private TestNode start() throws IOException {
+        return TestNode.start(storage, CLUSTER, 20_000);
+    }
+
+    private long storedTerm() throws IOException {
+        return OfflineRaft.in(storage, CLUSTER.toString()).term().orElseThrow();
+    }
+
+    private Path current() {
+        return storage.resolve("raft/" + CLUSTER + "/current");
+    }
+}

@@ -1,0 +1,182 @@
+package dev.quorumgate.cluster.raft.write;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.quorumgate.cluster.raft.apply.RecentResults;
+import dev.quorumgate.cluster.raft.base.ProposeResult;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.storage.codec.CommandCodec;
+import dev.quorumgate.storage.codec.OutcomeCodec;
+import dev.quorumgate.storage.codec.Proposal;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class EntryAppenderTest {
+    private static final Outcome ONE = new Outcome.Accepted(1, Optional.empty());
+    private static final Outcome TWO = new Outcome.Accepted(2, Optional.empty());
+    private final RecentResults results = new RecentResults(Duration.ofMinutes(1));
+    private final List<Entry> log = new CopyOnWriteArrayList<>();
+    private volatile long term = 1;
+    private volatile boolean isShared = true;
+    private final EntryAppender appender = new EntryAppender(new FakeLog(), results, () -> isShared);
+
+    private record Entry(Proposal proposal, CompletableFuture<Long> applied) {}
+
+    private final class FakeLog implements EntryAppender.Log {
+        @Override
+        public long term() {
+            return term;
+        }
+
+        @Override
+        public boolean isReadyLeader() {
+            return true;
+        }
+
+        @Override
+        public CompletableFuture<Long> append(Proposal proposal) {
+            Entry entry = new Entry(proposal, new CompletableFuture<>());
+            log.add(entry);
+            return entry.applied;
+        }
+    }
+
+    @AfterEach
+    void close() {
+        appender.close();
+    }
+
+    @Test
+    void waitingBatchesShareAnEntryAndGetTheirOwnOutcomes() throws Exception {
+        occupyLog();
+        Proposal second = batch(2);
+        var ofFirst = appender.append(batch(1));
+        var ofSecond = appender.append(second);
+        apply(entry(0), ONE);
+        apply(entry(EntryAppender.IN_FLIGHT_MAX), ONE, TWO, ONE);
+
+        assertThat(outcomes(ofFirst, 1)).containsExactly(ONE);
+        assertThat(outcomes(ofSecond, 2)).containsExactly(TWO, ONE);
+        term = 2;
+        assertThat(outcomes(appender.append(second), 2)).containsExactly(TWO, ONE);
+        assertThat(log).hasSize(EntryAppender.IN_FLIGHT_MAX + 1);
+    }
+
+    @Test
+    void batchesKeepTheirOwnEntriesDuringAnUpgrade() throws Exception {
+        isShared = false;
+        occupyLog();
+        Proposal first = batch(1);
+        assertThat(appender.append(first)).isNotDone();
+        assertThat(appender.append(batch(1))).isNotDone();
+        apply(entry(0), ONE);
+        assertThat(entry(EntryAppender.IN_FLIGHT_MAX).proposal).isSameAs(first);
+    }
+
+    @Test
+    void aRetryJoinsTheAttemptUnderWay() throws Exception {
+        Proposal batch = batch(1);
+        appender.append(batch).cancel(false);
+        var retry = appender.append(batch);
+        assertThat(appender.append(batch(1))).isNotDone();
+        assertThat(CommandCodec.countCommands(entry(1).proposal.entry())).isEqualTo(1);
+        assertThat(entry(1).proposal).isNotSameAs(batch);
+        apply(entry(0), TWO);
+        assertThat(outcomes(retry, 1)).containsExactly(TWO);
+    }
+
+    @Test
+    void aBatchWithAnUnknownResultIsAppendedAgainOnlyInALaterTerm() throws Exception {
+        Proposal batch = batch(1);
+        var first = appender.append(batch);
+        entry(0).applied.completeExceptionally(new IOException("lost"));
+        assertThat(result(first)).isInstanceOf(ProposeResult.Unknown.class);
+        assertThat(result(appender.append(batch))).isInstanceOf(ProposeResult.Unknown.class);
+        assertThat(log).hasSize(1);
+
+        term = 2;
+        var later = appender.append(batch);
+        apply(entry(1), ONE);
+        assertThat(outcomes(later, 1)).containsExactly(ONE);
+    }
+
+    @Test
+    void aBatchThatWaitedThroughAnElectionIsRefused() throws Exception {
+        occupyLog();
+        var old = appender.append(batch(1));
+        term = 3;
+        apply(entry(0), ONE);
+        assertThat(result(old)).isInstanceOf(ProposeResult.NotAppended.class);
+        assertThat(log).hasSize(EntryAppender.IN_FLIGHT_MAX);
+    }
+
+    @Test
+    void aStalledLogDoesNotCollectBatches() throws Exception {
+        occupyLog();
+        var old = appender.append(batch(1));
+        await().until(() -> !appender.append(batch(1)).isDone() && old.isDone());
+        assertThat(result(old)).isInstanceOf(ProposeResult.NotAppended.class);
+    }
+
+    @Test
+    void unansweredEntriesOfAnEarlierTermDoNotBlockTheLog() {
+        occupyLog();
+        term = 3;
+        Proposal batch = batch(1);
+        assertThat(appender.append(batch)).isNotDone();
+        assertThat(entry(EntryAppender.IN_FLIGHT_MAX).proposal).isSameAs(batch);
+    }
+
+    @Test
+    void onlyTheLeaderMayNameOrigins() {
+        byte[] shared = CommandCodec.merge(List.of(batch(1), batch(1)));
+        assertThatThrownBy(() -> CommandCodec.check(shared)).hasMessageContaining("only the leader");
+    }
+
+    private void occupyLog() {
+        for (int i = 0; i < EntryAppender.IN_FLIGHT_MAX; i++) {
+            Proposal batch = batch(1);
+            assertThat(appender.append(batch)).isNotDone();
+            assertThat(entry(i).proposal).isSameAs(batch);
+        }
+    }
+
+    private Entry entry(int index) {
+        await().pollInterval(Duration.ofMillis(5)).until(() -> log.size() > index);
+        return log.get(index);
+    }
+
+    private void apply(Entry entry, Outcome... outcomes) throws IOException {
+        results.add(
+                CommandCodec.decode(1, ByteBuffer.wrap(entry.proposal.entry()), Optional.of(entry.proposal.id()))
+                        .origins(),
+                List.of(outcomes));
+        entry.applied.complete(1L);
+    }
+
+    private static Proposal batch(int commands) {
+        return new Proposal(
+                new Proposal.Id(Proposal.newClientId(), 1),
+                CommandCodec.encode(Collections.nCopies(commands, CommandCodec.encode(new Command.Wipe()))));
+    }
+
+    private static ProposeResult result(CompletableFuture<ProposeResult> result) throws Exception {
+        return result.get(30, TimeUnit.SECONDS);
+    }
+
+    private static List<Outcome> outcomes(CompletableFuture<ProposeResult> result, int count) throws Exception {
+        return OutcomeCodec.decode(((ProposeResult.Applied) result(result)).outcomes(), count);
+    }
+}

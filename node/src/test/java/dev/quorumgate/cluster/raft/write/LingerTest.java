@@ -1,0 +1,61 @@
+package dev.quorumgate.cluster.raft.write;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class LingerTest {
+    private static final Duration EACH = Duration.ofMillis(1);
+    private long now;
+    private final List<Duration> timers = new ArrayList<>();
+    private final Linger linger = new Linger(EACH, () -> now, (delay, action) -> timers.add(delay));
+
+    @Test
+    void aSingleClientNeverWaits() {
+        assertThat(holds(1, 0)).isFalse();
+        linger.sent();
+        linger.ended(1, 0);
+        assertThat(holds(1, 0)).isFalse();
+    }
+
+    @Test
+    void waitsUntilTheClientsOfTheLastBatchAreBack() {
+        linger.ended(3, 1);
+        assertThat(holds(1, 0)).isTrue();
+        assertThat(holds(3, 0)).isTrue();
+        assertThat(holds(4, 0)).isFalse();
+        assertThat(timers).containsExactly(EACH.multipliedBy(3));
+    }
+
+    @Test
+    void stopsWaitingForClientsThatDoNotReturn() {
+        linger.ended(500, 0);
+        assertThat(holds(1, 0)).isTrue();
+        now += Linger.WAIT_MAX.toNanos();
+        assertThat(holds(1, 0)).isFalse();
+    }
+
+    @Test
+    void overlapsASlowBatch() {
+        linger.sent();
+        assertThat(holds(1, 1)).isTrue();
+        now += Linger.OVERLAP_AFTER.toNanos();
+        assertThat(holds(1, 1)).isFalse();
+    }
+
+    @Test
+    void aShortWaitDoesNotDependOnALongerTimer() {
+        linger.sent();
+        assertThat(holds(1, 1)).isTrue();
+        linger.ended(1, 1);
+        assertThat(holds(1, 0)).isTrue();
+        assertThat(timers).containsExactly(Linger.OVERLAP_AFTER, EACH);
+    }
+
+    private boolean holds(int waiting, int inFlight) {
+        return linger.holds(waiting, inFlight, () -> {});
+    }
+}

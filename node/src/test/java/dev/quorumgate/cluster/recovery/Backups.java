@@ -1,0 +1,84 @@
+package dev.quorumgate.cluster.recovery;
+
+import dev.quorumgate.state.apply.RandomLog;
+import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.storage.backup.BackupManifest;
+import dev.quorumgate.storage.backup.BackupWriter;
+import dev.quorumgate.storage.rocks.GroupStore;
+import dev.quorumgate.storage.rocks.ReadOnlyStore;
+import dev.quorumgate.storage.rocks.WorkingCopy;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** Backup files for tests, of seeded logs. */
+final class Backups {
+    static final String CLUSTER = "11111111-1111-1111-1111-111111111111";
+    static final long TERM = 7;
+
+    private Backups() {}
+
+    /** What a node holds after the log of {@code seed}. */
+    static Groups stored(int seed) {
+        Groups groups = Groups.EMPTY;
+        for (Batch batch : log(seed)) {
+            groups = groups.apply(batch).next();
+        }
+        return groups;
+    }
+
+    static List<Batch> log(int seed) {
+        return new RandomLog(seed, 20).batchesWithHistory(80);
+    }
+
+    /** Writes a backup of that into {@code file}. */
+    static void write(int seed, Path file) throws IOException {
+        Groups groups = stored(seed);
+        write(
+                seed,
+                file,
+                new BackupManifest(
+                        CLUSTER,
+                        "n1",
+                        new BackupManifest.Position(
+                                TERM,
+                                groups.position().appliedIndex(),
+                                groups.position().sequence(),
+                                groups.position().timeNanos(),
+                                groups.position().stateHash()),
+                        groups.byKey().size(),
+                        groups.seriesCount(),
+                        Instant.EPOCH,
+                        "test",
+                        1,
+                        List.of()));
+    }
+
+    /** Writes a backup of that which says that it is of something else. */
+    static void write(int seed, Path file, BackupManifest manifest) throws IOException {
+        Path scratch = Files.createTempDirectory(file.getParent(), "scratch");
+        Path checkpoint = scratch.resolve("checkpoint");
+        try (GroupStore store = GroupStore.open(scratch.resolve("live"), CLUSTER)) {
+            Groups groups = store.load().groups();
+            for (Batch batch : log(seed)) {
+                groups = groups.apply(batch).next();
+            }
+            store.checkpoint(groups, TERM, checkpoint);
+        }
+        WorkingCopy.make(Optional.of(checkpoint), scratch.resolve("copy"));
+        try (OutputStream out = Files.newOutputStream(file);
+                ReadOnlyStore store = ReadOnlyStore.open(scratch.resolve("copy"), checkpoint)) {
+            BackupWriter writer = new BackupWriter(out, manifest);
+            while (store.next()) {
+                writer.record(store.key(), store.value());
+            }
+            writer.finish();
+        }
+        WorkingCopy.delete(scratch);
+    }
+}

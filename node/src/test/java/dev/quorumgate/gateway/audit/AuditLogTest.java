@@ -1,0 +1,83 @@
+package dev.quorumgate.gateway.audit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import dev.quorumgate.cluster.log.StoreFullException;
+import dev.quorumgate.state.apply.TestPushes;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.command.PushRules;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
+
+/** Goal: a command in steps is logged although its node does not see it end. */
+class AuditLogTest {
+    private static final Actor ACTOR = new Actor("audit-log-test", "here");
+
+    private final Logger logger = (Logger) LoggerFactory.getLogger(AuditLog.class);
+    private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+
+    @BeforeEach
+    void listen() {
+        log.start();
+        logger.setLevel(ch.qos.logback.classic.Level.INFO);
+        logger.addAppender(log);
+    }
+
+    @AfterEach
+    void stopListening() {
+        logger.detachAppender(log);
+    }
+
+    @Test
+    void logsTheBeginningAndTheEndOfALargeWipe() {
+        CompletableFuture<Outcome> lastStep = new CompletableFuture<>();
+
+        CompletableFuture<Outcome> wipe = AuditLog.run(
+                ACTOR,
+                new Command.Wipe(),
+                first -> CompletableFuture.completedFuture(new Outcome.Unfinished(7, 0, Outcome.ACCEPTED)),
+                later -> lastStep,
+                Runnable::run);
+        assertThat(lines()).singleElement().asString().contains("wipe", "begun");
+        lastStep.complete(new Outcome.Accepted(9000, Optional.empty()));
+
+        assertThat(wipe).isCompleted();
+        assertThat(lines()).hasSize(2).last().asString().contains("wipe", "done", "9000");
+    }
+
+    @Test
+    void logsThePartsOfARestoreThatIsInterrupted() {
+        Command restore = Command.Restore.of(
+                IntStream.range(0, 1200).mapToObj(i -> TestPushes.key("j" + i)).toList(), PushRules.CHECKED);
+
+        CompletableFuture<Outcome> outcome = AuditLog.run(
+                ACTOR,
+                restore,
+                first -> CompletableFuture.completedFuture(new Outcome.Restored(500, 0, "")),
+                later -> CompletableFuture.failedFuture(new StoreFullException("the heap is full")),
+                Runnable::run);
+
+        assertThat(outcome).isCompletedExceptionally();
+        assertThat(lines()).singleElement().asString().contains("restore", "done", "500");
+    }
+
+    /** Other tests write to the same logger. */
+    private List<String> lines() {
+        synchronized (log) {
+            return log.list.stream()
+                    .map(event -> event.getKeyValuePairs().toString())
+                    .filter(line -> line.contains(ACTOR.user()))
+                    .toList();
+        }
+    }
+}

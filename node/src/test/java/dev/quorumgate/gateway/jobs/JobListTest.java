@@ -1,0 +1,29 @@
+package dev.quorumgate.gateway.jobs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.state.apply.TestPushes;
+import dev.quorumgate.state.apply.TestReplica;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.view.Groups;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class JobListTest {
+    @Test
+    void findsAPageFarDownALongList() {
+        List<Command> pushes = IntStream.range(100_000, 121_000)
+                .mapToObj(i -> TestPushes.put(TestPushes.key("j" + i)))
+                .toList();
+        Groups view = TestReplica.viewWith(pushes);
+
+        JobList jobs = JobList.of(view, new FailingGroups(view, List.of(), Instant.EPOCH), any -> true, Instant.EPOCH);
+
+        assertThat(jobs.size()).isEqualTo(21_000);
+        assertThat(jobs.page(9_999, 2)).extracting(Job::name).containsExactly("j109999", "j110000");
+        assertThat(jobs.page(20_998, 5)).extracting(Job::name).containsExactly("j120998", "j120999");
+        assertThat(jobs.page(21_000, 5)).isEmpty();
+    }
+}

@@ -1,0 +1,175 @@
+package dev.quorumgate.gateway.rules;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.cluster.log.StoreFullException;
+import dev.quorumgate.gateway.jobs.Schedules;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.apply.TestPushes;
+import dev.quorumgate.state.apply.TestRules;
+import dev.quorumgate.state.apply.Transition;
+import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.select.TooMuchToMatchException;
+import dev.quorumgate.state.view.GroupFamily;
+import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.Views;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Goal: groups expire after their time in a working cluster, and for no other reason. Method: the real expirer with simulated clocks. */
+class ExpiryTest {
+    private static final GroupingKey POD = TestPushes.key("pods", "instance", "p1");
+    private static final GroupingKey BACKUP = TestPushes.key("backup", "instance", "db");
+    private static final Duration YEAR = Duration.ofDays(365);
+
+    private Groups view = Groups.EMPTY;
+    private Instant wallClock = Instant.parse("2026-01-01T00:00:00Z");
+    private long nanoTime;
+    private boolean leads = true;
+    private boolean isFull;
+    private final Expirer expirer = new Expirer(
+            () -> view,
+            command -> isFull
+                    ? CompletableFuture.failedFuture(new StoreFullException("no space"))
+                    : CompletableFuture.completedFuture(apply(command)),
+            () -> leads,
+            () -> nanoTime);
+
+    enum Event {
+        CLOCK_FORWARDS,
+        CLOCK_BACKWARDS,
+        PAUSED_LEADER,
+        NO_LEADER,
+        FULL_DISK,
+        OLD_BACKUP
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theExampleForInstancesExpiresAfterAnHourOfService(Event event) throws IOException {
+        apply(TestRules.set(TestRules.example("rules.md", "Remove the groups of short-lived instances")));
+        push(POD);
+        push(BACKUP);
+        run(Duration.ofMinutes(30));
+
+        switch (event) {
+            case CLOCK_FORWARDS -> wallClock = wallClock.plus(YEAR);
+            case CLOCK_BACKWARDS -> wallClock = wallClock.minus(YEAR);
+            case PAUSED_LEADER -> pass(YEAR);
+            case NO_LEADER, FULL_DISK -> {
+                isFull = event == Event.FULL_DISK;
+                leads = isFull;
+                run(Duration.ofHours(2));
+                leads = true;
+                isFull = false;
+            }
+            case OLD_BACKUP -> {
+                view = Views.restored(view);
+                pass(YEAR);
+            }
+        }
+
+        run(Duration.ofMinutes(29));
+        assertThat(view.family(POD, "m")).isPresent();
+        run(Duration.ofMinutes(2));
+        assertThat(view.byKey().get(POD)).isNull();
+        assertThat(view.family(BACKUP, "m")).isPresent();
+    }
+
+    @Test
+    void theExampleForANightlyJobKeepsItOverdue() throws IOException {
+        apply(TestRules.set(TestRules.example("rules.md", "Watch a nightly job")));
+        push(BACKUP);
+        Optional<GroupFamily> pushTime = view.family(BACKUP, "push_time_seconds");
+
+        run(Duration.ofHours(26));
+        assertThat(Schedules.overdue(view, wallClock, 1)).isEmpty();
+        run(Duration.ofHours(47));
+        assertThat(view.family(BACKUP, "m")).isEmpty();
+        assertThat(view.family(BACKUP, "push_time_seconds")).isEqualTo(pushTime);
+        assertThat(Schedules.overdue(view, wallClock, 1)).containsEntry("backup", Duration.ofHours(46));
+        run(Duration.ofDays(30));
+        assertThat(view.byKey().size()).isZero();
+        assertThat(view.history().isEmpty()).isTrue();
+    }
+
+    @Test
+    void thePreviewNamesTheGroupsThatExpireAtOnce() throws TooMuchToMatchException {
+        IntStream.range(0, 1200).forEach(i -> push(TestPushes.key("old" + i)));
+        pass(Duration.ofHours(2));
+        push(POD);
+        Command.SetRules change = TestRules.set("rules: [{match: '{}', expire_after: 1h}]");
+
+        assertThat(RulesPreview.of(view, change.rules(), wallClock).affected().get(RulesPreview.Effect.EXPIRES))
+                .hasSize(1200)
+                .doesNotContain(POD);
+        apply(change);
+        run(Duration.ofSeconds(20));
+        assertThat(view.pushedSeriesCount()).isEqualTo(1);
+        run(Duration.ofMinutes(1));
+        Rules shorter = TestRules.set("rules: [{match: '{}', expire_after: 1h, keep_push_time: 1s}]")
+                .rules();
+        assertThat(RulesPreview.of(view, shorter, wallClock).affected().get(RulesPreview.Effect.LOSES_PUSH_TIME))
+                .hasSize(1200);
+    }
+
+    @Test
+    void thePreviewNamesTheGroupsWhosePushesChange() throws TooMuchToMatchException {
+        push(POD);
+        push(BACKUP);
+        apply(TestRules.set("rules: [{match: 'job=\"backup\"', aggregate: true}]"));
+        Rules next = TestRules.set(
+                        "rules: [{match: 'job=\"pods\"', max_groups: 1, aggregate: true}]\naccess: [{user: a, match: 'job=\"pods\"', may: push}]")
+                .rules();
+
+        assertThat(RulesPreview.of(view, next, wallClock).affected())
+                .containsEntry(RulesPreview.Effect.AT_LIMIT, List.of(POD))
+                .containsEntry(RulesPreview.Effect.DENIED, List.of(BACKUP))
+                .containsEntry(RulesPreview.Effect.STARTS_ADDING, List.of(POD))
+                .containsEntry(RulesPreview.Effect.STOPS_ADDING, List.of(BACKUP));
+    }
+
+    @Test
+    void writesNothingWithoutAnExpiryRule() {
+        run(Duration.ofHours(1));
+
+        assertThat(view).isSameAs(Groups.EMPTY);
+    }
+
+    private void run(Duration time) {
+        for (long seconds = 0; seconds < time.toSeconds(); seconds += 10) {
+            pass(Duration.ofSeconds(10));
+            expirer.run();
+        }
+    }
+
+    private void pass(Duration time) {
+        wallClock = wallClock.plus(time);
+        nanoTime += time.toNanos();
+    }
+
+    private void push(GroupingKey key) {
+        apply(TestRules.put(key, "m 1\n"));
+    }
+
+    private Outcome apply(Command command) {
+        Transition step = view.apply(new Batch(
+                view.position().appliedIndex() + 1,
+                ChronoUnit.NANOS.between(Instant.EPOCH, wallClock),
+                List.of(command)));
+        view = step.next();
+        return step.outcomes().get(0);
+    }
+}

@@ -1,0 +1,33 @@
+package dev.quorumgate.gateway.rules;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.state.rules.Rules;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class RuleWarningsTest {
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            rules: [{match: '{}', expire_after: 1h}, {match: 'job="a"', expire_after: never}] | rule 2 never applies
+            rules: [{match: 'job=~"etl-*"', max_groups: 1}]                                   | not a wildcard
+            rules: [{match: '__name__="m"', max_groups: 1}]                                   | not metrics
+            access: [{user: '*', may: push}]                                                  | no user may scrape
+            access: [{user: ann, may: admin}]                                                 | cannot log in
+            """)
+    void warnsAboutProbableMistakes(String yaml, String warning) throws InvalidRulesException {
+        assertThat(RuleWarnings.of(Rules.NONE, RulesParser.parse(yaml), user -> false))
+                .singleElement()
+                .asString()
+                .contains(warning);
+    }
+
+    @Test
+    void warnsWhenAccessControlEnds() throws InvalidRulesException {
+        assertThat(RuleWarnings.of(RulesParser.parse("access: [{user: a, may: push}]"), Rules.NONE, user -> true))
+                .singleElement()
+                .asString()
+                .contains("every client may do everything");
+    }
+}

@@ -1,0 +1,60 @@
+package dev.quorumgate.gateway.rules;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorumgate.state.rules.Rule;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class RulesParserTest {
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            ``                                             | 1:1: the file is empty
+            rule: []                                       | 1:1: 'rule' is unknown; expected one of [rules, access]
+            access:                                        | 1:1: access: the value is missing
+            access: []                                     | 1:1: access: expected at least one user
+            rules: [x]                                     | 1:9: rules: expected keys with values
+            rules: [{expire_after: 1h}]                    | 1:9: match: this key is required
+            rules: [{match: '{}'}]                         | 1:10: match: the rule sets nothing
+            rules: [{match: {job="a"}, max_groups: 1}]     | 1:10: match: put the matchers in single quotes
+            rules: [{match: job=a, max_groups: 1}]         | 1:17: match: matchers, at character 5: expected a value in quotes
+            rules: [{match: '{}', expire_after: 3600}]     | 1:37: expire_after: expected a duration
+            rules: [{match: '{}', expire_after: 0s}]       | 1:37: expire_after: expected a duration
+            rules: [{match: '{}', max_series: 1.000}]      | 1:35: max_series: expected a whole number
+            rules: [{match: '{}', keep_push_time: 1h}]     | 1:23: keep_push_time: this key needs expire_after
+            rules: [{match: '{}', gauges: sum}]            | 1:23: gauges: this key needs 'aggregate: true'
+            access: [{user: a, match: '', may: push}]      | 1:20: match: the value is missing
+            access: [{user: a, may: [psh]}]                | 1:26: may: expected one of [push, delete, scrape, admin], got 'psh'
+            access: [{user: *}]                            | 1:18: this is not YAML: a value that begins with *
+            access: [{user: a}]                            | 1:10: may: expected at least one of
+            """)
+    void reportsAMistakeAtItsPlace(String yaml, String message) {
+        assertThatThrownBy(() -> RulesParser.parse(yaml))
+                .message()
+                .startsWith(message)
+                .hasLineCount(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"90s, PT90S, P1D", "1.5h, PT90M, P1D", "1d12h, PT36H, PT36H", "2w1d, P15D, P15D"})
+    void readsDurations(String text, Duration after, Duration kept) throws InvalidRulesException {
+        assertThat(RulesParser.parse("rules: [{match: '{}', expire_after: " + text + "}]")
+                        .list()
+                        .get(0)
+                        .expiry())
+                .contains(new Rule.Expiry(after, kept));
+    }
+
+    @Test
+    void refusesDocumentsThatAreTooLarge() {
+        assertThatThrownBy(() -> RulesParser.parse("#".repeat(70_000))).hasMessageContaining("65536 bytes");
+        assertThatThrownBy(() -> RulesParser.parse("rules:\n" + "- {match: '{}', max_groups: 1}\n".repeat(201)))
+                .hasMessageContaining("at most 200");
+        assertThatThrownBy(
+                        () -> RulesParser.parse("rules:\n" + "- {match: 'job=~\"a{900}\"', max_groups: 1}\n".repeat(6)))
+                .hasMessageContaining("too large together");
+    }
+}

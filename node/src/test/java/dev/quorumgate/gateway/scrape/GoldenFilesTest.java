@@ -1,0 +1,82 @@
+package dev.quorumgate.gateway.scrape;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.TextFormat;
+import dev.quorumgate.proto.client.MetricFamily;
+import dev.quorumgate.state.apply.TestPushes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Goal: the output for each type, format and escaping does not change.
+ *
+ * <p>Method: the test pushes {@code golden/pushed.textproto} and compares the scrapes with the files beside it. After an
+ * intended change, {@code -Dgolden.write=true} writes them again, so that the difference can be reviewed.
+ */
+class GoldenFilesTest {
+    private static final Path FOLDER = Path.of("src/test/resources/dev/quorumgate/gateway/scrape/golden");
+    private static TestGateway gateway = new TestGateway();
+
+    @BeforeAll
+    static void push() throws IOException {
+        gateway = new TestGateway().push(TestPushes.key("golden"), TestGateway.DELIMITED, RoundTripTest.body(pushed()));
+    }
+
+    static Stream<Arguments> files() {
+        return Stream.of("allow-utf-8", "underscores", "dots", "values")
+                .flatMap(escaping -> Stream.of(
+                        Arguments.of(escaping + ".txt", TestGateway.TEXT + ";escaping=" + escaping),
+                        Arguments.of(escaping + ".openmetrics", TestGateway.OPENMETRICS + ";escaping=" + escaping),
+                        Arguments.of(
+                                escaping + ".textproto",
+                                TestGateway.DELIMITED.replace("delimited", "text") + ";escaping=" + escaping)));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("files")
+    void comesOutAsEver(String file, String accept) throws IOException {
+        String scraped = gateway.text(accept);
+
+        if (Boolean.getBoolean("golden.write")) {
+            Files.writeString(FOLDER.resolve(file), scraped);
+        }
+        assertThat(scraped).isEqualTo(Files.readString(FOLDER.resolve(file)));
+    }
+
+    @Test
+    void exposesProtobufWithoutLoss() throws IOException {
+        List<MetricFamily> scraped =
+                RoundTripTest.families(gateway.scrape(TestGateway.DELIMITED + ";escaping=allow-utf-8"));
+
+        assertThat(scraped.stream().filter(family -> !family.getName().startsWith("push_")))
+                .containsExactlyElementsOf(pushed().stream()
+                        .map(family -> RoundTripTest.labelled(family, "golden"))
+                        .map(family -> family.getName().endsWith("_" + family.getUnit())
+                                ? family
+                                : family.toBuilder().clearUnit().build())
+                        .toList());
+    }
+
+    private static List<MetricFamily> pushed() throws IOException {
+        return Stream.of(Files.readString(FOLDER.resolve("pushed.textproto")).split("---\n"))
+                .map(GoldenFilesTest::parsed)
+                .toList();
+    }
+
+    private static MetricFamily parsed(String text) {
+        try {
+            return TextFormat.parse(text, MetricFamily.class);
+        } catch (TextFormat.ParseException e) {
+            throw new AssertionError(text, e);
+        }
+    }
+}

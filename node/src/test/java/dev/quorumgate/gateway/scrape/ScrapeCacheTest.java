@@ -1,0 +1,228 @@
+package dev.quorumgate.gateway.scrape;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.github.luben.zstd.ZstdInputStream;
+import dev.quorumgate.metrics.model.PushedFamily;
+import dev.quorumgate.metrics.model.PushedMetric;
+import dev.quorumgate.metrics.write.ExpositionFormat;
+import dev.quorumgate.state.apply.TestPushes;
+import dev.quorumgate.state.apply.TestReplica;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.SharedFamily;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Random;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.IntStream;
+import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Goal: the cache saves work within its budget, and never changes an answer. Method: answers are compared with those without a cache. */
+class ScrapeCacheTest {
+    private static final long PLENTY = 1L << 30;
+    private static final ExpositionFormat TEXT = ExpositionFormat.negotiate(TestGateway.TEXT);
+    private static final List<ExpositionFormat> FORMATS = List.of(
+            TEXT,
+            ExpositionFormat.negotiate(TestGateway.OPENMETRICS),
+            ExpositionFormat.negotiate(TestGateway.DELIMITED));
+    private static final ScrapeCache.Form GZIPPED_TEXT = new ScrapeCache.Form(TEXT.encoding(), Compression.GZIP);
+
+    private ScrapeCache cache = new ScrapeCache(PLENTY);
+
+    @ParameterizedTest(name = "seed {0}")
+    @ValueSource(ints = {0, 1, 2, 3})
+    void concurrentScrapesOfSeveralViewsAreRightWithAnyBudget(int seed) throws Exception {
+        Random random = new Random(seed);
+        long budget = 20_000L << (2 * seed);
+        cache = new ScrapeCache(budget);
+        Groups view = groups(150, 20);
+        List<Callable<Long>> scrapes = new ArrayList<>();
+        for (int i = 0; i < 30; i++) {
+            Groups seen = random.nextInt(3) == 0
+                    ? with(view, push(random.nextInt(200), 1 + random.nextInt(40), random.nextInt()))
+                    : view;
+            view = seen;
+            ExpositionFormat format = FORMATS.get(random.nextInt(FORMATS.size()));
+            Compression compression = List.of(Compression.values()).get(random.nextInt(3));
+            scrapes.add(() -> {
+                assertThat(scrape(seen, format, compression)).isEqualTo(uncached(seen, format));
+                return cache.bytes();
+            });
+        }
+        ExecutorService scrapers = Executors.newFixedThreadPool(4);
+        try {
+            for (Future<Long> bytes : scrapers.invokeAll(scrapes)) {
+                assertThat(bytes.get()).isBetween(0L, budget);
+            }
+        } finally {
+            scrapers.shutdown();
+        }
+        cache.giveWay();
+        assertThat(cache.bytes()).isZero();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void givesWayInTheMiddleOfABlock(Compression compression) throws IOException {
+        Groups view = groups(3, 3000);
+        scrape(view, TEXT, compression);
+        ByteArrayOutputStream client = new ByteArrayOutputStream() {
+            private int writes;
+
+            @Override
+            public synchronized void write(byte[] bytes, int from, int length) {
+                assertThat(length).isLessThanOrEqualTo(Output.PART_BYTES);
+                super.write(bytes, from, length);
+                if (++writes == 5) {
+                    cache.giveWay();
+                }
+            }
+        };
+
+        new Scrape(view, List.of(), TEXT, cache).write(compression, client);
+
+        assertThat(plain(client.toByteArray(), compression)).isEqualTo(uncached(view, TEXT));
+        assertThat(cache.bytes()).isZero();
+    }
+
+    @Test
+    void growsAgainOnlyByTheRoomThatItIsGiven() throws IOException {
+        Groups view = groups(3, 3000);
+        cache.giveWay();
+        cache.limitGrowth(100_000);
+
+        scrape(view, TEXT, Compression.IDENTITY);
+
+        assertThat(cache.bytes()).isBetween(50_000L, 100_000L);
+    }
+
+    @Test
+    void rendersOnlyTheBlockOfAGroupWithNewValues() throws IOException {
+        Groups before = groups(1000, 1);
+        List<Piece> values = pieces(before, "m");
+        List<Piece> failures = pieces(before, "push_failure_time_seconds");
+
+        Groups after = with(before, push(7, 1, -1));
+
+        assertThat(pieces(after, "m"))
+                .filteredOn(each -> !values.contains(each))
+                .hasSize(1);
+        assertThat(pieces(after, "push_failure_time_seconds")).isEqualTo(failures);
+    }
+
+    /** A group with many families stores them in another way. */
+    @ParameterizedTest(name = "{0} other families")
+    @ValueSource(ints = {0, 100})
+    void scrapesOfTwoViewsEachShowTheirOwnValues(int others) throws IOException {
+        PushedFamily[] families = IntStream.range(0, others)
+                .mapToObj(i -> TestPushes.described("other" + i, "", TestPushes.metric(0)))
+                .toArray(PushedFamily[]::new);
+        Groups before = with(with(Groups.EMPTY, TestPushes.put(TestPushes.key("j0"), families)), push(0, 1, 1));
+        Groups after = with(before, push(0, 1, 2));
+
+        for (Groups view : List.of(before, after, before, after)) {
+            assertThat(scrape(view, TEXT, Compression.GZIP)).isEqualTo(uncached(view, TEXT));
+        }
+    }
+
+    @Test
+    void plainTextLeavesRoomForCompressedText() throws IOException {
+        cache = new ScrapeCache(400_000);
+        Groups view = groups(1000, 10);
+
+        scrape(view, TEXT, Compression.IDENTITY);
+
+        assertThat(cache.bytes()).isGreaterThan(150_000);
+        assertThat(pieces(view, "m")).isEqualTo(pieces(view, "m"));
+    }
+
+    @Test
+    void dropsTheBlocksOfDeletedGroups() throws IOException {
+        Groups view = groups(200, 1);
+        scrape(view, TEXT, Compression.GZIP);
+
+        scrape(with(view, new Command.Wipe()), TEXT, Compression.GZIP);
+
+        assertThat(cache.bytes()).isZero();
+    }
+
+    @Test
+    void dropsAFormThatNobodyAsksForAnyMore() throws IOException {
+        Groups view = groups(200, 1);
+        scrape(view, TEXT, Compression.GZIP);
+        long usual = cache.bytes();
+        scrape(view, TEXT, Compression.IDENTITY);
+        assertThat(cache.bytes()).isGreaterThan(usual);
+
+        for (int i = 0; i <= ScrapeCache.UNUSED_SCRAPES_MAX; i++) {
+            scrape(view, TEXT, Compression.GZIP);
+        }
+
+        assertThat(cache.bytes()).isEqualTo(usual);
+    }
+
+    /** Returns the first piece of each block after a scrape. Pieces of gzip are equal only to themselves. */
+    private List<Piece> pieces(Groups view, String name) throws IOException {
+        scrape(view, TEXT, Compression.GZIP);
+        SharedFamily family = Objects.requireNonNull(view.byName().get(name));
+        List<Piece> pieces = new ArrayList<>();
+        new Blocks(view, cache)
+                .allMatch(
+                        family,
+                        family.type(),
+                        block ->
+                                pieces.add(Objects.requireNonNull(block.cached().piece(GZIPPED_TEXT, 0))));
+        return pieces;
+    }
+
+    private byte[] scrape(Groups view, ExpositionFormat format, Compression compression) throws IOException {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        new Scrape(view, List.of(), format, cache).write(compression, out);
+        return plain(out.toByteArray(), compression);
+    }
+
+    private static byte[] uncached(Groups view, ExpositionFormat format) throws IOException {
+        return TestGateway.scrape(new Scrape(view, List.of(), format, new ScrapeCache(0)));
+    }
+
+    private static byte[] plain(byte[] answer, Compression compression) throws IOException {
+        InputStream bytes = new ByteArrayInputStream(answer);
+        try (InputStream in = switch (compression) {
+            case IDENTITY -> bytes;
+            case GZIP -> new GZIPInputStream(bytes);
+            case ZSTD -> new ZstdInputStream(bytes);
+        }) {
+            return in.readAllBytes();
+        }
+    }
+
+    private static Groups groups(int count, int series) {
+        List<Command> pushes =
+                IntStream.range(0, count).mapToObj(i -> push(i, series, i)).toList();
+        return TestReplica.viewWith(pushes);
+    }
+
+    private static Groups with(Groups view, Command command) {
+        return view.tried(command).next();
+    }
+
+    private static Command push(int job, int series, int value) {
+        PushedMetric[] metrics = IntStream.range(0, series)
+                .mapToObj(i -> TestPushes.metric(value, "series", Integer.toString(10_000 + i)))
+                .toArray(PushedMetric[]::new);
+        return TestPushes.post(TestPushes.key("j" + job), TestPushes.described("m", "", metrics));
+    }
+}

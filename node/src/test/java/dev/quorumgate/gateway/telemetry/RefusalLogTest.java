@@ -1,0 +1,49 @@
+package dev.quorumgate.gateway.telemetry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.cluster.model.RefusedPush;
+import java.time.Instant;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Goal: the list of refused pushes is bounded, and a flood hides as little as possible. */
+class RefusalLogTest {
+    private final RefusalLog log = new RefusalLog();
+
+    @Test
+    void oneJobDoesNotDisplaceTheOthers() {
+        refuse("rare", 0, 400);
+        IntStream.range(0, 1000).forEach(i -> refuse("flood", i, 400));
+
+        assertThat(log.entries()).hasSize(21).extracting(RefusedPush::job).contains("rare");
+    }
+
+    @Test
+    void anOutageDoesNotDisplaceMistakes() {
+        refuse("rare", 0, 400);
+        IntStream.range(0, 1000).forEach(i -> refuse("job" + i, 0, 503));
+
+        assertThat(log.entries()).hasSize(200).extracting(RefusedPush::job).contains("rare", "job999");
+    }
+
+    @Test
+    void keepsNoLongTexts() {
+        refuse("x".repeat(100_000), 0, 400);
+
+        assertThat(log.entries().get(0).toMessage().getSerializedSize()).isLessThan(1500);
+    }
+
+    private void refuse(String job, int instance, int status) {
+        log.add(new RefusedPush(
+                Instant.EPOCH,
+                "n1",
+                "host:1",
+                "PUT " + job,
+                RefusedPush.keyOf(Map.of("job", job, "instance", "i" + instance)),
+                status,
+                job,
+                1));
+    }
+}

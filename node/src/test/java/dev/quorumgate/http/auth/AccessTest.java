@@ -1,0 +1,207 @@
+package dev.quorumgate.http.auth;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Level;
+import dev.quorumgate.cluster.log.ReadUnavailableException;
+import dev.quorumgate.gateway.audit.AuditLog;
+import dev.quorumgate.http.Bytes;
+import dev.quorumgate.http.Curl;
+import dev.quorumgate.http.Logs;
+import dev.quorumgate.http.Reply;
+import dev.quorumgate.http.TestCertificates;
+import dev.quorumgate.http.TestServer;
+import dev.quorumgate.state.apply.TestRules;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Goal: each route enforces the access rules, and shows no group that the user may not scrape. */
+class AccessTest {
+    /** Of "secret", at the lowest cost. */
+    private static final String HASH = "$2y$04$IEgWgBuj8E47NmgHNysSMO/PpUNZafWbgyH9SBB969vcEo2m29Fge";
+
+    @TempDir
+    private Path folder;
+
+    private TestServer server;
+
+    @BeforeEach
+    void start() throws IOException {
+        Path config = Files.writeString(
+                folder.resolve("web.yml"),
+                "basic_auth_users: {etl: H, prometheus: H, ops: H, guest: H}".replace("H", HASH));
+        server = TestServer.with()
+                .webConfig(config)
+                .adminApi()
+                .lifecycle()
+                .start()
+                .live()
+                .rules(TestRules.example("rules.md", "Give each team its own jobs"));
+        for (String job : List.of("etl-1", "payroll")) {
+            for (String zone : List.of("eu", "us")) {
+                server.put(
+                        "/metrics/job/" + job + "/zone/" + zone,
+                        "shared 1\n" + job.replace('-', '_') + " 1\n",
+                        as("ops"));
+            }
+            server.delete("/metrics/job/" + job + "/zone/us", as("ops"));
+            server.put("/metrics/job/" + job + "/zone/bad", "m x\n", as("ops"));
+        }
+    }
+
+    @AfterEach
+    void stop() {
+        server.close();
+    }
+
+    @Test
+    void readsShowOnlyPermittedGroups() throws IOException {
+        for (String path : List.of(
+                "/metrics",
+                "/",
+                "/groups",
+                "/groups?q=shared",
+                "/refused",
+                "/trash",
+                "/api/v1/metrics",
+                "/api/v2/groups",
+                "/api/v2/jobs",
+                "/api/v2/refused-pushes",
+                "/api/v2/trash")) {
+            assertThat(server.get(path, as("prometheus")).text()).as(path).contains("etl-1", "payroll");
+            assertThat(server.get(path, as("etl")).text())
+                    .as(path)
+                    .contains("etl-1")
+                    .doesNotContain("payroll", "jvm_");
+            assertThat(server.get(path, as("guest")).status()).as(path).isEqualTo(403);
+        }
+        for (String path : List.of("/group", "/group.txt")) {
+            assertThat(server.get(path + "?job=payroll&zone=eu", as("etl")).status())
+                    .isEqualTo(404);
+        }
+        assertThat(server.get("/-/ready", as("guest")).status()).isEqualTo(200);
+    }
+
+    @Test
+    void aNodeWithoutAQuorumDoesNotDenyPushesByItsOldRules() throws IOException {
+        server.log.failReads(new ReadUnavailableException("no leader"));
+
+        assertThat(server.put("/metrics/job/payroll", "m 1\n", as("etl")).status())
+                .isEqualTo(503);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "etl, PUT, /metrics/job/payroll, push",
+        "etl, DELETE, /metrics/job/payroll/zone/eu, delete",
+        "etl, DELETE, /api/v2/groups/job/payroll/zone/eu, delete",
+        "etl, GET, /api/v2/groups/job/payroll/zone/eu, scrape",
+        "etl, GET, /metrics?collect[]=node, scrape",
+        "etl, PUT, /api/v1/admin/wipe, admin",
+        "etl, POST, /-/quit, admin",
+        "prometheus, GET, /status, admin",
+        "prometheus, GET, /cluster, admin",
+        "prometheus, GET, /api/v1/status, admin",
+        "prometheus, DELETE, /api/v2/groups?all=true, delete",
+        "prometheus, POST, /api/v2/trash/restore?all=true, delete"
+    })
+    void aRefusalNamesTheMissingRight(String user, String method, String path, String right) throws IOException {
+        long before = server.log.latest().position().stateHash();
+
+        Reply reply = server.ask(method, path, "", as(user));
+
+        assertThat(reply.status()).isEqualTo(403);
+        assertThat(reply.text().replace("\\", "")).contains("user \"" + user + "\" lacks the right \"" + right + "\"");
+        assertThat(server.log.latest().position().stateHash()).isEqualTo(before);
+        assertThat(server.ask(method, path, "", as("ops")).status()).isIn(200, 202);
+    }
+
+    @Test
+    void deletionsAndRestoresFindOnlyPermittedGroupsAndAreLogged() throws IOException {
+        try (Logs logs = Logs.open(Level.INFO, AuditLog.class)) {
+            server.post("/api/v2/trash/restore?all=true", "", as("etl"));
+            assertThat(server.delete("/api/v2/groups?all=true&dry_run=true", as("etl"))
+                            .text())
+                    .contains("\"matching\":2");
+            server.delete("/api/v2/groups?all=true", as("etl"));
+            server.delete("/metrics/job/payroll", as("etl"));
+            server.post("/api/v2/trash/restore?all=true", "", as("guest"));
+
+            assertThat(logs.events().stream()
+                            .map(event ->
+                                    event.getKeyValuePairs().toString().replaceAll("\"|source=\\S+ |, detail.*", "")))
+                    .containsExactly(
+                            "[action=restore, user=etl, result=done, count=1",
+                            "[action=delete, user=etl, result=done, count=2",
+                            "[action=delete, user=etl, result=denied, count=0",
+                            "[action=restore, user=guest, result=denied, count=0");
+            assertThat(server.log.latest().byKey().size()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void aForbiddenPushDoesNotMakeAJobFail() throws IOException {
+        assertThat(server.put("/metrics/job/other", "m x\n", as("etl")).status())
+                .isEqualTo(403);
+        assertThat(server.post(
+                                "/api/v2/push",
+                                "{\"pushes\":[{\"labels\":{\"job\":\"other\"},\"method\":\"PUT\",\"body\":\"m x\"}]}",
+                                as("etl"),
+                                "Content-Type: application/json")
+                        .status())
+                .isEqualTo(403);
+
+        assertThat(server.get("/api/v2/jobs", as("ops")).text()).doesNotContain("other");
+    }
+
+    @Test
+    void pagesOfferOnlyPermittedActions() throws IOException {
+        for (String path : List.of("/groups", "/group?job=etl-1&zone=eu", "/trash")) {
+            assertThat(server.get(path, as("etl")).text()).containsPattern("data-(delete|restore)");
+            assertThat(server.get(path, as("prometheus")).text())
+                    .doesNotContain("data-delete", "data-restore", "href=\"status\"", "href=\"cluster\"");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "RequireAndVerifyClientCert, good, 200",
+        "VerifyClientCertIfGiven, spiffe://example/batch, 200",
+        "RequireAndVerifyClientCert, other, 403",
+        "RequireAnyClientCert, good, 403"
+    })
+    void onlyAVerifiedCertificateNamesAUser(String type, String user, int status) throws IOException {
+        Path config = Files.writeString(
+                folder.resolve("tls.yml"),
+                TestCertificates.server("ec") + "  client_auth_type: " + type + "\n  client_ca_file: "
+                        + TestCertificates.certificate("ca"));
+        try (TestServer tls =
+                TestServer.with().webConfig(config).start().rules("access: [{user: '" + user + "', may: scrape}]")) {
+            for (String version : List.of("1.1", "2")) {
+                assertThat(Curl.get(
+                                        tls,
+                                        "/api/v2/groups",
+                                        "--http" + version,
+                                        "--cert",
+                                        TestCertificates.certificate("good").toString(),
+                                        "--key",
+                                        TestCertificates.key("good").toString())
+                                .output())
+                        .endsWith(" " + status + " " + version);
+            }
+        }
+    }
+
+    private static String as(String user) {
+        return "Authorization: Basic " + Base64.getEncoder().encodeToString(Bytes.utf8(user + ":secret"));
+    }
+}

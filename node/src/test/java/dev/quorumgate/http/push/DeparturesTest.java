@@ -1,0 +1,249 @@
+package dev.quorumgate.http.push;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.quorumgate.common.concurrent.Moment;
+import dev.quorumgate.common.concurrent.PauseWatch;
+import dev.quorumgate.http.Http2Client;
+import dev.quorumgate.http.RawConnection;
+import dev.quorumgate.http.Reply;
+import dev.quorumgate.http.TestCertificates;
+import dev.quorumgate.http.TestServer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Goal: a late request whose client has closed its connection changes nothing, and all others get their response. Method:
+ * the log holds requests, each of which is late immediately, while their clients send more data, close their sending side,
+ * or disconnect.
+ */
+class DeparturesTest {
+    private static final String PUSH = push("a");
+    private static final String NEXT = push("b");
+
+    @TempDir
+    private Path folder;
+
+    /** What HTTP/1.1 is spoken over. */
+    enum Transport {
+        PLAIN,
+        TLS
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void dropsALatePushWhoseClientHasClosedItsConnection(Transport transport) throws Exception {
+        try (TestServer server = start(transport, late())) {
+            try (RawConnection client = connect(transport, server)) {
+                hold(server, client, PUSH);
+                assertThat(server.log.unwantedCount()).isZero();
+            }
+            await().until(() -> server.log.unwantedCount() == 1);
+            server.log.release();
+
+            if (transport == Transport.PLAIN) {
+                await().untilAsserted(() -> assertThat(
+                                server.get("/metrics?collect[]=node").text())
+                        .contains("quorumgate_pushes_refused_total{reason=\"abandoned\"} 1\n"));
+            }
+            assertThat(server.log.latest().byKey().size()).isZero();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void seesTheEndBehindFurtherRequests(Transport transport) throws Exception {
+        try (TestServer server = start(transport, late())) {
+            try (RawConnection client = connect(transport, server)) {
+                hold(server, client, PUSH);
+                client.send(NEXT);
+            }
+            await().until(() -> server.log.unwantedCount() == 1);
+            server.log.release();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void answersRequestsThatWereReadAheadInTheirOrder(Transport transport) throws Exception {
+        String large = RawConnection.head("PUT", "/metrics/job/large", "Content-Length: 100000") + "m 1\n" + "#"
+                + "x".repeat(99_994) + "\n"; // more than is read ahead
+        try (TestServer server = start(transport, late());
+                RawConnection client = connect(transport, server)) {
+            hold(server, client, PUSH);
+            client.send(NEXT);
+            assertThat(server.log.unwantedCount()).isZero();
+            client.send(large).send(NEXT);
+            assertThat(server.log.unwantedCount()).isZero();
+            server.log.release();
+
+            for (int i = 0; i < 4; i++) {
+                assertThat(client.receive().status()).isEqualTo(200);
+            }
+            assertThat(client.send(PUSH).receive().status()).isEqualTo(200);
+            assertThat(server.log.keys()).extracting(key -> key.job()).containsExactly("a", "b", "large", "b", "a");
+        }
+    }
+
+    /** The body of a deletion is of no use, and stays in the socket until the answer is written. */
+    @Test
+    void readsTheNextRequestAfterABodyReadAhead() throws Exception {
+        try (TestServer server = late().start();
+                RawConnection client = server.connect()) {
+            hold(server, client, RawConnection.head("DELETE", "/metrics/job/a", "Content-Length: 40000"));
+            client.send("x".repeat(20_000));
+            assertThat(server.log.unwantedCount()).isZero();
+            client.send("x".repeat(20_000)).send(NEXT);
+            server.log.release();
+
+            assertThat(client.receive().status()).isEqualTo(202);
+            assertThat(client.receive().status()).isEqualTo(200);
+        }
+    }
+
+    /** As {@code nc -N} does. */
+    @ParameterizedTest
+    @EnumSource
+    void storesThePushOfAClientThatClosesItsHalfAndWaits(Transport transport) throws Exception {
+        TestServer.Setup neverLate =
+                TestServer.with().pauses(new PauseWatch(() -> new Moment(0, 0))).held(Duration.ofHours(1));
+        try (TestServer server = start(transport, neverLate);
+                RawConnection client = connect(transport, server)) {
+            client.send(PUSH).endSending();
+
+            assertThat(client.receive().status()).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void answersAHalfClosedClientWhosePushIsDropped() throws Exception {
+        try (TestServer server = late().start();
+                RawConnection client = server.connect()) {
+            hold(server, client, PUSH);
+            client.endSending();
+            await().until(() -> server.log.unwantedCount() == 1);
+            server.log.release();
+
+            Reply reply = client.receive();
+            assertThat(reply.status()).isEqualTo(503);
+            assertThat(reply.text())
+                    .isEqualTo("not stored, it is safe to send it again: the client closed its connection before the"
+                            + " request could be put into the log\n");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "DELETE, /metrics/job/a, ''",
+        "PUT, /api/v1/admin/wipe, ''",
+        "DELETE, /api/v2/groups/job/a, ''",
+        "DELETE, /api/v2/groups?match=job%3D%22a%22, ''",
+        "POST, /api/v2/push, '{\"pushes\":[{\"labels\":{\"job\":\"a\"},\"method\":\"PUT\",\"body\":\"m 2\\n\"}]}'"
+    })
+    void dropsWhateverWouldChangeSomething(String method, String target, String body) throws Exception {
+        try (TestServer server = late().adminApi().start()) {
+            assertThat(server.put("/metrics/job/a", "m 1\n").status()).isEqualTo(200);
+            long before = server.log.latest().position().appliedIndex();
+            server.log.holdCommands();
+            try (RawConnection client = server.connect()) {
+                hold(
+                        server,
+                        client,
+                        RawConnection.head(
+                                        method,
+                                        target,
+                                        "Content-Type: application/json",
+                                        "Content-Length: " + body.length())
+                                + body);
+            }
+            await().until(() -> server.log.unwantedCount() == 1);
+            server.log.release();
+
+            assertThat(server.put("/metrics/job/b", "m 1\n").status()).isEqualTo(200);
+            assertThat(server.log.latest().position().appliedIndex()).isEqualTo(before + 1);
+        }
+    }
+
+    /** Requests that are read then may have waited in the socket for all that time. */
+    @Test
+    void treatsRequestsAsLateRightAfterAPause() throws Exception {
+        AtomicReference<Moment> now = new AtomicReference<>(new Moment(0, 0));
+        PauseWatch pauses = new PauseWatch(now::get);
+        try (TestServer server = TestServer.with().pauses(pauses).start()) {
+            now.set(new Moment(0, 10_000));
+            try (RawConnection client = server.connect()) {
+                client.send(PUSH).endSending();
+                assertThat(client.receive().status()).isEqualTo(503);
+            }
+            assertThat(server.put("/metrics/job/a", "m 1\n").status()).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void detectsACancelledHttp2Request() throws Exception {
+        try (TestServer server = start(Transport.TLS, late());
+                Http2Client client = new Http2Client(server)) {
+            server.log.hold();
+            Http2Client.Exchanged cancelled = client.begin("PUT", "/metrics/job/a", true);
+            cancelled.send("m 1\n", true);
+            Http2Client.Exchanged other = client.begin("PUT", "/metrics/job/b", true);
+            other.send("m 1\n", true);
+            await().until(() -> server.log.heldCount() == 2);
+            assertThat(server.log.unwantedCount()).isZero();
+
+            cancelled.cancel();
+            await().until(() -> server.log.unwantedCount() == 1);
+            server.log.release();
+
+            assertThat(other.status()).isEqualTo(200);
+            assertThat(server.log.latest().byKey().size()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void detectsAClosedHttp2Connection() throws Exception {
+        try (TestServer server = start(Transport.TLS, late())) {
+            server.log.hold();
+            try (Http2Client client = new Http2Client(server)) {
+                client.begin("DELETE", "/metrics/job/a", false);
+                await().until(() -> server.log.heldCount() == 1);
+            }
+            await().until(() -> server.log.unwantedCount() == 1);
+            server.log.release();
+        }
+    }
+
+    private static TestServer.Setup late() {
+        return TestServer.with().held(Duration.ZERO);
+    }
+
+    private static void hold(TestServer server, RawConnection client, String request) throws IOException {
+        server.log.holdCommands();
+        client.send(request);
+        await().until(() -> server.log.heldCount() == 1);
+    }
+
+    private TestServer start(Transport transport, TestServer.Setup setup) throws IOException {
+        return transport == Transport.PLAIN
+                ? setup.start()
+                : setup.webConfig(Files.writeString(folder.resolve("web.yml"), TestCertificates.server("ec")))
+                        .start();
+    }
+
+    private static RawConnection connect(Transport transport, TestServer server) throws Exception {
+        return transport == Transport.PLAIN ? server.connect() : RawConnection.openTls(server.port());
+    }
+
+    private static String push(String job) {
+        return RawConnection.head("PUT", "/metrics/job/" + job, "Content-Length: 4") + "m 1\n";
+    }
+}

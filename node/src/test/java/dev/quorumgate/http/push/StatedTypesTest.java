@@ -1,0 +1,108 @@
+package dev.quorumgate.http.push;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.http.Reply;
+import dev.quorumgate.http.SharedServer;
+import dev.quorumgate.proto.client.Metric;
+import dev.quorumgate.proto.client.MetricFamily;
+import dev.quorumgate.proto.client.MetricType;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import org.junit.jupiter.api.Test;
+
+/** Goal: a metric whose type only some pushes state is one metric of that type, so that a script may gain a TYPE line, or lose it. */
+class StatedTypesTest extends SharedServer {
+    private static final String STATED = "# TYPE m gauge\nm 2\n";
+    private static final String PROTOBUF =
+            "application/vnd.google.protobuf;proto=io.prometheus.client.MetricFamily;encoding=delimited";
+
+    @Test
+    void acceptsATypeThatOtherGroupsDoNotState() throws IOException {
+        for (String host : new String[] {"h1", "h2"}) {
+            assertThat(put(host, "m 1\n").status()).isEqualTo(200);
+        }
+
+        assertThat(put("h1", STATED).status()).isEqualTo(200);
+        assertThat(scrape()).contains("""
+                # TYPE m gauge
+                m{instance="h2",job="a"} 1
+                m{instance="h1",job="a"} 2
+                """);
+
+        assertThat(put("h2", STATED).status()).isEqualTo(200);
+        assertThat(put("h1", "m 3\n").status()).isEqualTo(200);
+        assertThat(put("h3", "m 4\n").status()).isEqualTo(200);
+        assertThat(scrape())
+                .contains("# TYPE m gauge\n", "m{instance=\"h1\",job=\"a\"} 3\n", "m{instance=\"h3\",job=\"a\"} 4\n");
+    }
+
+    @Test
+    void protobufHasTheStatedTypeAndAllValues() throws IOException {
+        put("h1", "m 1\n");
+        put("h2", "# TYPE m counter\nm 2\n");
+
+        MetricFamily family = family("m");
+
+        assertThat(family.getType()).isEqualTo(MetricType.COUNTER);
+        assertThat(family.getMetricList()).allMatch(Metric::hasCounter).hasSize(2);
+        put("h2", STATED);
+        assertThat(family("m").getMetricList()).allMatch(Metric::hasGauge).hasSize(2);
+    }
+
+    @Test
+    void theTypeDisappearsWithTheLastGroupThatStatesIt() throws IOException {
+        put("h1", "m 1\n");
+        put("h2", STATED);
+
+        server.delete("/metrics/job/a/instance/h2");
+
+        assertThat(scrape()).contains("# TYPE m untyped\nm{instance=\"h1\",job=\"a\"} 1\n");
+        assertThat(put("h3", "# TYPE m counter\nm 1\n").status()).isEqualTo(200);
+    }
+
+    @Test
+    void aConflictOfTypesNamesTheOtherGroup() throws IOException {
+        put("h1", "m 1\n");
+        put("h2", STATED);
+
+        assertThat(put("h3", "# TYPE m counter\nm 1\n").text())
+                .contains("it is pushed as counter, and group {instance=\"h2\",job=\"a\"} holds it as gauge");
+        assertThat(put("h3", "# TYPE m histogram\nm_count 1\n").text())
+                .contains("is not a")
+                .contains("it is pushed as histogram");
+    }
+
+    @Test
+    void oneSeriesIsOfOneGroupWhateverItsType() throws IOException {
+        server.put("/metrics/job/a", "m{instance=\"h1\"} 1\n");
+
+        Reply reply = put("h1", STATED);
+
+        assertThat(reply.status()).isEqualTo(400);
+        assertThat(reply.text())
+                .contains("was collected before with the same name and label values: group {job=\"a\"}");
+    }
+
+    private static Reply put(String host, String body) throws IOException {
+        return server.put("/metrics/job/a/instance/" + host, body);
+    }
+
+    private static String scrape() throws IOException {
+        return server.get("/metrics?collect[]=pushed").text();
+    }
+
+    private static MetricFamily family(String name) throws IOException {
+        InputStream in = new ByteArrayInputStream(
+                server.get("/metrics?collect[]=pushed", "Accept: " + PROTOBUF).body());
+        for (MetricFamily each = MetricFamily.parseDelimitedFrom(in);
+                each != null;
+                each = MetricFamily.parseDelimitedFrom(in)) {
+            if (each.getName().equals(name)) {
+                return each;
+            }
+        }
+        throw new AssertionError("no family " + name);
+    }
+}

@@ -1,0 +1,81 @@
+package dev.quorumgate.http.query;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.http.Reply;
+import dev.quorumgate.http.SharedServer;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Goal: one search finds jobs, metric names and label values, and a deletion removes exactly what it finds. */
+class SearchTest extends SharedServer {
+    @BeforeEach
+    void pushGroups() throws IOException {
+        server.put("/metrics/job/backup/instance/web-17", "size_bytes{disk=\"Größe A\"} 1\n");
+        server.put("/metrics/job/backup/instance/web-170", "size_bytes 1\n");
+        server.put("/metrics/job/etl/instance/web-17", "rows_total{table=\"orders\"} 1\n");
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', quoteCharacter = '§', textBlock = """
+            BACKUP                          | 2
+            size_by                         | 2
+            orders                          | 1
+            "größe a"                       | 1
+            web-17                          | 3
+            web-17 rows                     | 1
+            backup rows                     | 0
+            instance=web-17                 | 2
+            instance = web-17, backup       | 1
+            job!=etl instance=~web-17.      | 1
+            size_bytes{instance="web-17"}   | 1
+            """)
+    void findsGroups(String search, int count) throws IOException {
+        assertThat(server.get(target(search)).text()).contains("\"total\":" + count + ",");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"job=", "job=\"etl", "job=~(", "job=~a{2}", "a b c d e f g h i j k"})
+    void refusesAnInvalidSearch(String search) throws IOException {
+        Reply reply = server.get(target(search));
+
+        assertThat(reply.status()).isEqualTo(400);
+        assertThat(reply.text()).contains("\"parameter\":\"search\"");
+    }
+
+    @Test
+    void findsTheLabelsOfTheLatestPush() throws IOException {
+        findsGroups("orders", 1);
+
+        server.post("/metrics/job/etl/instance/web-17", "rows_total{table=\"payments\"} 1\n");
+
+        findsGroups("orders", 0);
+        findsGroups("payments", 1);
+    }
+
+    @Test
+    void deletesByWordsOnlyTheExpectedNumber() throws IOException {
+        assertThat(server.delete(target("size")).status()).isEqualTo(400);
+        assertThat(server.delete(target("size") + "&expected_count=1").status()).isEqualTo(409);
+        assertThat(server.delete(target("size") + "&expected_count=2").text()).isEqualTo("{\"deleted\":2}");
+
+        assertThat(server.get(target("")).text()).contains("etl").doesNotContain("backup");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"web", "", "\"\"", "{}", "job!=x"})
+    void deletingEverythingNeedsTheAdminApi(String search) throws IOException {
+        assertThat(server.delete(target(search) + "&expected_count=3&all=true").status())
+                .isEqualTo(403);
+    }
+
+    private static String target(String search) {
+        return "/api/v2/groups?search=" + URLEncoder.encode(search, StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,47 @@
+package dev.quorumgate.http.scrape;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.http.server.ReadMemory;
+import dev.quorumgate.state.apply.TestPushes;
+import dev.quorumgate.state.apply.TestRules;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.view.Groups;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+
+/** Goal: only memory that readers still hold is excused from the alarm. */
+class ReadMemoryTest {
+    private static final int VALUE_BYTES = 100_000;
+
+    private final Groups old = Groups.EMPTY.tried(push("a")).next();
+    private final AtomicBoolean isReleased = new AtomicBoolean();
+    private final List<ReadMemory.HeldView> held = List.of(new ReadMemory.HeldView(old, () -> isReleased.set(true)));
+
+    @Test
+    void aViewThatIsKeptCounts() {
+        assertThat(new ReadMemory(64 << 20).giveWay(old.tried(push("b")).next(), held))
+                .isGreaterThan(VALUE_BYTES);
+        assertThat(isReleased).isFalse();
+    }
+
+    @Test
+    void aViewThatIsReleasedDoesNotCount() {
+        assertThat(new ReadMemory(1 << 20).giveWay(old.tried(push("b")).next(), held))
+                .isZero();
+        assertThat(isReleased).isTrue();
+    }
+
+    @Test
+    void groupsInTheTrashAreNotTheFaultOfAReader() {
+        Groups deleted = old.tried(new Command.Wipe()).next();
+
+        assertThat(new ReadMemory(1 << 20).giveWay(deleted, held)).isLessThan(VALUE_BYTES);
+        assertThat(isReleased).isFalse();
+    }
+
+    private static Command push(String letter) {
+        return TestRules.put(TestPushes.key("a"), "m{v=\"" + letter.repeat(VALUE_BYTES) + "\"} 1\n");
+    }
+}

@@ -1,0 +1,43 @@
+package dev.quorumgate.metrics.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+class MetricCursorTest {
+    /** The long one needs two bytes for its length. */
+    private static final List<String> VALUES = List.of("", "a", "v".repeat(200));
+
+    @Test
+    void comparesLabelsWhateverTheValuesAre() {
+        Random random = new Random(1);
+        int equal = 0;
+        for (int i = 0; i < 5000; i++) {
+            List<List<Label>> a = List.of(labels(random), labels(random));
+            List<List<Label>> b = List.of(labels(random), labels(random));
+            equal += a.equals(b) ? 1 : 0;
+
+            assertThat(MetricCursor.haveSameLabels(metrics(a, random), metrics(b, random)))
+                    .isEqualTo(a.equals(b));
+        }
+
+        assertThat(equal).isPositive();
+    }
+
+    private static List<Label> labels(Random random) {
+        List<Label> labels = new ArrayList<>();
+        for (int i = random.nextInt(3); i > 0; i--) {
+            labels.add(new Label("l" + labels.size(), VALUES.get(random.nextInt(VALUES.size()))));
+        }
+        return labels;
+    }
+
+    private static byte[] metrics(List<List<Label>> series, Random random) {
+        MetricFamily.Builder family = new MetricFamily.Builder();
+        series.forEach(labels -> family.add(labels, new byte[random.nextInt(300)]));
+        return family.build(FamilyMetadata.of("m", MetricType.GAUGE)).metrics();
+    }
+}

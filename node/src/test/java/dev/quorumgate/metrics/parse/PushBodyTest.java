@@ -1,0 +1,349 @@
+package dev.quorumgate.metrics.parse;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
+
+import dev.quorumgate.metrics.format.BodyTooLargeException;
+import dev.quorumgate.metrics.format.MalformedPushException;
+import dev.quorumgate.metrics.format.NameRules;
+import dev.quorumgate.metrics.format.Shown;
+import dev.quorumgate.metrics.parse.protobuf.ProtobufParserTest;
+import dev.quorumgate.metrics.parse.text.ErrorHints;
+import dev.quorumgate.proto.client.MetricType;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import java.util.zip.CRC32;
+import java.util.zip.CRC32C;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.xerial.snappy.SnappyFramedOutputStream;
+
+/** Source of the rules: {@code docs/pushgateway.md}, "Request bodies". */
+class PushBodyTest {
+    private static final int BYTES_MAX = 100_000;
+    private static final String TEXT = "m 1\n";
+    private static final String FULL =
+            "application/vnd.google.protobuf; proto=io.prometheus.client.MetricFamily; encoding=delimited";
+
+    static Stream<String> protobufTypes() {
+        return Stream.of(
+                FULL,
+                "application/vnd.google.protobuf;encoding=delimited;proto=io.prometheus.client.MetricFamily",
+                "Application/VND.Google.Protobuf; PROTO=io.prometheus.client.MetricFamily; Encoding=delimited",
+                "application/vnd.google.protobuf; proto=\"io.prometheus.client.MetricFamily\"; encoding=\"delimited\"",
+                "application/vnd.google.protobuf ; proto = io.prometheus.client.MetricFamily ;\tencoding= delimited",
+                FULL + "; charset=utf-8; escaping=\"a;\\\"b\"",
+                FULL + "; x=\"C:\\dir\"",
+                FULL + "; encoding=delimited",
+                FULL + ";",
+                " " + FULL + " ; ");
+    }
+
+    @ParameterizedTest(name = "Content-Type: {0}")
+    @MethodSource("protobufTypes")
+    void readsProtobufWhenTheTypeSaysSoCompletely(String contentType) throws Exception {
+        byte[] body = ProtobufParserTest.delimited(
+                List.of(ProtobufParserTest.family("g", MetricType.GAUGE, ProtobufParserTest.gauge(1))));
+
+        assertThat(Shown.lines(read(body, "").parse(contentType, NameRules.LEGACY)))
+                .containsExactly("gauge g{} 1");
+    }
+
+    @Test
+    void explainsHowAMislabelledBodyWasRead() throws Exception {
+        byte[] zstd = {0x28, (byte) 0xB5, 0x2F, (byte) 0xFD, 0x04};
+
+        assertThatThrownBy(() -> read(zstd, "zstd").parse("", NameRules.LEGACY))
+                .hasMessageEndingWith("\n" + ErrorHints.UNKNOWN_ENCODING);
+        assertThatThrownBy(() -> read(zstd, "identity").parse("", NameRules.LEGACY))
+                .hasMessageNotContaining("Content-Encoding");
+        assertThatThrownBy(() -> read(zstd, "").parse("application/vnd.google.protobuf", NameRules.LEGACY))
+                .hasMessageEndingWith("\n" + ErrorHints.HALF_PROTOBUF);
+    }
+
+    static Stream<Arguments> savedTexts() {
+        String text = "# TYPE m gauge\nm{a=\"é\"} 1\n";
+        return Stream.of(
+                arguments("a byte order mark", ("\uFEFF" + text).getBytes(StandardCharsets.UTF_8)),
+                arguments("line ends of old Macs", text.replace('\n', '\r').getBytes(StandardCharsets.UTF_8)),
+                arguments("UTF-16 of Windows", ("\uFEFF" + text).getBytes(StandardCharsets.UTF_16LE)),
+                arguments("UTF-16, big-endian", ("\uFEFF" + text).getBytes(StandardCharsets.UTF_16BE)),
+                arguments("UTF-16 without a mark", text.getBytes(StandardCharsets.UTF_16LE)),
+                arguments("UTF-16, big-endian, without a mark", text.getBytes(StandardCharsets.UTF_16BE)));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("savedTexts")
+    void readsTextInEveryUnicodeEncoding(String name, byte[] body) throws Exception {
+        assertThat(Shown.lines(read(body, "").parse("text/plain", NameRules.LEGACY)))
+                .containsExactly("gauge m{a=\"é\"} 1");
+    }
+
+    @Test
+    void refusesTextThatIsPartlyUtf16() {
+        byte[] body = "\uFEFFm 1\n\uD800".getBytes(StandardCharsets.UTF_16LE);
+        body[body.length - 2] = 0;
+        body[body.length - 1] = (byte) 0xD8;
+
+        assertThatThrownBy(() -> read(body, "").parse("", NameRules.LEGACY))
+                .hasMessageStartingWith("the body begins as UTF-16 and continues in another encoding");
+    }
+
+    static Stream<String> otherTypes() {
+        return Stream.of(
+                "",
+                ";;;",
+                "text/plain; version=0.0.4",
+                "application/x-www-form-urlencoded",
+                "application/openmetrics-text; version=1.0.0",
+                "application/vnd.google.protobuf",
+                "application/vnd.google.protobuf; encoding=delimited",
+                FULL.replace("encoding=delimited", "encoding=Delimited"),
+                FULL.replace("encoding=delimited", "encoding=text"),
+                FULL.replace("MetricFamily", "metricfamily"),
+                FULL + "; encoding=text",
+                FULL + "; x",
+                FULL + "; x=",
+                FULL + "; =x",
+                FULL + "; x=\"open",
+                FULL + " x",
+                FULL.replace("protobuf;", "protobuf/x;"),
+                FULL.replace("application/", "application/ "),
+                "application" + FULL);
+    }
+
+    @ParameterizedTest(name = "Content-Type: {0}")
+    @MethodSource("otherTypes")
+    void readsEverythingElseAsText(String contentType) throws Exception {
+        assertThat(Shown.lines(read(bytes(TEXT), "").parse(contentType, NameRules.LEGACY)))
+                .containsExactly("untyped m{} 1");
+    }
+
+    static Stream<Arguments> encoded() throws IOException {
+        byte[] text = bytes(TEXT);
+        return Stream.of(
+                arguments("nothing", "", text),
+                arguments("what nobody knows", "zstd", text),
+                arguments("a list", "gzip, gzip", text),
+                arguments("identity", "identity", text),
+                arguments("gzip", "gzip", gzip(text)),
+                arguments("gzip in capitals", "GZip", gzip(text)),
+                arguments(
+                        "gzip of several members",
+                        "gzip",
+                        join(gzip(bytes("m")), gzip(bytes(" ")), gzip(bytes("")), gzip(bytes("1\n")))),
+                arguments("gzip with all optional header fields", "gzip", withOptionalFields(gzip(text))),
+                arguments("snappy", "snappy", snappy(text)),
+                arguments("snappy of several streams", "Snappy", join(snappy(bytes("m ")), snappy(bytes("1\n")))),
+                arguments(
+                        "snappy that does not compress",
+                        "snappy",
+                        join(snappy(new byte[0]), hex("01 08 0000"), checksum(text), text)),
+                arguments(
+                        "snappy with chunks to skip",
+                        "snappy",
+                        join(snappy(text), hex("80 02 0000 FFFF"), hex("FE 00 0000"))));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("encoded")
+    void decodesBodies(String name, String encoding, byte[] body) throws Exception {
+        PushBody read = read(body, encoding);
+
+        assertThat(Shown.lines(read.parse("", NameRules.LEGACY))).containsExactly("untyped m{} 1");
+        assertThat(read.length()).isEqualTo(TEXT.length());
+    }
+
+    @Test
+    void acceptsAnEmptySnappyBody() throws Exception {
+        assertThat(read(new byte[0], "snappy").parse("", NameRules.LEGACY)).isEmpty();
+    }
+
+    static Stream<Arguments> damaged() throws IOException {
+        byte[] gzip = gzip(bytes(TEXT));
+        byte[] snappy = snappy(bytes(TEXT));
+        return Stream.of(
+                arguments("gzip: nothing", "gzip", new byte[0], "EOF"),
+                arguments("gzip: plain text, short", "gzip", bytes(TEXT), "unexpected EOF"),
+                arguments("gzip: plain text", "gzip", bytes(TEXT + TEXT + TEXT), "gzip: invalid header"),
+                arguments("gzip: another method", "gzip", with(gzip, 2, 7), "gzip: invalid header"),
+                arguments("gzip: half a header", "gzip", Arrays.copyOf(gzip, 9), "unexpected EOF"),
+                arguments("gzip: a header without data", "gzip", Arrays.copyOf(gzip, 10), "unexpected EOF"),
+                arguments("gzip: half the data", "gzip", Arrays.copyOf(gzip, 13), "unexpected EOF"),
+                arguments("gzip: no trailer", "gzip", Arrays.copyOf(gzip, gzip.length - 8), "unexpected EOF"),
+                arguments("gzip: half a trailer", "gzip", Arrays.copyOf(gzip, gzip.length - 1), "unexpected EOF"),
+                arguments("gzip: another checksum", "gzip", with(gzip, gzip.length - 8, 0), "gzip: invalid checksum"),
+                arguments("gzip: another length", "gzip", with(gzip, gzip.length - 1, 1), "gzip: invalid checksum"),
+                arguments("gzip: more behind", "gzip", Arrays.copyOf(gzip, gzip.length + 10), "gzip: invalid header"),
+                arguments("gzip: a little more behind", "gzip", Arrays.copyOf(gzip, gzip.length + 1), "unexpected EOF"),
+                arguments(
+                        "gzip: another checksum of the header",
+                        "gzip",
+                        with(withOptionalFields(gzip), 16, 1),
+                        "gzip: invalid header"),
+                arguments("gzip: no block type", "gzip", with(gzip, 10, 7), "flate: corrupt input before offset 1"),
+                arguments("snappy: plain text", "snappy", bytes(TEXT + TEXT), "snappy: corrupt input"),
+                arguments(
+                        "snappy: half a chunk",
+                        "snappy",
+                        Arrays.copyOf(snappy, snappy.length - 1),
+                        "snappy: corrupt input"),
+                arguments("snappy: half a header", "snappy", Arrays.copyOf(snappy, 13), "snappy: corrupt input"),
+                arguments("snappy: another checksum", "snappy", with(snappy, 14, 0), "snappy: corrupt input"),
+                arguments("snappy: another identifier", "snappy", with(snappy, 5, 'n'), "snappy: corrupt input"),
+                arguments(
+                        "snappy: a chunk to know of",
+                        "snappy",
+                        join(snappy, hex("02 00 0000")),
+                        "snappy: unsupported input"),
+                arguments(
+                        "snappy: a chunk too large",
+                        "snappy",
+                        join(snappy, hex("FE FFFF FF")),
+                        "snappy: unsupported input"),
+                arguments(
+                        "snappy: a chunk without checksum",
+                        "snappy",
+                        join(snappy, hex("00 03 0000 000000")),
+                        "snappy: corrupt input"),
+                arguments(
+                        "snappy: a block of gigabytes",
+                        "snappy",
+                        join(snappy, hex("00 0A 0000 00000000 FFFFFFFF0700")),
+                        "snappy: corrupt input"));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("damaged")
+    void refusesDamagedBodies(String name, String encoding, byte[] body, String message) {
+        assertThatThrownBy(() -> read(body, encoding))
+                .isInstanceOf(MalformedPushException.class)
+                .message()
+                .startsWith(message + "\n");
+    }
+
+    static Stream<Arguments> sized() throws IOException {
+        byte[] most = new byte[BYTES_MAX];
+        byte[] more = new byte[BYTES_MAX + 1];
+        byte[] much = new byte[50 * BYTES_MAX];
+        return Stream.of(
+                arguments("as it is, as large as it may be", "", most, true),
+                arguments("as it is, a byte more", "", more, false),
+                arguments("gzip, as large as it may be", "gzip", gzip(most), true),
+                arguments("gzip, a byte more", "gzip", gzip(more), false),
+                arguments("gzip, a bomb", "gzip", gzip(much), false),
+                arguments("gzip, a bomb of many members", "gzip", join(gzip(most), gzip(most)), false),
+                arguments("gzip, members that hold nothing", "gzip", repeat(gzip(new byte[0]), BYTES_MAX), false),
+                arguments("snappy, as large as it may be", "snappy", snappy(most), true),
+                arguments("snappy, a byte more", "snappy", snappy(more), false),
+                arguments("snappy, a bomb", "snappy", snappy(much), false),
+                arguments(
+                        "snappy, chunks to skip",
+                        "snappy",
+                        join(snappy(most), repeat(hex("80 00 0000"), BYTES_MAX)),
+                        false));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("sized")
+    void refusesBodiesOverTheLimit(String name, String encoding, byte[] body, boolean fits) throws Exception {
+        if (fits) {
+            assertThat(read(body, encoding).length()).isEqualTo(BYTES_MAX);
+        } else {
+            assertThatThrownBy(() -> read(body, encoding))
+                    .isInstanceOf(BodyTooLargeException.class)
+                    .hasMessage("the body is larger than the limit of 100000 bytes");
+        }
+    }
+
+    @Test
+    void asksForMemoryBeforeItDecompresses() throws Exception {
+        AtomicInteger asked = new AtomicInteger();
+
+        PushBody.decode(bytes(TEXT), TEXT.length(), "", BYTES_MAX, asked::addAndGet);
+        assertThat(asked).hasValue(TEXT.length());
+
+        byte[] bomb = gzip(new byte[BYTES_MAX]);
+        assertThatThrownBy(() -> PushBody.decode(bomb, bomb.length, "gzip", BYTES_MAX, more -> {
+                    throw new IllegalStateException("no memory");
+                }))
+                .hasMessage("no memory");
+    }
+
+    private static PushBody read(byte[] body, String encoding) throws MalformedPushException, BodyTooLargeException {
+        return PushBody.decode(body, body.length, encoding, BYTES_MAX, any -> {});
+    }
+
+    private static byte[] gzip(byte[] data) throws IOException {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        try (GZIPOutputStream gzip = new GZIPOutputStream(out)) {
+            gzip.write(data);
+        }
+        return out.toByteArray();
+    }
+
+    /** A gzip member with an extra field of two bytes, a name and comment that are empty, and a checksum of its header. */
+    private static byte[] withOptionalFields(byte[] gzip) {
+        byte[] header = join(Arrays.copyOf(gzip, 10), hex("0200 FFFF 00 00"));
+        header[3] = 0x1E;
+        CRC32 checksum = new CRC32();
+        checksum.update(header);
+        byte[] sum = {(byte) checksum.getValue(), (byte) (checksum.getValue() >> 8)};
+        return join(header, sum, Arrays.copyOfRange(gzip, 10, gzip.length));
+    }
+
+    private static byte[] snappy(byte[] data) throws IOException {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        try (SnappyFramedOutputStream snappy = new SnappyFramedOutputStream(out)) {
+            snappy.write(data);
+        }
+        return out.toByteArray();
+    }
+
+    private static byte[] checksum(byte[] data) {
+        CRC32C checksum = new CRC32C();
+        checksum.update(data);
+        int masked = Integer.rotateRight((int) checksum.getValue(), 15) + 0xA282EAD8;
+        return new byte[] {(byte) masked, (byte) (masked >> 8), (byte) (masked >> 16), (byte) (masked >> 24)};
+    }
+
+    private static byte[] with(byte[] bytes, int index, int value) {
+        byte[] changed = bytes.clone();
+        changed[index] = (byte) value;
+        return changed;
+    }
+
+    private static byte[] repeat(byte[] bytes, int times) {
+        byte[] repeated = new byte[bytes.length * times];
+        for (int i = 0; i < times; i++) {
+            System.arraycopy(bytes, 0, repeated, i * bytes.length, bytes.length);
+        }
+        return repeated;
+    }
+
+    private static byte[] join(byte[]... parts) {
+        ByteArrayOutputStream joined = new ByteArrayOutputStream();
+        for (byte[] part : parts) {
+            joined.writeBytes(part);
+        }
+        return joined.toByteArray();
+    }
+
+    private static byte[] hex(String digits) {
+        return HexFormat.of().parseHex(digits.replace(" ", ""));
+    }
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,152 @@
+package dev.quorumgate.state.apply;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.MetricType;
+import dev.quorumgate.metrics.model.PushedMetric;
+import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.view.Groups;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Goal: one push cannot hold up everybody else's. */
+class DuplicateSeriesTest {
+    private static final int LABELS = 10;
+
+    /** Today's search is much cheaper for these pushes, but old entries must keep their results. */
+    @Test
+    void entriesOfFormat6KeepTheirLimitOnComparisons() {
+        Groups groups = withAGroupForEachSetOfLabelNames();
+        List<Command.Push> pushes = IntStream.range(0, 400)
+                .mapToObj(i -> (Command.Push) push("large" + i, 20))
+                .toList();
+
+        Transition all = groups.apply(old(1, List.of(new Command.PushGroups(pushes))));
+        Transition few = groups.apply(old(1, List.of(new Command.PushGroups(pushes.subList(0, 10)))));
+        Transition today = groups.apply(batch(groups, new Command.PushGroups(pushes)));
+
+        assertThat(all.outcomes())
+                .singleElement()
+                .isInstanceOfSatisfying(
+                        Outcome.Rejected.class,
+                        rejected -> assertThat(rejected.reason()).isEqualTo(LegacyDuplicateSearch.TOO_MUCH));
+        assertThat(today.outcomes()).containsExactly(Outcome.ACCEPTED);
+        assertThat(few.outcomes()).containsExactly(Outcome.ACCEPTED);
+        assertThat(all.next().seriesCount()).isEqualTo(groups.seriesCount() + 2); // the two times of the refused group
+    }
+
+    /** Two million lookups, or a comparison with the thousand groups. The test expects the latter, with the right result. */
+    @Test
+    void searchesByFamilyWhereThatIsCheaper() {
+        Groups groups = withAGroupForEachSetOfLabelNames();
+        Transition large = groups.apply(batch(groups, push("large", 2000)));
+        Groups withLarge = large.next();
+
+        Transition same = withLarge.apply(batch(
+                withLarge,
+                TestPushes.put(
+                        TestPushes.key("large"),
+                        TestPushes.family("f", MetricType.GAUGE, metric(0, "kind", "of its own"), metric(-1)))));
+
+        assertThat(large.outcomes()).containsExactly(Outcome.ACCEPTED);
+        assertThat(same.outcomes())
+                .singleElement()
+                .isInstanceOfSatisfying(
+                        Outcome.Rejected.class,
+                        rejected -> assertThat(rejected.reason())
+                                .contains("group {job=\"large\",kind=\"of its own\"} holds this series"));
+    }
+
+    @Test
+    void findsGroupsByAnyOfManySeries() {
+        Groups groups = withAGroupForEachSetOfLabelNames();
+        GroupingKey held = TestPushes.key("large", "l3", "v", "l7", "v");
+        groups = groups.apply(batch(
+                        groups,
+                        TestPushes.post(
+                                held, TestPushes.family("f", MetricType.GAUGE, metric(1999, "kind", "of its own")))))
+                .next();
+
+        assertThat(groups.apply(batch(groups, push("large", 2000))).outcomes())
+                .singleElement()
+                .isInstanceOfSatisfying(
+                        Outcome.Rejected.class,
+                        rejected -> assertThat(rejected.reason()).contains("group " + held + " holds this series"));
+    }
+
+    /** With many series and few groups, the search for rivals looks at all groups, also at the one that is losing the family. */
+    @Test
+    void aPushRemovesAFamilyWithManySeries() {
+        GroupingKey key = TestPushes.key("a", "kind", "of its own");
+        Command other = TestPushes.put(TestPushes.key("b"), TestPushes.family("f", MetricType.GAUGE, metric(0)));
+        Groups groups = Groups.EMPTY
+                .apply(new Batch(0, 1, List.of(push("a", 40), other)))
+                .next();
+
+        for (Command removal :
+                List.of(TestPushes.put(key), TestPushes.post(key, TestPushes.family("f", MetricType.GAUGE)))) {
+            Transition step = groups.apply(batch(groups, removal));
+
+            assertThat(step.outcomes()).containsExactly(Outcome.ACCEPTED);
+            assertThat(step.next().family(key, "f")).isEmpty();
+            assertThat(step.next().pushedSeriesCount()).isEqualTo(1);
+        }
+    }
+
+    /** {@code job} and each subset of the other names. */
+    private static Groups withAGroupForEachSetOfLabelNames() {
+        List<Command> pushes = new ArrayList<>();
+        for (int subset = 0; subset < 1 << LABELS; subset++) {
+            Map<String, String> labels = new TreeMap<>(Map.of("job", "small"));
+            for (int i = 0; i < LABELS; i++) {
+                if ((subset >> i & 1) == 1) {
+                    labels.put("l" + i, "v");
+                }
+            }
+            pushes.add(TestPushes.put(
+                    GroupingKey.of(labels),
+                    TestPushes.family(
+                            "f",
+                            MetricType.GAUGE,
+                            IntStream.range(0, 10)
+                                    .mapToObj(i -> TestPushes.metric(1, "own", "x" + i))
+                                    .toArray(PushedMetric[]::new))));
+        }
+        return Groups.EMPTY.apply(old(0, pushes)).next();
+    }
+
+    private static Batch old(long index, List<Command> commands) {
+        return new Batch(index, 1, commands, Batch.RULES_FORMAT, OptionalLong.empty());
+    }
+
+    private static Batch batch(Groups before, Command command) {
+        return new Batch(before.position().appliedIndex() + 1, 1, List.of(command));
+    }
+
+    private static Command push(String job, int series) {
+        return TestPushes.put(
+                TestPushes.key(job, "kind", "of its own"),
+                TestPushes.family(
+                        "f",
+                        MetricType.GAUGE,
+                        IntStream.range(0, series).mapToObj(i -> metric(i)).toArray(PushedMetric[]::new)));
+    }
+
+    /** With all label names. */
+    private static PushedMetric metric(int number, String... more) {
+        List<String> labels = new ArrayList<>(List.of(more));
+        labels.addAll(List.of("series", "s" + number));
+        for (int i = 0; i < LABELS; i++) {
+            labels.addAll(List.of("l" + i, "v"));
+        }
+        return TestPushes.metric(1, labels.toArray(String[]::new));
+    }
+}

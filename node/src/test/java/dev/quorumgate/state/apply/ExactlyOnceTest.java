@@ -1,0 +1,107 @@
+package dev.quorumgate.state.apply;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.view.AppliedBatches;
+import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.IdempotencyKeys;
+import dev.quorumgate.state.view.Views;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/** Goal: a repeated batch or key is added once, also after a restart, and the memory for that is limited. */
+class ExactlyOnceTest {
+    private static final GroupingKey KEY = TestPushes.key("a");
+    private static final Command ADD = TestRules.put(KEY, "# TYPE c counter\nc 1\n");
+
+    private Groups view = Groups.EMPTY
+            .tried(TestRules.set("rules: [{match: '{}', aggregate: true}]"))
+            .next();
+
+    @Test
+    void aBatchThatIsSentAgainAfterARestartGetsItsFirstOutcomes() {
+        Command[] batch = {new Command.Delete(KEY), ADD, TestPushes.failure(KEY, "because")};
+        List<Outcome> first = send("n1", 1, batch);
+        send("n2", 1, ADD);
+        view = Views.restored(view);
+
+        assertThat(send("n1", 1, batch)).isEqualTo(first);
+        assertThat(total()).isEqualTo(2);
+    }
+
+    @Test
+    void aBatchThatIsTooOldToRecognizeIsNotApplied() {
+        for (int call = 1; call <= AppliedBatches.CALLS_MAX + 1; call++) {
+            send("n1", 2L * call, ADD);
+        }
+
+        assertThat(send("n1", 2, ADD)).containsExactly(new Outcome.Forgotten());
+        assertThat(send("n1", 9, ADD)).as("overtaken, but new").containsExactly(Outcome.ACCEPTED);
+        assertThat(total()).isEqualTo(AppliedBatches.CALLS_MAX + 2);
+    }
+
+    @Test
+    void forgetsTheSenderThatWasSilentLongest() {
+        for (int i = 0; i < AppliedBatches.SENDERS_MAX; i++) {
+            send("busy", i, ADD);
+            send("n" + i, 1, ADD);
+        }
+
+        assertThat(view.history().batches().senders().size()).isEqualTo(AppliedBatches.SENDERS_MAX);
+        assertThat(view.history().batches().senders().get("n0")).isNull();
+    }
+
+    @Test
+    void keepsAKeyForADay() {
+        long day = IdempotencyKeys.RETENTION.toNanos();
+        List<Double> totals = new ArrayList<>();
+        for (long time : new long[] {1, day, day + 2}) {
+            view = view.apply(new Batch(
+                            time, time, List.of(new Command.Request(ADD, List.of(), Optional.of(new UUID(1, 2))))))
+                    .next();
+            totals.add(total());
+        }
+
+        assertThat(totals).containsExactly(1.0, 1.0, 2.0);
+    }
+
+    @Test
+    void keepsOnlyTheLatestKeys() {
+        IdempotencyKeys keys = IdempotencyKeys.EMPTY;
+        for (int i = 0; i <= IdempotencyKeys.KEYS_MAX; i++) {
+            keys = keys.with(new IdempotencyKeys.Use(new UUID(0, i), 0, i, i));
+            keys = keys.hasExcess(i) ? keys.withoutOldest() : keys;
+        }
+
+        assertThat(keys.byId().firstKey()).isEqualTo(new UUID(0, 1));
+        assertThat(keys.window(300_001)).isEqualTo(Duration.ofNanos(300_000));
+    }
+
+    private List<Outcome> send(String sender, long call, Command... commands) {
+        Transition step = view.apply(new Batch(
+                view.position().appliedIndex() + 1,
+                1,
+                List.of(commands),
+                Batch.RULES_FORMAT,
+                OptionalLong.empty(),
+                List.of(new Batch.Origin(sender, call, commands.length))));
+        view = step.next();
+        return step.outcomes();
+    }
+
+    private double total() {
+        return NaiveRules.series(List.of(view.family(KEY, "c").orElseThrow().family()))
+                .values()
+                .iterator()
+                .next();
+    }
+}

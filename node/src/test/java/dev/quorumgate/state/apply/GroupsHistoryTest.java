@@ -1,0 +1,162 @@
+package dev.quorumgate.state.apply;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.metrics.model.MetricType;
+import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.Views;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.LongStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Goal: the incremental state machine decides what the naive one decides, its views are consistent whatever was pushed, and
+ * replicas agree wherever each restarts. Method: seeded logs over few names and labels; -Dsim.seed=N runs one of them.
+ */
+class GroupsHistoryTest {
+    private static final int BATCHES = 60;
+
+    static LongStream seeds() {
+        String one = System.getProperty("sim.seed");
+        return one == null ? LongStream.range(0, 300) : LongStream.of(Long.parseLong(one));
+    }
+
+    static LongStream fewSeeds() {
+        return seeds().limit(100);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void givesTheSameVerdictsAsAFullComparison(long seed) {
+        NaiveGateway naive = new NaiveGateway(seed % 2 != 0);
+        Groups groups = Groups.EMPTY;
+
+        for (Batch batch : new RandomLog(seed, 0).batches(BATCHES)) {
+            Transition step = groups.apply(batch);
+            groups = step.next();
+
+            assertThat(step.outcomes().stream().map(NaiveGateway::describe))
+                    .as("outcomes of %s", batch)
+                    .isEqualTo(naive.apply(batch));
+            assertThat(Views.exposedSeries(groups)).containsExactlyInAnyOrderElementsOf(naive.exposedSeries());
+            assertThat(timesOf(groups)).isEqualTo(naive.times());
+        }
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void exposesConsistentMetricsWithTheCheckOff(long seed) {
+        Groups groups = Groups.EMPTY;
+
+        RandomLog random = new RandomLog(seed, 50);
+        for (Batch batch : seed % 3 == 0 ? random.batchesWithHistory(BATCHES) : random.batches(BATCHES)) {
+            groups = groups.apply(batch).next();
+
+            List<String> series = Views.exposedSeries(groups);
+            assertThat(series).doesNotHaveDuplicates();
+            assertThat(collisionsIn(series)).as("after %s", batch).isEmpty();
+            assertThat(groups.withheldCount()).isEqualTo(withheldIn(groups));
+        }
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void givesEqualViewsWhereverAReplicaRestarts(long seed) {
+        RandomLog random = new RandomLog(seed, 30);
+        List<Batch> log = seed % 3 == 0 ? random.batchesWithHistory(BATCHES) : random.batches(BATCHES);
+        int stop = new Random(seed).nextInt(log.size());
+        Groups straight = Groups.EMPTY;
+        Groups restarted = Groups.EMPTY;
+
+        for (int i = 0; i < log.size(); i++) {
+            if (i == stop) {
+                restarted = Views.restored(restarted);
+                assertThat(Views.dump(restarted)).isEqualTo(Views.dump(straight));
+            }
+            straight = straight.apply(log.get(i)).next();
+            restarted = restarted.apply(log.get(i)).next();
+        }
+
+        assertThat(Views.dump(restarted)).isEqualTo(Views.dump(straight));
+    }
+
+    /** The two formats search for duplicate series in different ways, and only the later one can pause or defer commands. */
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("fewSeeds")
+    void smallEntriesHaveTheSameEffectWhenTheirWorkIsBounded(long seed) {
+        Groups unbounded = Groups.EMPTY;
+        Groups bounded = Groups.EMPTY;
+
+        // Half of these logs have large families.
+        for (Batch batch : new RandomLog(seed % 2 == 0 ? seed : 20 * seed + 19, 40).batchesWithHistory(BATCHES / 2)) {
+            Transition expected = unbounded.apply(batch);
+            Transition step = bounded.apply(new Batch(
+                    batch.index(),
+                    batch.proposedAtNanos(),
+                    batch.commands(),
+                    Batch.BOUNDED_FORMAT,
+                    batch.trashBytesMax()));
+            unbounded = expected.next();
+            bounded = step.next();
+
+            assertThat(step.outcomes()).as("outcomes of %s", batch).isEqualTo(expected.outcomes());
+            assertThat(Views.exposedSeries(bounded)).isEqualTo(Views.exposedSeries(unbounded));
+            assertThat(bounded.withheldCount()).isEqualTo(unbounded.withheldCount());
+            assertThat(bounded.history().trash().bytes())
+                    .isEqualTo(unbounded.history().trash().bytes());
+        }
+        assertThat(Views.dump(Views.restored(bounded))).isEqualTo(Views.dump(bounded));
+    }
+
+    private static List<String> timesOf(Groups groups) {
+        List<String> times = new ArrayList<>();
+        groups.byKey()
+                .forEachEntry((key, group) -> times.add(key + " " + group.pushTimeNanos() + " "
+                        + group.failure().timeNanos()));
+        return times;
+    }
+
+    /** By looking at each family of each group. */
+    private static long withheldIn(Groups groups) {
+        AtomicLong withheld = new AtomicLong();
+        groups.byName()
+                .forEachEntry((name, named) -> named.holders()
+                        .forEach(holders -> holders.byKey().forEachEntry((key, rivals) -> {
+                            boolean isExposed =
+                                    !named.isWithheld() && named.exposed().contains(holders) && rivals == 0;
+                            withheld.addAndGet(isExposed ? 0 : 1);
+                        })));
+        return withheld.get();
+    }
+
+    private static List<String> collisionsIn(List<String> series) {
+        Map<String, String> types = new HashMap<>();
+        Set<String> problems = new HashSet<>();
+        for (String each : series) {
+            String[] parts = each.split(" ", 3);
+            String known = types.putIfAbsent(parts[0], parts[1]);
+            if (known != null && !known.equals(parts[1])) {
+                problems.add(parts[0] + " has two types");
+            }
+        }
+        types.forEach((name, typeName) -> {
+            MetricType type = MetricType.valueOf(typeName);
+            for (String suffix : List.of("_count", "_sum", "_bucket")) {
+                boolean exposed = suffix.equals("_bucket") ? type.hasBuckets() : type.hasSumAndCount();
+                if (exposed && types.containsKey(name + suffix)) {
+                    problems.add(name + " collides with " + name + suffix);
+                }
+            }
+        });
+        return List.copyOf(problems);
+    }
+}

@@ -1,0 +1,216 @@
+package dev.quorumgate.state.apply;
+
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Label;
+import dev.quorumgate.metrics.model.MetricCursor;
+import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.metrics.sum.Aggregation;
+import dev.quorumgate.metrics.write.StoredMetric;
+import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.rules.Grant;
+import dev.quorumgate.state.rules.Right;
+import dev.quorumgate.state.rules.Rule;
+import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.select.GroupSelector;
+import dev.quorumgate.state.select.Selectors;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** The rules as the manual describes them, for a {@link RandomRuleLog}. Each group has its own age, and everything is counted anew each time. */
+final class NaiveRules {
+    private static final long STEP = TimeUnit.SECONDS.toNanos(1);
+
+    private record Stored(Map<String, Double> series, long pushTime, long age, boolean isExpired) {
+        Stored aged(long nanos) {
+            return new Stored(series, pushTime, nanos, isExpired);
+        }
+    }
+
+    private final Map<GroupingKey, Stored> groups = new TreeMap<>();
+    private final Map<GroupingKey, Stored> trash = new TreeMap<>();
+    private final Map<String, Map<String, Double>> usedKeys = new HashMap<>();
+    private Rules rules = Rules.NONE;
+    private long time;
+
+    /** Returns the cause of a refusal, or "ok". */
+    String apply(Batch batch, long clockNanos) {
+        time = Math.max(time, batch.proposedAtNanos());
+        Command command = batch.commands().get(0);
+        if (command instanceof Command.SetRules change) {
+            if (rules.shortestExpiry().isEmpty()) {
+                groups.replaceAll((key, group) ->
+                        group.aged(group.isExpired ? 0 : Math.max(time, clockNanos + 1) - group.pushTime));
+            }
+            rules = change.rules();
+            return "ok";
+        }
+        if (command instanceof Command.Expire expire) {
+            long step = expire.clockNanos() == clockNanos ? Math.min(STEP, expire.elapsedNanos()) : 0;
+            groups.replaceAll((key, group) -> group.aged(group.age + step));
+            expire.keys().stream().distinct().forEach(this::expire);
+            return "ok";
+        }
+        return command instanceof Command.Request request
+                ? act(request.command(), request.userNames().get(0), request.idempotencyKey())
+                : act(command, "", Optional.empty());
+    }
+
+    private String act(Command command, String user, Optional<UUID> id) {
+        if (command instanceof Command.Push push) {
+            return may(user, Right.PUSH, push.key()) ? push(push, id) : "DENIED";
+        }
+        if (command instanceof Command.Delete delete) {
+            return when(may(user, Right.DELETE, delete.key()), () -> delete(delete.key()));
+        }
+        if (command instanceof Command.Restore restore) {
+            return when(
+                    may(user, Right.DELETE, restore.keys().get(0)),
+                    () -> restore(restore.keys().get(0)));
+        }
+        return when(
+                command instanceof Command.Wipe
+                        ? scopes(user, Right.ADMIN).contains(GroupSelector.ALL)
+                        : !scopes(user, Right.DELETE).isEmpty(),
+                () -> List.copyOf(groups.keySet()).stream()
+                        .filter(key -> may(user, Right.DELETE, key))
+                        .forEach(this::delete));
+    }
+
+    private static String when(boolean isAllowed, Runnable action) {
+        if (isAllowed) {
+            action.run();
+        }
+        return isAllowed ? "ok" : "DENIED";
+    }
+
+    private String push(Command.Push push, Optional<UUID> id) {
+        Map<String, Double> pushed = series(push.families());
+        Map<String, Double> earlier = usedKeys.get(id + " " + push.key());
+        if (earlier != null) {
+            return earlier.equals(pushed) ? "ok" : "KEY_REUSED";
+        }
+        boolean adds = matching(push.key())
+                .flatMap(rule -> rule.aggregation().stream())
+                .findFirst()
+                .filter(Aggregation::isOn)
+                .isPresent();
+        Map<String, Double> next = new TreeMap<>(pushed);
+        Stored old = groups.get(push.key());
+        if (adds && old != null) {
+            old.series.forEach((labels, value) -> next.merge(labels, value, Double::sum));
+        }
+        String result = store(push.key(), new Stored(next, time, -STEP, false));
+        if (adds && id.isPresent() && result.equals("ok")) {
+            usedKeys.put(id + " " + push.key(), pushed);
+        }
+        return result;
+    }
+
+    private String store(GroupingKey key, Stored group) {
+        Map<GroupingKey, Stored> next = new TreeMap<>(groups);
+        next.put(key, group);
+        for (Rule rule : rules.list()) {
+            if (sizes(next, rule).sum()
+                    > Math.max(rule.limits().series(), sizes(groups, rule).sum())) {
+                return group.series.size() > rule.limits().series() ? "TOO_LARGE" : "RULE_LIMIT";
+            }
+            if (sizes(next, rule).count()
+                    > Math.max(rule.limits().groups(), sizes(groups, rule).count())) {
+                return "RULE_LIMIT";
+            }
+        }
+        groups.put(key, group);
+        return "ok";
+    }
+
+    private static IntStream sizes(Map<GroupingKey, Stored> all, Rule rule) {
+        return all.entrySet().stream()
+                .filter(each -> !each.getValue().isExpired && Selectors.matches(rule.selector(), each.getKey()))
+                .mapToInt(each -> each.getValue().series.size());
+    }
+
+    private void delete(GroupingKey key) {
+        Stored group = groups.remove(key);
+        if (group != null) {
+            trash.merge(key, group, (old, next) -> next.isExpired && !old.isExpired ? old : next);
+        }
+    }
+
+    private void restore(GroupingKey key) {
+        Stored deleted = trash.get(key);
+        Stored present = groups.get(key);
+        if (deleted != null
+                && (present == null || present.isExpired)
+                && store(key, deleted.aged(-STEP)).equals("ok")) {
+            trash.remove(key);
+        }
+    }
+
+    private void expire(GroupingKey key) {
+        Stored group = groups.get(key);
+        Rule.Expiry expiry = matching(key)
+                .flatMap(rule -> rule.expiry().stream())
+                .findFirst()
+                .orElse(null);
+        if (group == null
+                || expiry == null
+                || expiry.after().isZero()
+                || group.age < (group.isExpired ? expiry.keepPushTime() : expiry.after()).toNanos()) {
+            return;
+        }
+        groups.remove(key);
+        if (!group.isExpired) {
+            trash.put(key, group);
+            if (!expiry.keepPushTime().isZero()) {
+                groups.put(key, new Stored(Map.of(), group.pushTime, -STEP, true));
+            }
+        }
+    }
+
+    private Stream<Rule> matching(GroupingKey key) {
+        return rules.list().stream().filter(rule -> Selectors.matches(rule.selector(), key));
+    }
+
+    private boolean may(String user, Right right, GroupingKey key) {
+        return scopes(user, right).stream().anyMatch(selector -> Selectors.matches(selector, key));
+    }
+
+    private List<GroupSelector> scopes(String user, Right right) {
+        return user.isEmpty() || rules.access().isEmpty()
+                ? List.of(GroupSelector.ALL)
+                : rules.access().stream()
+                        .filter(grant -> List.of(user, "*").contains(grant.user())
+                                && !Collections.disjoint(grant.rights(), List.of(right, Right.ADMIN)))
+                        .map(Grant::selector)
+                        .toList();
+    }
+
+    /** Returns the groups that a user may scrape; all of them for an empty name. */
+    List<String> seenBy(String user) {
+        return groups.entrySet().stream()
+                .filter(each -> may(user, Right.SCRAPE, each.getKey()))
+                .map(each -> each.getKey() + " " + each.getValue().pushTime + " " + each.getValue().series)
+                .toList();
+    }
+
+    static Map<String, Double> series(List<MetricFamily> families) {
+        Map<String, Double> series = new TreeMap<>();
+        for (MetricFamily family : families) {
+            for (MetricCursor metric = family.cursor(); metric.nextMetric(); ) {
+                series.put(
+                        Label.format(metric.labels()),
+                        StoredMetric.decode(metric).getCounter().getValue());
+            }
+        }
+        return series;
+    }
+}

@@ -1,0 +1,143 @@
+package dev.quorumgate.state.apply;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.management.ThreadMXBean;
+import dev.quorumgate.cluster.log.BacklogWatch;
+import dev.quorumgate.cluster.log.CommandSteps;
+import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.Views;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * A state machine that is fed as a node would feed it. It fails the test if one entry does too much work. Work is counted in two ways: as the state
+ * machine counts it, and by the memory that the entry allocates, which also shows work that the state machine has forgotten to count.
+ */
+public final class TestReplica {
+    /** A slice, the largest command, and light commands after it. */
+    private static final long STEPS_MAX = 1_900_000;
+
+    private static final long ALLOCATED_BYTES_PER_STEP = 200;
+    private static final long ALLOCATED_BYTES_OF_ANY_ENTRY = 8 << 20;
+
+    private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+
+    private final List<Batch> log = new ArrayList<>();
+    private Groups view = Groups.EMPTY;
+    private long timeNanos = Duration.ofDays(10_000).toNanos();
+    private long trashBytesMax = Long.MAX_VALUE;
+    private long steps;
+    private Consumer<Command> beforeLaterStep = step -> {};
+
+    /** Returns the view with these pushes, which may be more than one entry admits. */
+    public static Groups viewWith(List<? extends Command> pushes) {
+        TestReplica replica = new TestReplica();
+        replica.timeNanos = 1;
+        replica.store(pushes);
+        return replica.view;
+    }
+
+    public Groups view() {
+        return view;
+    }
+
+    /** Returns all entries so far. */
+    public List<Batch> log() {
+        return log;
+    }
+
+    /** Returns the work since the previous call. */
+    long takeSteps() {
+        long taken = steps;
+        steps = 0;
+        return taken;
+    }
+
+    void pass(Duration time) {
+        timeNanos += time.toNanos();
+    }
+
+    void limitTrash(long bytes) {
+        trashBytesMax = bytes;
+    }
+
+    /** Sets something that happens between the steps of a command. */
+    void betweenSteps(Consumer<Command> action) {
+        beforeLaterStep = action;
+    }
+
+    /** Continues with the view that a node would load from a snapshot. */
+    void restart() {
+        view = Views.restored(view);
+    }
+
+    /** Carries out a command with all its steps. */
+    public Outcome run(Command command) {
+        return CommandSteps.run(command, this::append, step -> {
+                    beforeLaterStep.accept(step);
+                    return append(step);
+                })
+                .join();
+    }
+
+    /** Applies commands that must be accepted, in as few entries as the state machine admits. */
+    public void store(List<? extends Command> commands) {
+        for (int i = 0; i < commands.size(); i += 500) {
+            List<Command> waiting = List.copyOf(commands.subList(i, Math.min(i + 500, commands.size())));
+            while (!waiting.isEmpty()) {
+                List<Outcome> outcomes = entry(waiting);
+                List<Command> deferred = new ArrayList<>();
+                for (int j = 0; j < waiting.size(); j++) {
+                    if (outcomes.get(j) instanceof Outcome.Deferred) {
+                        deferred.add(waiting.get(j));
+                    } else {
+                        assertThat(outcomes.get(j)).isInstanceOf(Outcome.Accepted.class);
+                    }
+                }
+                assertThat(deferred.size()).as("deferred commands").isLessThan(waiting.size());
+                waiting = deferred;
+            }
+        }
+    }
+
+    /** Does what the leader does when no node resumes a command. */
+    public void workOffBacklog() {
+        BacklogWatch watch = new BacklogWatch(this::view, this::append, () -> true);
+        watch.run();
+        watch.run();
+    }
+
+    /** Applies one entry. */
+    public List<Outcome> entry(List<Command> commands) {
+        Batch batch = new Batch(
+                view.position().appliedIndex() + 1,
+                timeNanos,
+                commands,
+                Batch.BOUNDED_FORMAT,
+                OptionalLong.of(trashBytesMax));
+        long before = THREADS.getCurrentThreadAllocatedBytes();
+        Transition step = view.apply(batch);
+        long allocated = THREADS.getCurrentThreadAllocatedBytes() - before;
+        assertThat(step.steps()).as("steps of entry %d", batch.index()).isLessThanOrEqualTo(STEPS_MAX);
+        assertThat(allocated)
+                .as("bytes that entry %d allocates in %d steps", batch.index(), step.steps())
+                .isLessThan(ALLOCATED_BYTES_OF_ANY_ENTRY + ALLOCATED_BYTES_PER_STEP * step.steps());
+        log.add(batch);
+        view = step.next();
+        steps += step.steps();
+        return step.outcomes();
+    }
+
+    public CompletableFuture<Outcome> append(Command command) {
+        return CompletableFuture.completedFuture(entry(List.of(command)).get(0));
+    }
+}

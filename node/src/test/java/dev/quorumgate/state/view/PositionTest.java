@@ -1,0 +1,33 @@
+package dev.quorumgate.state.view;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.state.apply.TestPushes;
+import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.state.command.Command;
+import java.util.Collections;
+import org.junit.jupiter.api.Test;
+
+/** Goal: replicas that will diverge do not look equal. Method: commands that change no group. */
+class PositionTest {
+    @Test
+    void hashesTheNumberOfCommandsAndTheTime() {
+        Groups.Position one = afterDeletions(1, 10);
+        Groups.Position another = afterDeletions(2, 10);
+        Groups.Position later = afterDeletions(1, 11);
+
+        assertThat(one.stateHash()).isEqualTo(another.stateHash()).isEqualTo(later.stateHash());
+        assertThat(one.comparableHash())
+                .isEqualTo(afterDeletions(1, 10).comparableHash())
+                .isNotEqualTo(another.comparableHash())
+                .isNotEqualTo(later.comparableHash());
+    }
+
+    private static Groups.Position afterDeletions(int count, long nanos) {
+        Command nothing = new Command.Delete(TestPushes.key("a"));
+        return Groups.EMPTY
+                .apply(new Batch(0, nanos, Collections.nCopies(count, nothing)))
+                .next()
+                .position();
+    }
+}

@@ -1,0 +1,29 @@
+package dev.quorumgate.state.view;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.state.apply.TestPushes;
+import dev.quorumgate.state.apply.TestRules;
+import dev.quorumgate.state.rules.Permissions;
+import dev.quorumgate.state.rules.Right;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class UnloadedViewTest {
+    @Test
+    void aNodeThatLoadsASnapshotKeepsItsAccessRulesAndNoGroups() {
+        Groups view = Groups.EMPTY
+                .tried(TestRules.set("access: [{user: ann, may: [admin]}]"))
+                .next()
+                .tried(TestRules.put(TestPushes.key("a"), "m 1\n"))
+                .next();
+
+        Groups unloaded = view.unloaded();
+
+        assertThat(view.isLoaded()).isTrue();
+        assertThat(unloaded.isLoaded()).isFalse();
+        assertThat(unloaded.byKey().size()).isZero();
+        assertThat(Permissions.of(unloaded.rules().document(), List.of("eve")).mayAll(Right.ADMIN))
+                .isFalse();
+    }
+}

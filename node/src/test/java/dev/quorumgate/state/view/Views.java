@@ -1,0 +1,89 @@
+package dev.quorumgate.state.view;
+
+import dev.quorumgate.metrics.model.Label;
+import dev.quorumgate.metrics.model.MetricCursor;
+import dev.quorumgate.metrics.model.MetricType;
+import dev.quorumgate.state.apply.Restorer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/** Views as text, for comparison. */
+public final class Views {
+    private Views() {}
+
+    /** Everything a view holds and derives. */
+    public static List<String> dump(Groups groups) {
+        List<String> lines = new ArrayList<>();
+        lines.add(groups.position() + " series=" + groups.seriesCount());
+        groups.byKey().forEachEntry((key, group) -> lines.add("group " + key + " " + group));
+        groups.byName().forEachEntry((name, named) -> {
+            lines.add("name " + name + " help=" + named.help() + " unit=" + named.unit() + " collisions="
+                    + named.earlierCollisions());
+            for (SharedFamily.Holders holders : named.holders()) {
+                lines.add("  " + holders.type() + " since " + holders.since());
+                holders.byKey().forEachEntry((key, rivals) -> {
+                    GroupFamily held = groups.family(key, name).orElseThrow();
+                    lines.add("    " + key + " " + held.heldSince() + " " + held.pushedAtNanos() + " rivals=" + rivals
+                            + " " + held.family().metadata() + " "
+                            + Arrays.toString(held.family().metrics()));
+                });
+            }
+        });
+        groups.history().jobs().forEachEntry((job, pushes) -> lines.add("job " + job + " " + pushes));
+        groups.history().trash().byKey().forEachEntry((key, group) -> lines.add(group + " " + group.bytes()));
+        lines.add(groups.rules().toString());
+        lines.add(groups.backlog().toString());
+        groups.history().keys().byId().forEachEntry((id, use) -> lines.add(use.toString()));
+        groups.history().batches().senders().forEachEntry((id, sender) -> lines.add(sender.toString()));
+        return lines;
+    }
+
+    /** The series that a scrape shows, without values: name, type, labels. */
+    public static List<String> exposedSeries(Groups groups) {
+        List<String> series = new ArrayList<>();
+        groups.byName().forEachEntry((name, named) -> {
+            if (!named.isWithheld()) {
+                for (SharedFamily.Holders holders : named.exposed()) {
+                    holders.byKey().forEachEntry((key, rivals) -> {
+                        if (rivals == 0
+                                && (!groups.isPartial() || groups.byKey().get(key) != null)) {
+                            addSeries(series, groups.family(key, name).orElseThrow(), named.type());
+                        }
+                    });
+                }
+            }
+        });
+        return series;
+    }
+
+    private static void addSeries(List<String> series, GroupFamily held, MetricType type) {
+        for (MetricCursor metric = held.family().cursor(); metric.nextMetric(); ) {
+            series.add(held.family().name() + " " + type + " " + Label.format(metric.labels()));
+        }
+    }
+
+    /** The same view, made from the parts that a store keeps. */
+    public static Groups restored(Groups view) {
+        Restorer restorer = new Restorer();
+        view.byName()
+                .forEachEntry((name, named) -> restorer.name(
+                        name,
+                        named.help(),
+                        named.unit(),
+                        named.holders().stream()
+                                .map(each -> new Restorer.HeldType(each.type(), each.since()))
+                                .toList()));
+        view.byKey()
+                .forEachEntry(
+                        (key, group) -> restorer.group(group, group.families().all()));
+        view.history().jobs().forEachEntry(restorer::job);
+        view.history().trash().byKey().forEachEntry((key, group) -> restorer.deleted(group));
+        restorer.rules(
+                view.rules().document(), view.rules().version(), view.rules().clock(), List.of()); // counted again
+        restorer.backlog(view.backlog());
+        view.history().keys().byId().forEachEntry((id, use) -> restorer.key(use));
+        view.history().batches().senders().forEachEntry((id, sender) -> restorer.sender(sender));
+        return restorer.finish(view.position());
+    }
+}

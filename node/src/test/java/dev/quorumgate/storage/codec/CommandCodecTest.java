@@ -1,0 +1,269 @@
+package dev.quorumgate.storage.codec;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.proto.log.Command;
+import dev.quorumgate.proto.log.Family;
+import dev.quorumgate.proto.log.LogEntry;
+import dev.quorumgate.proto.log.Outcomes;
+import dev.quorumgate.proto.log.Push;
+import dev.quorumgate.state.apply.RandomLog;
+import dev.quorumgate.state.apply.RandomRuleLog;
+import dev.quorumgate.state.apply.TestPushes;
+import dev.quorumgate.state.apply.TestRules;
+import dev.quorumgate.state.apply.Transition;
+import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.state.command.Hint;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.command.PushLimits;
+import dev.quorumgate.state.command.PushRules;
+import dev.quorumgate.state.rules.StoreLimits;
+import dev.quorumgate.state.select.GroupSelector;
+import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.Groups;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+class CommandCodecTest {
+    static IntStream seeds() {
+        return IntStream.range(0, 100);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void readsItsEntriesWithTheLeadersTime(int seed) throws IOException {
+        for (Batch batch : new RandomLog(seed, 30).batchesWithHistory(20)) {
+            ByteArrayOutputStream entry = new ByteArrayOutputStream();
+            entry.write(CommandCodec.encode(
+                    batch.commands().stream().map(CommandCodec::encode).toList()));
+            entry.write(CommandCodec.encodeStamp(
+                    batch.proposedAtNanos(),
+                    batch.format(),
+                    batch.trashBytesMax().orElse(0)));
+
+            assertThat(CommandCodec.decode(batch.index(), ByteBuffer.wrap(entry.toByteArray())))
+                    .isEqualTo(batch);
+        }
+    }
+
+    /** A push, a failure and a deletion, as the version before limits wrote them. */
+    private static final String ENTRY_OF_FORMAT_1 =
+            "080112720a700a160a080a036a6f621201610a0a0a047a6f6e651202657512460a016d10"
+                    + "011a0468656c702a3922370a0c0a08696e7374616e636512000a080a036a6f621201610a"
+                    + "060a01781201310a0a0a047a6f6e6512026575120909000000000000f03f180120012a0a"
+                    + "31302e302e302e313a35122f122d0a160a080a036a6f621201610a0a0a047a6f6e651202"
+                    + "65751207626563617573651a0a31302e302e302e323a36120e1a0c0a0a0a080a036a6f62"
+                    + "1201627900002a36fe9c9717";
+
+    @Test
+    void readsFormat1EntriesWithTheirOriginalMeaning() throws IOException {
+        byte[] entry = HexFormat.of().parseHex(ENTRY_OF_FORMAT_1);
+
+        Transition step = Groups.EMPTY.apply(CommandCodec.decode(5, ByteBuffer.wrap(entry)));
+
+        // The hash that the version before had after it.
+        assertThat(step.next().position())
+                .isEqualTo(new Groups.Position(5, 3, 1_700_000_000_000_000_000L, -6111616244661958936L));
+        Group group = Objects.requireNonNull(step.next().byKey().get(TestPushes.key("a", "zone", "eu")));
+        assertThat(group.failure().reason()).isEqualTo("because");
+        assertThat(step.next().byKey().size()).isEqualTo(1);
+    }
+
+    @Test
+    void usesFormat1UntilAnotherIsNeeded() throws IOException {
+        StoreLimits limits = new StoreLimits(5, StoreLimits.NONE);
+        GroupingKey key = TestPushes.key("a");
+        dev.quorumgate.state.command.Command limited = TestPushes.command(
+                key,
+                dev.quorumgate.state.command.Command.Scope.GROUP,
+                new PushRules(true, PushLimits.UNLIMITED, limits),
+                "test");
+
+        assertThat(formatOf(TestPushes.put(key))).isEqualTo(1);
+        assertThat(formatOf(TestPushes.failure(key, "because"))).isEqualTo(1);
+        assertThat(formatOf(new dev.quorumgate.state.command.Command.Delete(key)))
+                .isEqualTo(1);
+        assertThat(formatOf(limited)).isEqualTo(2);
+        assertThat(formatOf(new dev.quorumgate.state.command.Command.RecordFailure(key, "", limits, "")))
+                .isEqualTo(2);
+        assertThat(formatOf(((dev.quorumgate.state.command.Command.Push) TestPushes.put(key))
+                        .importedWith(new dev.quorumgate.state.command.Command.Times(1, 0))))
+                .isEqualTo(4);
+        assertThat(formatOf(new dev.quorumgate.state.command.Command.Wipe())).isEqualTo(2);
+        assertThat(formatOf(new dev.quorumgate.state.command.Command.PushGroups(List.of())))
+                .isEqualTo(2);
+        assertThat(formatOf(new dev.quorumgate.state.command.Command.DeleteMatching(
+                        GroupSelector.ALL,
+                        OptionalLong.empty(),
+                        dev.quorumgate.state.command.Command.DeleteMatching.UNLIMITED_STEPS,
+                        OptionalLong.empty())))
+                .isEqualTo(2);
+        assertThat(formatOf(new dev.quorumgate.state.command.Command.DeleteMatching(
+                        GroupSelector.ALL, OptionalLong.empty(), 0, OptionalLong.of(5))))
+                .isEqualTo(3);
+    }
+
+    private static int formatOf(dev.quorumgate.state.command.Command command) throws IOException {
+        return LogEntry.parseFrom(CommandCodec.encode(List.of(CommandCodec.encode(command))))
+                .getFormatVersion();
+    }
+
+    @Test
+    void readsRulesAndClients() throws IOException {
+        for (Batch batch : new RandomRuleLog(1, Groups.EMPTY).batches(1000)) {
+            byte[] entry = CommandCodec.encode(
+                    batch.commands().stream().map(CommandCodec::encode).toList());
+
+            assertThat(CommandCodec.decode(1, ByteBuffer.wrap(entry)).commands())
+                    .isEqualTo(batch.commands());
+        }
+    }
+
+    @Test
+    void theLeaderStampsFormat6OnlyOnEntriesThatNeedIt() {
+        List<Proposal> batches = Stream.of(TestPushes.put(TestPushes.key("a")), TestRules.set("rules: []"))
+                .map(command -> new Proposal(
+                        new Proposal.Id(Proposal.newClientId(), 1),
+                        CommandCodec.encode(List.of(CommandCodec.encode(command)))))
+                .toList();
+
+        assertThat(CommandCodec.formatToStamp(
+                        new ByteArrayInputStream(batches.get(0).entry()), 6))
+                .isEqualTo(5);
+        assertThat(CommandCodec.formatToStamp(new ByteArrayInputStream(CommandCodec.merge(batches)), 6))
+                .isEqualTo(6);
+    }
+
+    @Test
+    void theLeaderBoundsAllEntriesOnceAllVotersCan() {
+        byte[] push = CommandCodec.encode(List.of(CommandCodec.encode(TestPushes.put(TestPushes.key("a")))));
+
+        assertThat(CommandCodec.formatToStamp(new ByteArrayInputStream(push), 7))
+                .isEqualTo(7);
+    }
+
+    @Test
+    void readsTheStepsOfLargeCommands() throws IOException {
+        List<dev.quorumgate.state.command.Command> steps = List.of(
+                dev.quorumgate.state.command.Command.DeleteMatching.seenIn(
+                        Groups.EMPTY, GroupSelector.ALL, OptionalLong.of(3)),
+                new dev.quorumgate.state.command.Command.DeleteGroups(
+                        List.of(TestPushes.key("a")), OptionalLong.of(4), true),
+                new dev.quorumgate.state.command.Command.Resume(4));
+        byte[] entry =
+                CommandCodec.encode(steps.stream().map(CommandCodec::encode).toList());
+
+        assertThat(CommandCodec.decode(1, ByteBuffer.wrap(entry)).commands()).isEqualTo(steps);
+        assertThat(formatOf(steps.get(1)))
+                .as("an earlier version ignores the new fields")
+                .isEqualTo(5);
+        assertThat(formatOf(steps.get(2))).isEqualTo(7);
+    }
+
+    /** Such a node, for example one without a vote, must not take them for a success. */
+    @Test
+    void anEarlierVersionReadsTheOutcomesOfStepsAsUnknown() throws IOException {
+        List<Outcome> outcomes = List.of(
+                new Outcome.Deferred(),
+                new Outcome.Unfinished(4, 0, Outcome.ACCEPTED),
+                new Outcome.Unfinished(5, 6, new Outcome.Accepted(6, Optional.of(new Hint.NotRestorable(2)))),
+                new Outcome.Unfinished(7, 3, new Outcome.Restored(2, 1, "because")));
+        ByteString encoded = OutcomeCodec.encode(outcomes);
+
+        assertThat(OutcomeCodec.decode(encoded)).isEqualTo(outcomes);
+        assertThat(Outcomes.parseFrom(encoded).getOutcomesList()).allMatch(each -> each.getForgotten());
+    }
+
+    @Test
+    void onlyRulesNeedFormat6() throws IOException {
+        assertThat(formatOf(TestRules.set("rules: []"))).isEqualTo(6);
+        assertThat(formatOf(new dev.quorumgate.state.command.Command.Request(
+                        TestPushes.put(TestPushes.key("a")), List.of("ann"), Optional.of(new UUID(1, 2)))))
+                .isEqualTo(1);
+    }
+
+    @Test
+    void encodesResults() throws IOException {
+        List<Outcome> outcomes = List.of(
+                new Outcome.UnexpectedCount(7),
+                new Outcome.UnexpectedCount(0),
+                new Outcome.Accepted(9, Optional.empty()),
+                new Outcome.Accepted(0, Optional.of(new Hint.NoSuchGroup(0))),
+                new Outcome.Accepted(0, Optional.of(new Hint.AlternatingSources("10.0.0.1"))),
+                new Outcome.Accepted(0, Optional.of(new Hint.PushedSince())),
+                Outcome.ACCEPTED,
+                new Outcome.Forgotten(),
+                new Outcome.Accepted(0, Optional.of(new Hint.Repeated())),
+                new Outcome.Rejected(Outcome.Cause.LIMIT, "because", 3),
+                new Outcome.Rejected(Outcome.Cause.INCONSISTENT, "", 0));
+        ByteString encoded = OutcomeCodec.encode(outcomes);
+
+        assertThat(OutcomeCodec.decode(encoded, 11)).isEqualTo(outcomes);
+        assertThatThrownBy(() -> OutcomeCodec.decode(encoded, 2)).hasMessage("11 outcomes for 2 commands");
+    }
+
+    @Test
+    void detectsEntriesThatNoNodeCanApply() {
+        byte[] newer = LogEntry.newBuilder().setFormatVersion(99).build().toByteArray();
+        byte[] damaged = LogEntry.newBuilder()
+                .setFormatVersion(1)
+                .addCommands(Command.newBuilder()
+                        .setPush(Push.newBuilder()
+                                .setScope(Push.Scope.GROUP)
+                                .addFamilies(Family.newBuilder()
+                                        .setName("m")
+                                        .setType(1)
+                                        // a metric that says it has 2^32 - 1 bytes
+                                        .setMetrics(ByteString.copyFrom(new byte[] {34, -1, -1, -1, -1, 15}))
+                                        .build()
+                                        .toByteString())))
+                .build()
+                .toByteArray();
+
+        assertThatThrownBy(() -> CommandCodec.check(newer)).hasMessageContaining("has format 99");
+        assertThatThrownBy(() -> CommandCodec.check(new byte[] {1, 2, 3})).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> CommandCodec.check(damaged)).hasMessageContaining("a metric of -1 bytes");
+    }
+
+    @Test
+    void refusesEntriesOfANewerFormat() {
+        byte[] entry = LogEntry.newBuilder().setFormatVersion(99).build().toByteArray();
+
+        assertThatThrownBy(() -> CommandCodec.decode(4711, ByteBuffer.wrap(entry)))
+                .hasMessage("log entry 4711 has format 99, this node reads up to 7; upgrade it, its data is intact");
+    }
+
+    @Test
+    void refusesUnknownCommands() {
+        byte[] entry = LogEntry.newBuilder()
+                .setFormatVersion(1)
+                .addCommands(Command.getDefaultInstance())
+                .build()
+                .toByteArray();
+
+        assertThatThrownBy(() -> CommandCodec.decode(7, ByteBuffer.wrap(entry)))
+                .hasMessageContaining("log entry 7 holds a command that this node does not know; upgrade it");
+    }
+
+    @Test
+    void namesTheDamagedEntry() {
+        assertThatThrownBy(() -> CommandCodec.decode(8, ByteBuffer.wrap(new byte[] {18, 100, 1})))
+                .hasMessageContaining("log entry 8 is damaged");
+    }
+}

@@ -1,0 +1,37 @@
+package dev.quorumgate.storage.folder;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.security.SecureRandom;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class NodeIdTest {
+    @Test
+    void isTheNameOfAFoundingMember() {
+        assertThat(NodeId.of("n2"))
+                .isEqualTo(new NodeId("n2", Optional.empty()))
+                .hasToString("n2");
+    }
+
+    @Test
+    void isNewForEachDataFolder() {
+        SecureRandom random = new SecureRandom();
+
+        NodeId one = NodeId.random("n2", random);
+        NodeId other = NodeId.random("n2", random);
+
+        assertThat(one.name()).isEqualTo("n2");
+        assertThat(one).isNotEqualTo(other);
+        assertThat(NodeId.of(one.toString())).isEqualTo(one);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "~12345678", "n1~", "n1~1234567g", "n1~123456789", "n1~12345678~12345678"})
+    void acceptsNothingElse(String text) {
+        assertThatThrownBy(() -> NodeId.of(text)).isInstanceOf(IllegalArgumentException.class);
+    }
+}

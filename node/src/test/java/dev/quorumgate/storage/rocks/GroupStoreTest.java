@@ -1,0 +1,258 @@
+package dev.quorumgate.storage.rocks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorumgate.proto.store.MetaRecord;
+import dev.quorumgate.state.apply.RandomLog;
+import dev.quorumgate.state.apply.RandomRuleLog;
+import dev.quorumgate.state.apply.TestPushes;
+import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.Views;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+
+/** Goal: reading the store returns the view that was written, or an error. Method: seeded logs, real RocksDB. */
+class GroupStoreTest {
+    private static final String CLUSTER = "c1";
+
+    @TempDir
+    Path folder;
+
+    /** A member is replaced for damage. */
+    @Test
+    void anIoErrorIsNoDamage() throws IOException {
+        Path gone = Files.createDirectories(folder.resolve("gone"));
+
+        assertThatThrownBy(() -> ReadOnlyStore.open(gone, folder.resolve("snapshot")))
+                .isInstanceOf(IOException.class)
+                .isNotInstanceOf(CorruptStoreException.class)
+                .hasMessageStartingWith("the store in '" + folder.resolve("snapshot") + "' cannot be opened: ");
+    }
+
+    static IntStream seeds() {
+        return IntStream.range(0, 20);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void loadsTheViewOfACheckpoint(int seed) throws IOException {
+        Random random = new Random(seed);
+        List<Batch> log = seed % 2 == 0
+                ? new RandomLog(seed, 30).batchesWithHistory(80)
+                : new RandomRuleLog(seed, Groups.EMPTY).batches(200);
+        Groups atCheckpoint = Groups.EMPTY;
+        try (GroupStore store = GroupStore.open(folder.resolve("live"), CLUSTER)) {
+            Groups groups = store.load().groups();
+            for (int i = 0; i < log.size(); i++) {
+                groups = groups.apply(log.get(i)).next();
+                if (random.nextInt(5) == 0) {
+                    store.write(groups);
+                }
+                if (i == log.size() / 2) {
+                    store.checkpoint(groups, 7, folder.resolve("checkpoint"));
+                    atCheckpoint = groups;
+                }
+            }
+        }
+
+        WorkingCopy.make(Optional.of(folder.resolve("checkpoint")), folder.resolve("live"));
+        try (GroupStore store = GroupStore.open(folder.resolve("live"), CLUSTER)) {
+            GroupStore.Content content = store.load();
+
+            assertThat(content.appliedTerm()).isEqualTo(7);
+            assertThat(Views.dump(content.groups())).isEqualTo(Views.dump(atCheckpoint));
+        }
+    }
+
+    /** During an upgrade, a member of an earlier version may get such a snapshot. */
+    @Test
+    void aStoreWithoutAHistoryKeepsTheFirstFormat() throws Exception {
+        fill(folder.resolve("live"), new RandomLog(1, 0).batches(20), folder.resolve("checkpoint"));
+
+        assertThat(MetaRecord.parseFrom(meta(Optional.empty())).getFormatVersion())
+                .isEqualTo(1);
+    }
+
+    @Test
+    void aStoreWithAHistoryHasTheSecondFormat() throws Exception {
+        fill(folder.resolve("live"), new RandomLog(1, 0).batchesWithHistory(20), folder.resolve("checkpoint"));
+
+        assertThat(MetaRecord.parseFrom(meta(Optional.empty())).getFormatVersion())
+                .isEqualTo(2);
+    }
+
+    @Test
+    void aStoreWithRulesHasTheThirdFormat() throws Exception {
+        fill(folder.resolve("live"), new RandomRuleLog(1, Groups.EMPTY).batches(200), folder.resolve("checkpoint"));
+
+        assertThat(MetaRecord.parseFrom(meta(Optional.empty())).getFormatVersion())
+                .isEqualTo(3);
+    }
+
+    @Test
+    void isEmptyAtFirst() throws IOException {
+        try (GroupStore store = GroupStore.open(folder.resolve("live"), CLUSTER)) {
+            assertThat(store.load().groups()).isSameAs(Groups.EMPTY);
+        }
+    }
+
+    @Test
+    void aWipeLeavesOnlyWhatCameLater() throws IOException {
+        List<Batch> log = new RandomLog(4, 0).batches(60);
+        try (GroupStore store = GroupStore.open(folder.resolve("live"), CLUSTER)) {
+            Groups groups = store.load().groups();
+            for (Batch batch : log) {
+                groups = groups.apply(batch).next();
+            }
+            store.write(groups);
+            long index = groups.position().appliedIndex();
+            groups = groups.apply(new Batch(index + 1, 0, List.of(new Command.Wipe())))
+                    .next()
+                    .apply(new Batch(index + 2, 0, List.of(TestPushes.put(TestPushes.key("after")))))
+                    .next();
+            store.checkpoint(groups, 1, folder.resolve("checkpoint"));
+
+            assertThat(groups.byKey().size()).isEqualTo(1);
+            try (GroupStore copy = GroupStore.open(folder.resolve("checkpoint"), CLUSTER)) {
+                assertThat(Views.dump(copy.load().groups())).isEqualTo(Views.dump(groups));
+            }
+        }
+    }
+
+    @Test
+    void writesToACopyDoNotChangeTheCheckpoint() throws IOException {
+        List<Batch> log = new RandomLog(3, 0).batches(60);
+        Groups half = fill(folder.resolve("live"), log.subList(0, 30), folder.resolve("checkpoint"));
+        WorkingCopy.make(Optional.of(folder.resolve("checkpoint")), folder.resolve("live"));
+        fill(folder.resolve("live"), log.subList(30, 60), folder.resolve("later"));
+
+        WorkingCopy.make(Optional.of(folder.resolve("checkpoint")), folder.resolve("again"));
+        try (GroupStore store = GroupStore.open(folder.resolve("again"), CLUSTER)) {
+            assertThat(Views.dump(store.load().groups())).isEqualTo(Views.dump(half));
+        }
+    }
+
+    @Test
+    void storesTheIndexOfEntriesWithoutCommands() throws IOException {
+        Groups groups;
+        try (GroupStore store = GroupStore.open(folder.resolve("live"), CLUSTER)) {
+            groups = store.load()
+                    .groups()
+                    .apply(new RandomLog(1, 0).batches(1).get(0))
+                    .next()
+                    .at(1000);
+            store.checkpoint(groups, 2, folder.resolve("checkpoint"));
+        }
+
+        try (GroupStore store = GroupStore.open(folder.resolve("checkpoint"), CLUSTER)) {
+            assertThat(store.load().groups().position()).isEqualTo(groups.position());
+        }
+    }
+
+    @Test
+    void refusesAStoreOfAnotherCluster() throws IOException {
+        fill(folder.resolve("live"), new RandomLog(1, 0).batches(5), folder.resolve("checkpoint"));
+
+        try (GroupStore store = GroupStore.open(folder.resolve("checkpoint"), "c2")) {
+            assertThatThrownBy(store::load)
+                    .isInstanceOf(CorruptStoreException.class)
+                    .hasMessageContaining("belongs to cluster c1, this node to c2");
+        }
+    }
+
+    @Test
+    void refusesAStoreOfANewerFormatAsIntact() throws Exception {
+        fill(folder.resolve("live"), new RandomLog(1, 0).batches(5), folder.resolve("checkpoint"));
+        MetaRecord newer = MetaRecord.parseFrom(meta(Optional.empty())).toBuilder()
+                .setFormatVersion(99)
+                .clearChecksum()
+                .build();
+        meta(Optional.of(newer.toByteArray()));
+
+        try (GroupStore store = GroupStore.open(folder.resolve("checkpoint"), CLUSTER)) {
+            assertThatThrownBy(store::load)
+                    .isInstanceOf(NewerFormatException.class)
+                    .hasMessage("the store in '" + folder.resolve("checkpoint")
+                            + "' has format 99, this program reads up to 4; upgrade it, the data is intact");
+        }
+    }
+
+    @Test
+    void detectsDamage() throws IOException {
+        fill(folder.resolve("live"), new RandomLog(5, 0).batches(40), folder.resolve("checkpoint"));
+        Path table;
+        try (Stream<Path> files = Files.list(folder.resolve("checkpoint"))) {
+            table = files.filter(file -> file.toString().endsWith(".sst"))
+                    .findFirst()
+                    .orElseThrow();
+        }
+        byte[] bytes = Files.readAllBytes(table);
+        bytes[bytes.length / 4] ^= 0x40;
+        Files.write(table, bytes);
+
+        assertThatThrownBy(() -> {
+                    try (GroupStore store = GroupStore.open(folder.resolve("checkpoint"), CLUSTER)) {
+                        store.load();
+                    }
+                })
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining(folder.resolve("checkpoint").toString());
+    }
+
+    /** Later commands depend on it, and no other record contains it. */
+    @Test
+    void detectsEachDamagedByteOfItsMetadata() throws Exception {
+        fill(folder.resolve("live"), new RandomLog(5, 0).batches(40), folder.resolve("checkpoint"));
+        byte[] sound = meta(Optional.empty());
+
+        for (int at = 0; at < sound.length; at++) {
+            byte[] damaged = sound.clone();
+            damaged[at] ^= (byte) (1 << at % 7);
+            meta(Optional.of(damaged));
+
+            try (GroupStore store = GroupStore.open(folder.resolve("checkpoint"), CLUSTER)) {
+                assertThatThrownBy(store::load).as("byte %d", at).isInstanceOf(CorruptStoreException.class);
+            }
+        }
+    }
+
+    /** The record as it is, or the one to put there. */
+    private byte[] meta(Optional<byte[]> replacement) throws RocksDBException {
+        try (Options options = RocksSettings.options();
+                RocksDB database =
+                        RocksDB.open(options, folder.resolve("checkpoint").toString())) {
+            if (replacement.isPresent()) {
+                database.put(StoreKeys.meta(), replacement.get());
+            }
+            return Objects.requireNonNull(database.get(StoreKeys.meta()));
+        }
+    }
+
+    private static Groups fill(Path live, List<Batch> log, Path checkpoint) throws IOException {
+        try (GroupStore store = GroupStore.open(live, CLUSTER)) {
+            Groups groups = store.load().groups();
+            for (Batch batch : log) {
+                groups = groups.apply(batch).next();
+            }
+            store.checkpoint(groups, 1, checkpoint);
+            return groups;
+        }
+    }
+}
