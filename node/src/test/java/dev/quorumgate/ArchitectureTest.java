@@ -2,9 +2,11 @@ package dev.quorumgate;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,6 +15,14 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import dev.quorumgate.gateway.push.PushService;
+import dev.quorumgate.http.NodeApi;
+import dev.quorumgate.state.command.PushCommands;
+import io.javalin.Javalin;
+import io.javalin.config.JavalinConfig;
+import io.javalin.router.JavalinDefaultRoutingApi;
+import jakarta.servlet.Filter;
+import jakarta.servlet.Servlet;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.Serializable;
@@ -23,6 +33,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Callback;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -99,7 +112,7 @@ class ArchitectureTest {
                 .that(resideInAnyPackage(STATE_MACHINE))
                 .should()
                 .onlyDependOnClassesThat(resideInAnyPackage(STATE_MACHINE)
-                        .or(resideInAnyPackage(ours("common.text", "proto.client", "gateway.query")))
+                        .or(resideInAnyPackage(ours("common.text", "proto.client")))
                         .or(resideInAnyPackage(
                                 "java..", "org.jspecify..", "com.google.re2j..", "com.google.protobuf.."))
                         .or(describe(
@@ -114,6 +127,65 @@ class ArchitectureTest {
                 .that(resideInAnyPackage(ours("storage.backup")))
                 .should()
                 .dependOnClassesThat(resideInAnyPackage(ours("storage.rocks", "storage.codec", "state")))
+                .check(CLASSES);
+    }
+
+    @Test
+    void theGatewayKnowsNoProtocol() {
+        noClasses()
+                .that(resideInAnyPackage(ours("gateway")))
+                .should()
+                .dependOnClassesThat(resideInAnyPackage(ours("http", "admin"))
+                        .or(resideInAnyPackage(
+                                "io.javalin..", "jakarta..", "org.eclipse.jetty..", "java.net.http..", "io.grpc..")))
+                .check(CLASSES);
+    }
+
+    /** Whatever could answer a request before Javalin, or beside it, is a handler of Jetty, a filter or a servlet. */
+    @Test
+    void everyRouteIsKnownToJavalin() {
+        classes()
+                .that(assignableTo(Request.Handler.class)
+                        .or(assignableTo(Filter.class))
+                        .or(assignableTo(Servlet.class)))
+                .should()
+                .haveSimpleName("Normalizer")
+                .check(CLASSES);
+        noClasses()
+                .that()
+                .haveSimpleName("Normalizer")
+                .should()
+                .callMethodWhere(target(owner(assignableTo(Response.class).or(assignableTo(Callback.class)))))
+                .check(CLASSES);
+        noClasses()
+                .should()
+                .accessField(JavalinConfig.class, "unsafe")
+                .orShould()
+                .accessField(Javalin.class, "unsafe")
+                .check(CLASSES);
+    }
+
+    @Test
+    void nodeApiShowsAllRoutes() {
+        noClasses()
+                .that()
+                .doNotBelongToAnyOf(NodeApi.class)
+                .should()
+                .accessField(JavalinConfig.class, "routes")
+                .orShould()
+                .dependOnClassesThat()
+                .areAssignableTo(JavalinDefaultRoutingApi.class)
+                .check(CLASSES);
+    }
+
+    /** A second caller would be a second copy of the life of a push, with checks of its own. */
+    @Test
+    void onlyThePushServiceTurnsABodyIntoACommand() {
+        noClasses()
+                .that()
+                .doNotBelongToAnyOf(PushService.class, PushCommands.class)
+                .should()
+                .callMethodWhere(target(owner(assignableTo(PushCommands.class))))
                 .check(CLASSES);
     }
 

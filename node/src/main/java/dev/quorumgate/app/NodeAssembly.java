@@ -21,6 +21,7 @@ import dev.quorumgate.app.wiring.NodeBackups;
 import dev.quorumgate.app.wiring.NodeReporter;
 import dev.quorumgate.app.wiring.NodeTls;
 import dev.quorumgate.cluster.alarms.DiskWatch;
+import dev.quorumgate.cluster.log.GroupsReader;
 import dev.quorumgate.cluster.model.Configuration;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.peer.BootstrapHandshake;
@@ -38,6 +39,10 @@ import dev.quorumgate.common.tls.MutualTls;
 import dev.quorumgate.config.ListenAddress;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.gateway.jobs.Schedules;
+import dev.quorumgate.gateway.push.MemoryBudget;
+import dev.quorumgate.gateway.push.PushService;
+import dev.quorumgate.gateway.push.PushSettings;
+import dev.quorumgate.gateway.request.CommandAppender;
 import dev.quorumgate.gateway.telemetry.BuildInfo;
 import dev.quorumgate.gateway.telemetry.ClusterInfo;
 import dev.quorumgate.gateway.telemetry.NodeInfo;
@@ -45,7 +50,9 @@ import dev.quorumgate.gateway.telemetry.NodeMetrics;
 import dev.quorumgate.gateway.telemetry.RefusalLog;
 import dev.quorumgate.gateway.telemetry.RuleMetrics;
 import dev.quorumgate.http.NodeApi;
+import dev.quorumgate.http.NodeServices;
 import dev.quorumgate.http.server.HttpServer;
+import dev.quorumgate.http.server.ServerLimits;
 import dev.quorumgate.http.webconfig.WebConfigFile;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.storage.folder.DataFolder;
@@ -150,11 +157,11 @@ public final class NodeAssembly implements Closeable {
         NodeMetrics metrics = metrics(identity, node);
         RuleMetrics ruleMetrics = metrics.showRules(node::latest);
         metrics.showCertificates(() -> certificateEnds(tls, webConfig));
-        NodeApi api = api(identity, node, commands, metrics, admin);
+        NodeServices services = services(identity, node, commands, metrics, admin);
         PeerEndpoint peers = parts.opened(
                 "peer service", new PeerEndpoint(own::clusterId, handshake, node, admin::reportAt, alarms));
-        AdminEndpoint operators =
-                parts.opened("admin service", adminEndpoint(admin, channels, api, node, commands, webConfig));
+        AdminEndpoint operators = parts.opened(
+                "admin service", adminEndpoint(admin, channels, services.pushes(), node, commands, webConfig));
         RpcServer rpc = parts.opened(
                 "admin port",
                 startRpcServer(
@@ -162,7 +169,14 @@ public final class NodeAssembly implements Closeable {
                         tls.map(NodeTls::rpc),
                         List.of(peers.bindService(), operators.definition())));
         parts.opened("health over gRPC", reportHealth(rpc));
-        HttpServer http = parts.opened("HTTP", api.serve(config.web(), webConfig));
+        HttpServer http = parts.opened(
+                "HTTP",
+                new NodeApi(
+                                services,
+                                config.web(),
+                                webConfig,
+                                ServerLimits.of(config.push().bodyBytesMax()))
+                        .serve());
         webUrl = webUrl(http, bootstrap.self());
         parts.opened("leadership", node::transferLeadershipAtStop);
 
@@ -271,7 +285,7 @@ public final class NodeAssembly implements Closeable {
     private AdminEndpoint adminEndpoint(
             NodeAdmin admin,
             RpcChannels channels,
-            NodeApi api,
+            PushService pushes,
             RaftNode node,
             ClaimedLog commands,
             WebConfigFile webConfig) {
@@ -285,9 +299,7 @@ public final class NodeAssembly implements Closeable {
                 new GroupAccess(
                         new ClaimedReader(node, commands.claim()),
                         commands,
-                        api.names(),
-                        api.pushRules(),
-                        config.push().bodyBytesMax(),
+                        pushes,
                         user -> webConfig.state().config().canLogIn(user)),
                 refusals.tally(),
                 backups,
@@ -327,12 +339,19 @@ public final class NodeAssembly implements Closeable {
         return ends;
     }
 
-    private NodeApi api(
+    private NodeServices services(
             DataFolder.Identity identity, RaftNode node, ClaimedLog commands, NodeMetrics metrics, NodeAdmin admin) {
-        return new NodeApi(
+        GroupsReader reader = new ClaimedReader(node, commands.claim());
+        CommandAppender appender = new CommandAppender(commands);
+        return new NodeServices(
                 identity.node(),
-                commands,
-                new ClaimedReader(node, commands.claim()),
+                new PushService(
+                        PushSettings.of(config.push(), config.limits()),
+                        reader,
+                        appender,
+                        MemoryBudget.ofThisProcess()),
+                appender,
+                reader,
                 node::confirmsLeadership,
                 supervisor.readiness(),
                 metrics,
@@ -340,9 +359,7 @@ public final class NodeAssembly implements Closeable {
                 new NodeInfo(
                         build, config.shownFlags().all(), config.shownFlags().ofTheOriginal(), startedAt),
                 sight(node, admin),
-                config.push(),
-                config.limits(),
-                config.scrape(),
+                config.scrape().maxStaleness(),
                 alarms.readMemory(),
                 termination::ask);
     }

@@ -4,11 +4,9 @@ import dev.quorumgate.cluster.log.GroupsReader;
 import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.gateway.telemetry.Readiness;
 import dev.quorumgate.http.server.Answer;
-import dev.quorumgate.http.server.Exchange;
-import dev.quorumgate.http.server.RequestPath;
-import dev.quorumgate.http.server.Route;
+import dev.quorumgate.http.server.Requests;
 import dev.quorumgate.state.view.Groups;
-import java.io.IOException;
+import io.javalin.http.Context;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -43,18 +41,31 @@ final class HealthRoutes {
      * Responds with 200 while this node works, also if too few other members run. With {@code ?scope=process}, which is for
      * liveness probes, only the process counts: a restart frees no disk and elects no leader.
      */
-    CompletableFuture<Void> healthy(Exchange exchange, RequestPath path) throws IOException {
-        boolean isOnlyTheProcess = "scope=process".equals(exchange.query());
-        answer(exchange, isOnlyTheProcess ? readiness.brokenBecause() : readiness.unhealthyBecause());
-        return Route.DONE;
+    void healthy(Context ctx) {
+        boolean isOnlyTheProcess = "scope=process".equals(ctx.queryString());
+        answer(ctx, isOnlyTheProcess ? readiness.brokenBecause() : readiness.unhealthyBecause());
     }
 
     /** Responds with 200 if a majority has just confirmed the leader, and this node has caught up with it and is not about to stop. */
-    CompletableFuture<Void> ready(Exchange exchange, RequestPath path) throws IOException {
-        if (readiness.unreadyBecause().isPresent()) {
-            answer(exchange, readiness.unreadyBecause());
-            return Route.DONE;
+    void ready(Context ctx) {
+        answerIfReady(ctx, this::notCurrentBecause);
+    }
+
+    /** Responds with 200 on the leader only. */
+    void leader(Context ctx) {
+        answerIfReady(ctx, this::notLeaderBecause);
+    }
+
+    private void answerIfReady(Context ctx, Supplier<CompletableFuture<Optional<String>>> problem) {
+        Optional<String> unready = readiness.unreadyBecause();
+        if (unready.isPresent()) {
+            answer(ctx, unready);
+        } else {
+            ctx.future(() -> problem.get().thenAcceptAsync(known -> answer(ctx, known), Requests.pool(ctx)));
         }
+    }
+
+    private CompletableFuture<Optional<String>> notCurrentBecause() {
         long begun = System.nanoTime();
         CompletableFuture<Groups> reading = reader.linearizable();
         Futures.whenDone(reading, (groups, failure) -> {
@@ -66,8 +77,7 @@ final class HealthRoutes {
                 .completeOnTimeout(NOT_CURRENT, PATIENCE_MILLIS, TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> Optional.of(reason(failure)))
                 .thenApply(
-                        reason -> reason.equals(NOT_CURRENT) && isSlowAndCurrent() ? Optional.<String>empty() : reason)
-                .thenAcceptAsync(reason -> Answer.unchecked(() -> answer(exchange, reason)), exchange.pool());
+                        reason -> reason.equals(NOT_CURRENT) && isSlowAndCurrent() ? Optional.<String>empty() : reason);
     }
 
     /**
@@ -82,12 +92,7 @@ final class HealthRoutes {
                 .isPresent();
     }
 
-    /** Responds with 200 on the leader only. */
-    CompletableFuture<Void> leader(Exchange exchange, RequestPath path) throws IOException {
-        if (readiness.unreadyBecause().isPresent()) {
-            answer(exchange, readiness.unreadyBecause());
-            return Route.DONE;
-        }
+    private CompletableFuture<Optional<String>> notLeaderBecause() {
         return confirmsLeadership
                 .get()
                 .thenApply(leads -> leads ? Optional.<String>empty() : Optional.of("this node does not lead"))
@@ -95,19 +100,18 @@ final class HealthRoutes {
                         Optional.of("no majority has confirmed within " + PATIENCE_MILLIS + " ms that this node leads"),
                         PATIENCE_MILLIS,
                         TimeUnit.MILLISECONDS)
-                .exceptionally(failure -> Optional.of(reason(failure)))
-                .thenAcceptAsync(reason -> Answer.unchecked(() -> answer(exchange, reason)), exchange.pool());
+                .exceptionally(failure -> Optional.of(reason(failure)));
     }
 
     private static String reason(Throwable failure) {
         return String.valueOf(Futures.cause(failure).getMessage());
     }
 
-    private static void answer(Exchange exchange, Optional<String> problem) throws IOException {
+    private static void answer(Context ctx, Optional<String> problem) {
         if (problem.isPresent()) {
-            Answer.error(exchange, 503, problem.get());
+            Answer.error(ctx, 503, problem.get());
         } else {
-            Answer.text(exchange, 200, "OK");
+            Answer.text(ctx, 200, "OK");
         }
     }
 }

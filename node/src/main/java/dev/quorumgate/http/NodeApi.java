@@ -1,201 +1,228 @@
 package dev.quorumgate.http;
 
-import dev.quorumgate.cluster.log.CommandLog;
-import dev.quorumgate.cluster.log.GroupsReader;
-import dev.quorumgate.common.concurrent.PauseWatch;
+import static dev.quorumgate.http.auth.Guard.ADMIN;
+import static dev.quorumgate.http.auth.Guard.SAME_SITE;
+import static dev.quorumgate.http.auth.Guard.SAME_SITE_IF_AUTHENTICATED;
+
 import dev.quorumgate.config.NodeConfig;
-import dev.quorumgate.gateway.telemetry.ClusterInfo;
-import dev.quorumgate.gateway.telemetry.NodeInfo;
-import dev.quorumgate.gateway.telemetry.NodeMetrics;
-import dev.quorumgate.gateway.telemetry.Readiness;
-import dev.quorumgate.gateway.telemetry.RefusalLog;
-import dev.quorumgate.http.auth.AccessControl;
+import dev.quorumgate.gateway.push.PushSettings;
+import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.http.auth.AuthHandler;
 import dev.quorumgate.http.auth.CsrfCheck;
+import dev.quorumgate.http.auth.Guard;
+import dev.quorumgate.http.pages.PageAsset;
 import dev.quorumgate.http.pages.PageRoutes;
 import dev.quorumgate.http.pages.PageViews;
-import dev.quorumgate.http.push.CommandAppender;
 import dev.quorumgate.http.push.DeleteHandler;
-import dev.quorumgate.http.push.GroupingKeyPath;
+import dev.quorumgate.http.push.MultiPushHandler;
 import dev.quorumgate.http.push.PushHandler;
 import dev.quorumgate.http.push.PushMonitor;
-import dev.quorumgate.http.push.PushReader;
 import dev.quorumgate.http.query.ApiV1Routes;
-import dev.quorumgate.http.query.ApiV2Routes;
 import dev.quorumgate.http.query.GroupRoutesV2;
 import dev.quorumgate.http.query.JobRoutesV2;
-import dev.quorumgate.http.query.LinearizableReads;
-import dev.quorumgate.http.query.MultiPushHandler;
 import dev.quorumgate.http.query.NodeRoutesV2;
+import dev.quorumgate.http.query.OpenApi;
 import dev.quorumgate.http.query.TrashRoutesV2;
-import dev.quorumgate.http.query.WipeHandler;
 import dev.quorumgate.http.scrape.ScrapeHandler;
+import dev.quorumgate.http.server.Counted;
+import dev.quorumgate.http.server.Failures;
 import dev.quorumgate.http.server.HttpServer;
-import dev.quorumgate.http.server.MemoryBudget;
-import dev.quorumgate.http.server.ReadMemory;
+import dev.quorumgate.http.server.LinearizableReads;
+import dev.quorumgate.http.server.NormalizedRequest;
+import dev.quorumgate.http.server.Refusals;
 import dev.quorumgate.http.server.RequestBodies;
-import dev.quorumgate.http.server.Resource;
-import dev.quorumgate.http.server.Router;
 import dev.quorumgate.http.server.SendingSlots;
-import dev.quorumgate.http.server.Turns;
+import dev.quorumgate.http.server.ServerLimits;
+import dev.quorumgate.http.server.UnmatchedRequests;
 import dev.quorumgate.http.webconfig.WebConfigFile;
-import dev.quorumgate.metrics.format.NameRules;
-import dev.quorumgate.state.command.Command;
-import dev.quorumgate.state.command.PushLimits;
-import dev.quorumgate.state.command.PushRules;
-import dev.quorumgate.state.rules.Right;
-import dev.quorumgate.state.rules.StoreLimits;
+import dev.quorumgate.state.select.InvalidParameterException;
+import io.javalin.config.JavalinConfig;
+import io.javalin.config.RoutesConfig;
+import io.javalin.http.MethodNotAllowedResponse;
+import io.javalin.router.EndpointNotFound;
 import java.io.IOException;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 
 /**
- * All HTTP routes of a node, and what they need.
+ * The HTTP API of a node: every Javalin route, handler and exception mapper.
  *
- * @param nodeName of this node, for responses
- * @param confirmsLeadership asks a majority whether this node leads
- * @param refusals records refused pushes
- * @param quit stops the node soon; may be called again
+ * <p>Paths here lack the route prefix, and each GET route also answers HEAD; see {@link NormalizedRequest}. A route names its {@link Guard}s,
+ * and the label under which it is {@link Counted}. If two routes match, the first one answers.
  */
-public record NodeApi(
-        String nodeName,
-        CommandLog log,
-        GroupsReader reader,
-        Supplier<CompletableFuture<Boolean>> confirmsLeadership,
-        Readiness readiness,
-        NodeMetrics metrics,
-        RefusalLog refusals,
-        NodeInfo info,
-        ClusterInfo cluster,
-        NodeConfig.Push push,
-        NodeConfig.Limits limits,
-        NodeConfig.Scrape scrape,
-        ReadMemory readMemory,
-        Runnable quit) {
-    /** These show or stop the node itself. */
-    private static final List<String> ADMIN_PATHS =
-            List.of(QuitRoutes.PATH, "/status", "/cluster", "/api/v1/status", "/api/v2/status", "/api/v2/cluster");
+public final class NodeApi {
+    /** The routes of a group end in one of these. {@code GroupingKeyPath} reads the rest: any number of labels, whose bytes may be invalid. */
+    private static final List<String> GROUPING_KEYS = List.of("/job/*", "/job@base64/*");
 
-    /** Memory for bodies that are parsed, as a part of the heap. */
-    private static final int PARSED_PART = 4;
+    private final NodeServices node;
+    private final NodeConfig.Web web;
+    private final WebConfigFile webConfig;
+    private final ServerLimits limits;
+    private final PushSettings settings;
+    private final LinearizableReads reads;
+    private final PushMonitor monitor;
 
-    /** Memory for bodies that have not arrived completely, as a part of the heap. */
-    private static final int ARRIVING_PART = 16;
+    /** @param webConfig is followed from the start of the server on */
+    public NodeApi(NodeServices node, NodeConfig.Web web, WebConfigFile webConfig, ServerLimits limits) {
+        this.node = node;
+        this.web = web;
+        this.webConfig = webConfig;
+        this.limits = limits;
+        this.settings = node.pushes().settings();
+        this.reads = new LinearizableReads(
+                node.reader(),
+                node.readMemory(),
+                new SendingSlots(ServerLimits.API_READS_MAX, SendingSlots.SLOW_AFTER, "answers of the query API"));
+        this.monitor = new PushMonitor(node.metrics(), node.refusals(), node.nodeName());
+    }
 
     /**
      * Begins to listen, on all addresses or on the socket that systemd passes.
      *
-     * @param webConfig is followed from now on
      * @throws IOException if it cannot; the message says what to do
      */
-    public HttpServer serve(NodeConfig.Web web, WebConfigFile webConfig) throws IOException {
-        Router router = router(web);
-        return HttpServer.start(router, new AuthHandler(webConfig::state, web, router), web, webConfig);
+    public HttpServer serve() throws IOException {
+        return HttpServer.start(this::register, web, webConfig, limits);
     }
 
-    private Router router(NodeConfig.Web web) {
-        long heap = Runtime.getRuntime().maxMemory();
-        return router(
-                web,
-                new RequestBodies(push.bodyBytesMax(), heap / ARRIVING_PART, RequestBodies.Pace.DEFAULT),
-                new MemoryBudget(heap / PARSED_PART),
-                new SendingSlots(HttpServer.SCRAPES_MAX, SendingSlots.SLOW_AFTER, "scrapes"),
-                new CommandAppender(log, PauseWatch.ofThisProcess(), CommandAppender.HELD));
+    /** Registers the API with Javalin. */
+    public void register(JavalinConfig config) {
+        aroundEachRequest(config);
+        errors(config);
+        pushes(config.routes);
+        apiV1(config.routes);
+        apiV2(config.routes);
+        quit(config.routes);
+        scrapes(config.routes);
+        health(config.routes);
+        pages(config.routes);
     }
 
-    Router router(
-            NodeConfig.Web web,
-            RequestBodies bodies,
-            MemoryBudget memory,
-            SendingSlots scrapes,
-            CommandAppender appender) {
+    private void aroundEachRequest(JavalinConfig config) {
+        AuthHandler passwords = new AuthHandler(webConfig::state, web, limits.bodies(), node.metrics());
         CsrfCheck csrf = new CsrfCheck(web);
-        AccessControl access = new AccessControl(reader);
-        PushReader pushes = new PushReader(access, bodies, memory, push.bodyBytesMax(), names(), pushRules());
-        PushMonitor monitor = new PushMonitor(metrics, refusals, nodeName);
-        LinearizableReads reads = new LinearizableReads(
-                reader,
-                readMemory,
-                new SendingSlots(HttpServer.API_READS_MAX, SendingSlots.SLOW_AFTER, "answers of the query API"));
+        config.events.serverStopped(passwords::close);
 
-        Map<String, Resource> fixed = new HashMap<>();
-        HealthRoutes health = new HealthRoutes(readiness, reader, confirmsLeadership);
-        fixed.put("/-/healthy", Resource.readable("healthy", health::healthy));
-        fixed.put("/-/ready", Resource.readable("ready", health::ready));
-        fixed.put("/-/leader", Resource.readable("leader", health::leader));
-        fixed.put(
-                web.telemetryPath(),
-                Resource.readable(
-                        "", new ScrapeHandler(reader, metrics, nodeName, scrape.maxStaleness(), scrapes, readMemory)));
-        if (web.adminApi()) {
-            fixed.put(WipeHandler.PATH, new WipeHandler(appender).resource(csrf));
+        config.routes.before(Failures::rememberContext);
+        config.routes.before(RequestBodies::closeIfLengthIsAmbiguous);
+        config.routes.before(passwords);
+        config.routes.beforeMatched(ctx -> Guard.check(ctx, node.reader(), csrf));
+        config.routes.afterMatched(ctx -> Counted.count(ctx, node.metrics()));
+        config.routes.after(limits.bodies()::discardIfRefused);
+    }
+
+    private static void errors(JavalinConfig config) {
+        UnmatchedRequests unmatched = new UnmatchedRequests();
+        config.events.handlerAdded(unmatched::add);
+
+        config.routes.exception(RequestException.class, Refusals::send);
+        config.routes.exception(
+                InvalidParameterException.class, (e, ctx) -> Refusals.send(RequestException.of(e), ctx));
+        config.routes.exception(MethodNotAllowedResponse.class, unmatched::methodNotAllowed);
+        config.routes.exception(EndpointNotFound.class, (e, ctx) -> unmatched.notFound(ctx));
+        config.routes.exception(Exception.class, Failures::end);
+        config.router.javaLangErrorHandler(Failures::end);
+    }
+
+    private void pushes(RoutesConfig routes) {
+        PushHandler push = new PushHandler(node.pushes(), limits.bodies(), monitor);
+        DeleteHandler delete = new DeleteHandler(settings.names(), node.commands());
+
+        for (String key : GROUPING_KEYS) {
+            routes.put("/metrics" + key, push::put, Counted.as("push"), SAME_SITE_IF_AUTHENTICATED);
+            routes.post("/metrics" + key, push::post, Counted.as("push"), SAME_SITE_IF_AUTHENTICATED);
+            routes.delete("/metrics" + key, delete::delete, Counted.as("delete"), SAME_SITE);
         }
-        QuitRoutes quitting = new QuitRoutes(web.lifecycle(), quit, csrf);
-        fixed.put(QuitRoutes.PATH, quitting.belowPrefix(!web.routePrefix().isEmpty()));
-        fixed.putAll(new ApiV1Routes(reads, info).resources());
-        ApiV2Routes v2 = new ApiV2Routes(
-                new GroupRoutesV2(reads, appender, names(), web.adminApi()),
-                new JobRoutesV2(reads, cluster.survey()),
-                new TrashRoutesV2(reads, appender, pushRules()),
-                new NodeRoutesV2(nodeName, info, cluster.initial(), cluster.status(), readiness, reader),
-                new MultiPushHandler(pushes, reads, appender, monitor),
-                csrf,
-                web.routePrefix());
-        fixed.putAll(v2.resources());
-        // What an operator has configured at one of their paths stays there.
-        new PageRoutes(
-                        new PageViews(nodeName, reader, readiness, cluster, web),
-                        new Turns(HttpServer.PAGES_MAX, HttpServer.PAGES_WAITING_MAX, "pages"),
-                        reads,
-                        info,
-                        cluster,
-                        web,
-                        names())
-                .resources()
-                .forEach(fixed::putIfAbsent);
-
-        ADMIN_PATHS.stream()
-                .filter(path -> !path.equals(web.telemetryPath()))
-                .forEach(path ->
-                        fixed.computeIfPresent(path, (same, resource) -> access.requireForAll(Right.ADMIN, resource)));
-        Resource group = new Resource(
-                "DELETE, OPTIONS, POST, PUT",
-                Map.of(
-                        "PUT",
-                        new Resource.Endpoint(
-                                "push",
-                                csrf.checkIfAuthenticated(
-                                        new PushHandler(Command.Scope.GROUP, pushes, appender, monitor))),
-                        "POST",
-                        new Resource.Endpoint(
-                                "push",
-                                csrf.checkIfAuthenticated(
-                                        new PushHandler(Command.Scope.NAMED_FAMILIES, pushes, appender, monitor))),
-                        "DELETE",
-                        new Resource.Endpoint("delete", csrf.check(new DeleteHandler(names(), appender)))));
-        return new Router(
-                web.routePrefix(),
-                fixed,
-                Map.of(QuitRoutes.PATH, quitting.outsidePrefix()),
-                List.of(new Resource.Area(GroupingKeyPath::matches, group), v2.group(), ApiV1Routes.anything()),
-                metrics,
-                bodies);
+        if (web.adminApi()) {
+            routes.put("/api/v1/admin/wipe", delete::wipe, Counted.as("wipe"), SAME_SITE);
+        }
     }
 
-    /** Which names metrics and labels may have. */
-    public NameRules names() {
-        return push.utf8Names() ? NameRules.UTF8 : NameRules.LEGACY;
+    private void apiV1(RoutesConfig routes) {
+        ApiV1Routes api = new ApiV1Routes(reads, node.info());
+
+        routes.get("/api/v1/metrics", api::metrics, Counted.as("api/v1/metrics"));
+        routes.get("/api/v1/status", api::status, Counted.as("api/v1/status"), ADMIN);
+        routes.options("/api/v1/status", api::options, Counted.as("api/v1/options"), ADMIN);
+        routes.options("/api/v1/*", api::options, Counted.as("api/v1/options"));
     }
 
-    /** What pushes are checked against, for the state machine. */
-    public PushRules pushRules() {
-        return new PushRules(
-                push.checked(),
-                new PushLimits(
-                        limits.seriesPerPush(), limits.labels(), limits.labelNameBytes(), limits.labelValueBytes()),
-                new StoreLimits(limits.groups(), limits.series()));
+    /** {@code openapi.json} describes these routes, and a test compares the two. */
+    private void apiV2(RoutesConfig routes) {
+        MultiPushHandler push = new MultiPushHandler(node.pushes(), limits.bodies(), reads, monitor);
+        GroupRoutesV2 groups = new GroupRoutesV2(reads, node.commands(), settings.names(), web.adminApi());
+        JobRoutesV2 jobs = new JobRoutesV2(reads, node.cluster().survey());
+        TrashRoutesV2 trash = new TrashRoutesV2(reads, node.commands(), settings.rules());
+        NodeRoutesV2 self = new NodeRoutesV2(
+                node.nodeName(),
+                node.info(),
+                node.cluster().initial(),
+                node.cluster().status(),
+                node.readiness(),
+                node.reader());
+
+        routes.post("/api/v2/push", push, Counted.as("api/v2/push"), SAME_SITE);
+        routes.get("/api/v2/groups", groups::list, Counted.as("api/v2/groups"));
+        routes.delete("/api/v2/groups", groups::deleteMatching, Counted.as("api/v2/groups"), SAME_SITE);
+        for (String key : GROUPING_KEYS) {
+            routes.get("/api/v2/groups" + key, groups::one, Counted.as("api/v2/group"));
+            routes.delete("/api/v2/groups" + key, groups::deleteOne, Counted.as("api/v2/group"), SAME_SITE);
+        }
+        routes.get("/api/v2/jobs", jobs::jobs, Counted.as("api/v2/jobs"));
+        routes.get("/api/v2/refused-pushes", jobs::refusedPushes, Counted.as("api/v2/refused-pushes"));
+        routes.get("/api/v2/trash", trash::list, Counted.as("api/v2/trash"));
+        routes.post("/api/v2/trash/restore", trash::restore, Counted.as("api/v2/restore"), SAME_SITE);
+        routes.get("/api/v2/cluster", self::cluster, Counted.as("api/v2/cluster"), ADMIN);
+        routes.get("/api/v2/status", self::status, Counted.as("api/v2/status"), ADMIN);
+        routes.get("/api/v2/openapi.json", new OpenApi(web.routePrefix() + "/api/v2"), Counted.as("api/v2/openapi"));
+    }
+
+    private void quit(RoutesConfig routes) {
+        QuitRoutes quit = new QuitRoutes(web.lifecycle(), node.quit());
+
+        routes.put("/-/quit", quit::stop, Counted.as("quit"), ADMIN, SAME_SITE);
+        routes.post("/-/quit", quit::stop, Counted.as("quit"), ADMIN, SAME_SITE);
+        if (web.routePrefix().isEmpty()) {
+            routes.get("/-/quit", quit::hint, Counted.as("quit"), ADMIN);
+        } else {
+            // As in the Pushgateway, the hint does not move with the route prefix.
+            routes.get(NormalizedRequest.OUTSIDE_PREFIX + "/-/quit", quit::hint, Counted.as("quit"));
+        }
+    }
+
+    private void scrapes(RoutesConfig routes) {
+        ScrapeHandler scrape = new ScrapeHandler(
+                node.reader(),
+                node.metrics(),
+                node.nodeName(),
+                node.maxStaleness(),
+                limits.scrapes(),
+                node.readMemory());
+
+        // An operator may choose the path of a page. Without the first slash, Javalin accepts it as a second route.
+        routes.get(NormalizedRequest.routable(web.telemetryPath()).substring(1), scrape);
+    }
+
+    private void health(RoutesConfig routes) {
+        HealthRoutes health = new HealthRoutes(node.readiness(), node.reader(), node.confirmsLeadership());
+
+        routes.get("/-/healthy", health::healthy, Counted.as("healthy"));
+        routes.get("/-/ready", health::ready, Counted.as("ready"));
+        routes.get("/-/leader", health::leader, Counted.as("leader"));
+    }
+
+    private void pages(RoutesConfig routes) {
+        PageViews views = new PageViews(node.nodeName(), node.reader(), node.readiness(), node.cluster(), web);
+        PageRoutes pages = new PageRoutes(views, reads, node.info(), node.cluster(), web, settings.names());
+
+        routes.get("/", pages::first, Counted.as("status"));
+        routes.get("/groups", pages::groups, Counted.as("groups"));
+        routes.get("/group", pages::group, Counted.as("group"));
+        routes.get("/group.txt", pages::text, Counted.as("group"));
+        routes.get("/refused", pages::refused, Counted.as("refused"));
+        routes.get("/trash", pages::trash, Counted.as("trash"));
+        routes.get("/docs", pages::manual, Counted.as("docs"));
+        routes.get("/cluster", pages::cluster, Counted.as("cluster"), ADMIN);
+        routes.get("/status", pages::status, Counted.as("status"), ADMIN);
+        PageAsset.all().forEach((name, asset) -> routes.get("/static/" + name, asset, Counted.as("static")));
     }
 }

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Which path answers which method, and how. Source of the rules: {@code docs/pushgateway.md}, "Routes and methods". */
 class RoutesTest extends SharedServer {
     private static final List<String> METHODS =
-            List.of("GET", "HEAD", "PUT", "POST", "DELETE", "OPTIONS", "PATCH", "TRACE", "get", "PROPFIND");
+            List.of("GET", "HEAD", "PUT", "POST", "DELETE", "OPTIONS", "PATCH", "TRACE", "get", "BEFORE");
 
     @AfterEach
     void becomeReadyAgain() {

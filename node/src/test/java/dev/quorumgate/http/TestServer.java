@@ -9,23 +9,27 @@ import dev.quorumgate.cluster.model.SampleReport;
 import dev.quorumgate.common.concurrent.PauseWatch;
 import dev.quorumgate.config.ListenAddress;
 import dev.quorumgate.config.NodeConfig;
+import dev.quorumgate.gateway.push.MemoryBudget;
+import dev.quorumgate.gateway.push.PushService;
+import dev.quorumgate.gateway.push.PushSettings;
+import dev.quorumgate.gateway.request.CommandAppender;
 import dev.quorumgate.gateway.telemetry.BuildInfo;
 import dev.quorumgate.gateway.telemetry.ClusterInfo;
 import dev.quorumgate.gateway.telemetry.NodeInfo;
 import dev.quorumgate.gateway.telemetry.NodeMetrics;
 import dev.quorumgate.gateway.telemetry.Readiness;
 import dev.quorumgate.gateway.telemetry.RefusalLog;
-import dev.quorumgate.http.auth.AuthHandler;
-import dev.quorumgate.http.push.CommandAppender;
 import dev.quorumgate.http.server.HttpServer;
-import dev.quorumgate.http.server.MemoryBudget;
 import dev.quorumgate.http.server.ReadMemory;
 import dev.quorumgate.http.server.RequestBodies;
-import dev.quorumgate.http.server.Router;
 import dev.quorumgate.http.server.SendingSlots;
+import dev.quorumgate.http.server.ServerLimits;
 import dev.quorumgate.http.webconfig.WebConfigFile;
 import dev.quorumgate.state.apply.TestRules;
 import dev.quorumgate.storage.folder.NodeId;
+import io.javalin.Javalin;
+import io.javalin.event.HandlerMetaInfo;
+import io.javalin.http.Handler;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -75,6 +79,7 @@ public final class TestServer implements AutoCloseable {
     /** How often the node was asked to stop. */
     final AtomicInteger quits = new AtomicInteger();
 
+    private final NodeApi api;
     private final HttpServer server;
     private final WebConfigFile webConfig;
 
@@ -92,9 +97,14 @@ public final class TestServer implements AutoCloseable {
         readiness.ready();
         BuildInfo build = new BuildInfo("test");
         metrics = new NodeMetrics(build, setup.instance);
-        NodeApi api = new NodeApi(
+        memory = new MemoryBudget(setup.bodyMemory);
+        CommandAppender appender = new CommandAppender(log, setup.pauses, setup.held);
+        NodeConfig.Push push =
+                new NodeConfig.Push(setup.checked, setup.utf8Names, BODY_BYTES_MAX, Duration.ofSeconds(15));
+        NodeServices services = new NodeServices(
                 NODE,
-                log,
+                new PushService(PushSettings.of(push, setup.limits), log, appender, memory),
+                appender,
                 log,
                 () -> leadership.get(),
                 readiness,
@@ -109,12 +119,9 @@ public final class TestServer implements AutoCloseable {
                         () -> report,
                         () -> pushesRefused,
                         () -> CompletableFuture.completedFuture(survey())),
-                new NodeConfig.Push(setup.checked, setup.utf8Names, BODY_BYTES_MAX, Duration.ofSeconds(15)),
-                setup.limits,
-                new NodeConfig.Scrape(Duration.ofSeconds(5), setup.maxStaleness),
+                setup.maxStaleness,
                 readMemory,
                 quits::incrementAndGet);
-        memory = new MemoryBudget(setup.bodyMemory);
         bodies = new RequestBodies(
                 BODY_BYTES_MAX,
                 setup.bodyMemory / 4,
@@ -131,12 +138,9 @@ public final class TestServer implements AutoCloseable {
                 setup.lifecycle,
                 setup.adminApi);
         webConfig = WebConfigFile.open(setup.webConfig);
-        server = serve(
-                api.router(web, bodies, memory, setup.scrapes, new CommandAppender(log, setup.pauses, setup.held)),
-                web,
-                webConfig,
-                setup.idleTimeout,
-                setup.restingMax);
+        api = new NodeApi(
+                services, web, webConfig, new ServerLimits(bodies, setup.scrapes, setup.idleTimeout, setup.restingMax));
+        server = api.serve();
     }
 
     /** Adds the refused pushes to the report of this node, if {@link #view} has one. */
@@ -153,11 +157,29 @@ public final class TestServer implements AutoCloseable {
         return this;
     }
 
-    public static HttpServer serve(
-            Router router, NodeConfig.Web web, WebConfigFile webConfig, Duration idleTimeout, int restingMax)
-            throws IOException {
+    /** Starts a second web server with the same API, and one more route. */
+    public HttpServer serveWith(String path, Handler handler) throws IOException {
         return HttpServer.start(
-                router, new AuthHandler(webConfig::state, web, router), web, webConfig, idleTimeout, restingMax);
+                config -> {
+                    api.register(config);
+                    config.routes.get(path, handler);
+                },
+                NodeConfig.Web.on(List.of(new ListenAddress("localhost", 0))),
+                WebConfigFile.open(Optional.empty()),
+                ServerLimits.of(BODY_BYTES_MAX));
+    }
+
+    /** The routes as Javalin knows them. */
+    public List<HandlerMetaInfo> routes() {
+        List<HandlerMetaInfo> routes = new ArrayList<>();
+        Javalin.create(config -> {
+            config.startup.startupWatcherEnabled = false;
+            config.events.handlerAdded(routes::add);
+            api.register(config);
+        });
+        return routes.stream()
+                .filter(route -> route.getHttpMethod().isHttpMethod())
+                .toList();
     }
 
     public int connections() {
@@ -183,9 +205,9 @@ public final class TestServer implements AutoCloseable {
         private Duration grace = RequestBodies.Pace.DEFAULT.grace();
         private long bytesPerSecond = RequestBodies.Pace.DEFAULT.bytesPerSecond();
         private Duration slowAfter = RequestBodies.Pace.DEFAULT.slowAfter();
-        private SendingSlots scrapes = new SendingSlots(HttpServer.SCRAPES_MAX, SendingSlots.SLOW_AFTER, "scrapes");
-        private Duration idleTimeout = HttpServer.IDLE_TIMEOUT;
-        private int restingMax = HttpServer.RESTING_MAX;
+        private SendingSlots scrapes = new SendingSlots(ServerLimits.SCRAPES_MAX, SendingSlots.SLOW_AFTER, "scrapes");
+        private Duration idleTimeout = ServerLimits.IDLE_TIMEOUT;
+        private int restingMax = ServerLimits.RESTING_MAX;
         private PauseWatch pauses = PauseWatch.ofThisProcess();
         private Duration held = CommandAppender.HELD;
 

@@ -131,7 +131,7 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase i
         trash = new TrashCalls(access);
         jobs = new JobCalls(admin, access.reader());
         rules = new RulesCalls(access);
-        pushes = new PushCalls(access);
+        pushes = new PushCalls(access.pushes());
         top = new TopCalls(admin, access, new RefusedJobs(admin, forwarding, refusals));
         backups = new BackupCalls(backupSource);
         diagnosis = new DiagnoseCalls(admin, forwarding, surroundings);

@@ -45,8 +45,9 @@ final class TrashCalls {
                     "select groups with --deletion, --match, --since or --all; --dry-run lists the deletions");
         }
         TrashQuery.Found found = find(query, deadline);
-        Outcome.Restored result = (Outcome.Restored)
-                deadline.await(groups.append(Operators.current(), Command.Restore.of(found.groups(), groups.rules())));
+        Outcome.Restored result = (Outcome.Restored) deadline.await(groups.append(
+                Operators.current(),
+                Command.Restore.of(found.groups(), groups.pushes().settings().rules())));
         return RestoreGroupsReply.newBuilder()
                 .setRestored(result.groups())
                 .setPushedAgain(found.pushedAgain())

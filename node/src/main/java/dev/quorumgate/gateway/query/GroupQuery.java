@@ -57,7 +57,7 @@ public record GroupQuery(
                 sort, parameters.word("order", GroupOrder.Direction.class).orElse(sort.usual()));
         Optional<String> cursor = parameters.one("cursor");
         return new GroupQuery(
-                SelectorParser.selector(parameters),
+                SelectorParser.selector(parameters.all(SelectorParser.PARAMETER)),
                 text.toLowerCase(Locale.ROOT),
                 Search.of(parameters),
                 order,

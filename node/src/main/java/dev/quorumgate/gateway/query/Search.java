@@ -37,7 +37,8 @@ public record Search(GroupSelector selector, List<String> words) {
     public static Search of(String text) throws InvalidParameterException {
         Search search;
         try {
-            search = SelectorParser.search(text);
+            SelectorParser.Terms terms = SelectorParser.search(text);
+            search = new Search(terms.selector(), terms.words());
         } catch (InvalidParameterException e) {
             throw new InvalidParameterException(PARAMETER, String.valueOf(e.getMessage()));
         }

@@ -1,10 +1,10 @@
 package dev.quorumgate.http.auth;
 
 import dev.quorumgate.config.NodeConfig;
-import dev.quorumgate.http.server.Exchange;
-import dev.quorumgate.http.server.RequestException;
-import dev.quorumgate.http.server.Resource;
-import dev.quorumgate.http.server.Route;
+import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RequestException;
+import dev.quorumgate.http.server.Requests;
+import io.javalin.http.Context;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Optional;
@@ -25,46 +25,29 @@ public final class CsrfCheck {
         this.external = web.externalUrl().flatMap(CsrfCheck::authority);
     }
 
-    /** The same route, which refuses cross-site requests. */
-    public Route check(Route route) {
-        return (exchange, path) -> {
-            if (isForeign(exchange)) {
-                throw new RequestException(
-                        403,
-                        "the request comes from a page of another site. If the node is behind a "
-                                + "proxy that changes the host name, start it with --web.external-url");
-            }
-            return route.handle(exchange, path);
-        };
+    void check(Context ctx) {
+        if (isForeign(ctx)) {
+            throw new RequestException(
+                    Reason.FORBIDDEN,
+                    "the request comes from a page of another site. If the node is behind a "
+                            + "proxy that changes the host name, start it with --web.external-url");
+        }
     }
 
-    /** For pushes, which the Pushgateway accepts from any page. Another site gains something only from the credentials of a user. */
-    public Route checkIfAuthenticated(Route route) {
-        Route checked = check(route);
-        return (exchange, path) -> (exchange.userNames().isEmpty() ? route : checked).handle(exchange, path);
-    }
-
-    public Resource.Endpoint check(Resource.Endpoint endpoint) {
-        return new Resource.Endpoint(endpoint.handler(), check(endpoint.route()));
-    }
-
-    private boolean isForeign(Exchange exchange) {
-        String site = exchange.headers().get("Sec-Fetch-Site");
+    private boolean isForeign(Context ctx) {
+        String site = ctx.header("Sec-Fetch-Site");
         if (site != null) {
             return !OWN.contains(site);
         }
         // Browsers do not send that header over plain HTTP.
-        String origin = exchange.headers().get("Origin");
-        return origin != null && exchange.method().equals("POST") && !isOwn(origin, exchange);
+        String origin = ctx.header("Origin");
+        return origin != null && Requests.method(ctx).equals("POST") && !isOwn(origin, ctx);
     }
 
-    private boolean isOwn(String origin, Exchange exchange) {
+    private boolean isOwn(String origin, Context ctx) {
         Optional<String> authority = authority(origin);
         return authority.isPresent()
-                && Stream.of(
-                                exchange.authority(),
-                                Optional.ofNullable(exchange.headers().get("X-Forwarded-Host")),
-                                external)
+                && Stream.of(Requests.authority(ctx), Optional.ofNullable(ctx.header("X-Forwarded-Host")), external)
                         .flatMap(Optional::stream)
                         .anyMatch(authority.get()::equalsIgnoreCase);
     }

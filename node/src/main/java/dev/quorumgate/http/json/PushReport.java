@@ -20,15 +20,15 @@ public final class PushReport {
     private PushReport() {}
 
     /** Returns the results of stored pushes. */
-    public static JsonDocument stored(List<Command.Push> pushes, NameRules names) {
+    public static JsonDocument stored(List<GroupingKey> keys, NameRules names) {
         return JsonDocument.of(json -> {
             json.writeStartObject();
             json.writeBooleanProperty("dry_run", false);
             json.writeBooleanProperty("accepted", true);
             json.writeName("results").writeStartArray();
-            for (Command.Push push : pushes) {
+            for (GroupingKey key : keys) {
                 json.writeStartObject();
-                GroupsV2.writeName(json, push.key(), names);
+                GroupsV2.writeName(json, key, names);
                 json.writeStringProperty("status", "accepted");
                 json.writeEndObject();
             }

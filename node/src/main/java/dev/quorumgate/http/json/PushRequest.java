@@ -1,7 +1,9 @@
 package dev.quorumgate.http.json;
 
 import dev.quorumgate.common.text.Utf16;
+import dev.quorumgate.gateway.push.PushPart;
 import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.select.InvalidParameterException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -9,7 +11,6 @@ import java.io.Reader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -40,47 +41,13 @@ public final class PushRequest {
         this.json = json;
     }
 
-    /** One of the pushes. Its parts have not been checked yet. */
-    public static final class Push {
-        private final SortedMap<String, String> labels;
-        private final boolean replacesGroup;
-        private final String contentType;
-        private final byte[] body;
-
-        private Push(SortedMap<String, String> labels, boolean replacesGroup, String contentType, byte[] body) {
-            this.labels = Collections.unmodifiableSortedMap(labels);
-            this.replacesGroup = replacesGroup;
-            this.contentType = contentType;
-            this.body = body;
-        }
-
-        public SortedMap<String, String> labels() {
-            return labels;
-        }
-
-        /** Returns true for PUT, and false for POST. */
-        public boolean replacesGroup() {
-            return replacesGroup;
-        }
-
-        /** Returns the content type of the body; empty if there is none. */
-        public String contentType() {
-            return contentType;
-        }
-
-        /** Returns the body, which is not compressed. Parsing it may change the array. */
-        public byte[] body() {
-            return body;
-        }
-    }
-
     /**
      * Reads a request.
      *
      * @param bytesMax maximum length of each text in it
      * @throws InvalidParameterException if the request is not JSON, or has another structure
      */
-    public static List<Push> parse(InputStream in, int bytesMax) throws InvalidParameterException {
+    public static List<PushPart> parse(InputStream in, int bytesMax) throws InvalidParameterException {
         JsonFactory factory = JsonFactory.builder()
                 .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
                 .streamReadConstraints(StreamReadConstraints.builder()
@@ -116,8 +83,8 @@ public final class PushRequest {
         return new String(told.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
     }
 
-    private List<Push> pushes() throws InvalidParameterException {
-        List<Push> pushes = new ArrayList<>();
+    private List<PushPart> pushes() throws InvalidParameterException {
+        List<PushPart> pushes = new ArrayList<>();
         json.nextToken();
         expect(JsonToken.START_OBJECT, "body");
         while (json.nextToken() != JsonToken.END_OBJECT) {
@@ -141,7 +108,7 @@ public final class PushRequest {
         return pushes;
     }
 
-    private Push push(String place) throws InvalidParameterException {
+    private PushPart push(String place) throws InvalidParameterException {
         @Nullable SortedMap<String, String> labels = null;
         Optional<Boolean> replacesGroup = Optional.empty();
         String contentType = "";
@@ -169,7 +136,8 @@ public final class PushRequest {
             throw new InvalidParameterException(
                     place, place + ": expected labels, method (PUT or POST), and body or body_base64");
         }
-        return new Push(labels, replacesGroup.get(), contentType, body);
+        return new PushPart(
+                labels, replacesGroup.get() ? Command.Scope.GROUP : Command.Scope.NAMED_FAMILIES, contentType, body);
     }
 
     private SortedMap<String, String> labels(String at) throws InvalidParameterException {

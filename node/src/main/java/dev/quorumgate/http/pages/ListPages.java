@@ -16,11 +16,11 @@ import dev.quorumgate.http.pages.view.Pages;
 import dev.quorumgate.http.pages.view.Paging;
 import dev.quorumgate.http.pages.view.RefusedPage;
 import dev.quorumgate.http.pages.view.TrashPage;
-import dev.quorumgate.http.server.Exchange;
 import dev.quorumgate.http.server.QueryParameters;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.state.select.InvalidParameterException;
 import dev.quorumgate.state.select.TooMuchToMatchException;
+import io.javalin.http.Context;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -39,100 +39,93 @@ final class ListPages {
 
     /** Answers with one of the lists. */
     interface Page {
-        void send(Exchange exchange, Frame frame, PageData data)
+        void send(Context ctx, Frame frame, PageData data)
                 throws IOException, InvalidParameterException, TooMuchToMatchException;
     }
 
     /** Sends a list, or explains what is wrong with the request for it. */
-    static void send(Page page, Exchange exchange, Frame frame, PageData data) throws IOException {
+    static void send(Page page, Context ctx, Frame frame, PageData data) throws IOException {
         try {
-            page.send(exchange, frame, data);
+            page.send(ctx, frame, data);
         } catch (InvalidParameterException | TooMuchToMatchException e) {
-            PageAnswer.send(exchange, 400, Pages.invalid(frame, search(exchange), String.valueOf(e.getMessage())));
+            PageAnswer.send(ctx, 400, Pages.invalid(frame, search(ctx), String.valueOf(e.getMessage())));
         }
     }
 
     /** Whether a request for the first page searches or sorts, which shows groups. */
-    static boolean asksForGroups(Exchange exchange) {
-        return !search(exchange).isEmpty()
-                || !given(exchange, "sort", "order", "cursor").isEmpty();
+    static boolean asksForGroups(Context ctx) {
+        return !search(ctx).isEmpty() || !given(ctx, "sort", "order", "cursor").isEmpty();
     }
 
-    void jobs(Exchange exchange, Frame frame, PageData data) throws IOException, InvalidParameterException {
-        JobQuery query = JobQuery.of(parameters(exchange, "state", "offset"));
+    void jobs(Context ctx, Frame frame, PageData data) throws IOException, InvalidParameterException {
+        JobQuery query = JobQuery.of(parameters(ctx, "state", "offset"));
         JobsPage page =
                 JobsPage.of(JobList.of(data.groups(), data.failing(), any -> true, data.now()), query, data.groups());
-        if (!PageAnswer.isKnown(exchange, frame, data, List.of(page))) {
-            PageAnswer.send(exchange, 200, Pages.jobs(frame, page, web.telemetryPath()));
+        if (!PageAnswer.isKnown(ctx, frame, data, List.of(page))) {
+            PageAnswer.send(ctx, 200, Pages.jobs(frame, page, web.telemetryPath()));
         }
     }
 
-    void groups(Exchange exchange, Frame frame, PageData data)
+    void groups(Context ctx, Frame frame, PageData data)
             throws IOException, InvalidParameterException, TooMuchToMatchException {
-        GroupQuery query = groupQuery(exchange);
-        GroupFilter filter = new GroupFilter(
-                search(exchange), parameters(exchange, "failing").isOn("failing"), query.order());
+        GroupQuery query = groupQuery(ctx);
+        GroupFilter filter =
+                new GroupFilter(search(ctx), parameters(ctx, "failing").isOn("failing"), query.order());
         GroupsPage page = GroupsPage.of(filter, query, data, web.adminApi(), frame.user(), names);
-        if (!PageAnswer.isKnown(exchange, frame, data, page.jobs())) {
-            PageAnswer.send(exchange, 200, Pages.groups(frame, page, web.telemetryPath()));
+        if (!PageAnswer.isKnown(ctx, frame, data, page.jobs())) {
+            PageAnswer.send(ctx, 200, Pages.groups(frame, page, web.telemetryPath()));
         }
     }
 
-    void refused(Exchange exchange, Frame frame, PageData data)
+    void refused(Context ctx, Frame frame, PageData data)
             throws IOException, InvalidParameterException, TooMuchToMatchException {
-        String search = search(exchange);
+        String search = search(ctx);
         RefusedPage page = RefusedPage.of(
                 search,
                 Search.of(search).refusedPushes(data.refused()),
-                offset(exchange),
+                offset(ctx),
                 data.members().silentNames());
-        if (!PageAnswer.isKnown(exchange, frame, data, List.of())) {
-            PageAnswer.send(exchange, 200, Pages.refused(frame, page));
+        if (!PageAnswer.isKnown(ctx, frame, data, List.of())) {
+            PageAnswer.send(ctx, 200, Pages.refused(frame, page));
         }
     }
 
-    void trash(Exchange exchange, Frame frame, PageData data)
+    void trash(Context ctx, Frame frame, PageData data)
             throws IOException, InvalidParameterException, TooMuchToMatchException {
-        String search = search(exchange);
+        String search = search(ctx);
         TrashQuery query = new TrashQuery(Search.of(search), OptionalLong.empty(), OptionalLong.empty());
-        TrashPage page =
-                TrashPage.of(search, query.find(data.groups(), data.now()), offset(exchange), frame::mayDelete);
-        if (!PageAnswer.isKnown(exchange, frame, data, List.of(page.groups()))) {
-            PageAnswer.send(exchange, 200, Pages.trash(frame, page));
+        TrashPage page = TrashPage.of(search, query.find(data.groups(), data.now()), offset(ctx), frame::mayDelete);
+        if (!PageAnswer.isKnown(ctx, frame, data, List.of(page.groups()))) {
+            PageAnswer.send(ctx, 200, Pages.trash(frame, page));
         }
     }
 
     /** The same as a query of {@code /api/v2/groups}, but the latest push comes first by default. */
-    private static GroupQuery groupQuery(Exchange exchange) throws InvalidParameterException {
-        Map<String, List<String>> parameters = given(exchange, "sort", "order", "cursor");
+    private static GroupQuery groupQuery(Context ctx) throws InvalidParameterException {
+        Map<String, List<String>> parameters = given(ctx, "sort", "order", "cursor");
         if (parameters.putIfAbsent("sort", List.of("age")) == null) {
             parameters.putIfAbsent("order", List.of("asc"));
         }
-        parameters.put(Search.PARAMETER, List.of(search(exchange)));
+        parameters.put(Search.PARAMETER, List.of(search(ctx)));
         parameters.put("limit", List.of(Integer.toString(Paging.ROWS)));
         return GroupQuery.of(Parameters.of(parameters, GroupQuery.parameters()));
     }
 
-    private static String search(Exchange exchange) {
-        return QueryParameters.all(exchange)
-                .getOrDefault("q", List.of(""))
-                .get(0)
-                .strip();
+    private static String search(Context ctx) {
+        return QueryParameters.all(ctx).getOrDefault("q", List.of("")).get(0).strip();
     }
 
-    private static long offset(Exchange exchange) throws InvalidParameterException {
-        return parameters(exchange, "offset")
-                .number("offset", 0, Integer.MAX_VALUE)
-                .orElse(0);
+    private static long offset(Context ctx) throws InvalidParameterException {
+        return parameters(ctx, "offset").number("offset", 0, Integer.MAX_VALUE).orElse(0);
     }
 
-    private static Parameters parameters(Exchange exchange, String... known) throws InvalidParameterException {
-        return Parameters.of(given(exchange, known), known);
+    private static Parameters parameters(Context ctx, String... known) throws InvalidParameterException {
+        return Parameters.of(given(ctx, known), known);
     }
 
     /** Unlike the API, pages ignore unknown parameters, which other programs add to links. */
-    private static Map<String, List<String>> given(Exchange exchange, String... known) {
-        Map<String, List<String>> given = new TreeMap<>(QueryParameters.all(exchange));
+    private static Map<String, List<String>> given(Context ctx, String... known) {
+        Map<String, List<String>> given = new TreeMap<>(QueryParameters.all(ctx));
         given.keySet().retainAll(List.of(known));
         return given;
     }

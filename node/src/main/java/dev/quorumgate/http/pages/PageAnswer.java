@@ -5,9 +5,10 @@ import dev.quorumgate.http.pages.view.Frame;
 import dev.quorumgate.http.pages.view.PageData;
 import dev.quorumgate.http.scrape.AcceptEncoding;
 import dev.quorumgate.http.server.Answer;
-import dev.quorumgate.http.server.Exchange;
+import dev.quorumgate.http.server.Requests;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.state.view.Groups;
+import io.javalin.http.Context;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -35,31 +36,30 @@ final class PageAnswer {
 
     private PageAnswer() {}
 
-    static void send(Exchange exchange, int status, byte[] html) throws IOException {
-        HttpServletResponse response = exchange.response();
+    static void send(Context ctx, int status, byte[] html) throws IOException {
+        HttpServletResponse response = ctx.res();
         HEADERS.forEach((name, value) -> {
             if (!response.containsHeader(name)) {
                 response.setHeader(name, value);
             }
         });
-        Answer.contentType(exchange, "text/html; charset=utf-8");
-        sendCompressed(exchange, status, html);
+        sendCompressed(ctx, status, "text/html; charset=utf-8", html);
     }
 
     /** Sends a body, compressed if the client accepts that. */
-    static void sendCompressed(Exchange exchange, int status, byte[] body) throws IOException {
-        exchange.setHeader("Vary", "Accept-Encoding");
+    static void sendCompressed(Context ctx, int status, String type, byte[] body) throws IOException {
+        ctx.header("Vary", "Accept-Encoding");
         if (body.length < COMPRESSED_MIN
-                || AcceptEncoding.preferred(exchange.header("Accept-Encoding")) != Compression.GZIP) {
-            exchange.respond(status, body);
+                || AcceptEncoding.preferred(Requests.header(ctx, "Accept-Encoding")) != Compression.GZIP) {
+            Answer.bytes(ctx, status, type, body);
             return;
         }
         ByteArrayOutputStream compressed = new ByteArrayOutputStream(body.length / 4);
         try (GZIPOutputStream out = new GZIPOutputStream(compressed)) {
             out.write(body);
         }
-        exchange.setHeader("Content-Encoding", "gzip");
-        exchange.respond(status, compressed.toByteArray());
+        ctx.header("Content-Encoding", "gzip");
+        Answer.bytes(ctx, status, type, compressed.toByteArray());
     }
 
     /**
@@ -68,7 +68,7 @@ final class PageAnswer {
      *
      * @param timed the parts of the page that change with time alone
      */
-    static boolean isKnown(Exchange exchange, Frame frame, PageData data, List<?> timed) {
+    static boolean isKnown(Context ctx, Frame frame, PageData data, List<?> timed) {
         Groups view = data.groups();
         long state =
                 Hash64.mix(view.position().comparableHash(), view.position().appliedIndex());
@@ -76,17 +76,17 @@ final class PageAnswer {
                 Hash64.of(List.of(frame.notices(), frame.health(), data.refused(), timed)
                         .toString()),
                 frame.role().hashCode());
-        around = Hash64.mix(around, String.valueOf(exchange.query()).hashCode());
+        around = Hash64.mix(around, String.valueOf(ctx.queryString()).hashCode());
         around = Hash64.mix(
                 around, frame.node().hashCode()); // behind a load balancer, the page names the node that has answered
         String tag = "W/\""
                 + Long.toHexString(
                         Hash64.mix(state, Hash64.mix(around, frame.theme().hashCode()))) + "\"";
-        exchange.setHeader("ETag", tag);
-        if (!tag.equals(exchange.headers().get("If-None-Match"))) {
+        ctx.header("ETag", tag);
+        if (!tag.equals(ctx.header("If-None-Match"))) {
             return false;
         }
-        exchange.respond(304);
+        Answer.empty(ctx, 304);
         return true;
     }
 }

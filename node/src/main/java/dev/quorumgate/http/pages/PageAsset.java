@@ -2,20 +2,18 @@ package dev.quorumgate.http.pages;
 
 import dev.quorumgate.common.text.Sha256;
 import dev.quorumgate.http.server.Answer;
-import dev.quorumgate.http.server.Exchange;
-import dev.quorumgate.http.server.RequestPath;
-import dev.quorumgate.http.server.Resource;
-import dev.quorumgate.http.server.Route;
+import io.javalin.http.Context;
+import io.javalin.http.Handler;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 
 /** A file that pages need. Browsers revalidate it each time, because nodes of two versions may be behind one address. */
-final class PageAsset implements Route {
+public final class PageAsset implements Handler {
     private static final Map<String, String> TYPES = Map.of(
             "page.css",
             "text/css; charset=utf-8",
@@ -47,26 +45,23 @@ final class PageAsset implements Route {
         this.tag = "\"" + digest(content) + "\"";
     }
 
-    /** All files, by path below the prefix. */
-    static Map<String, Resource> resources() {
-        Map<String, Resource> resources = new TreeMap<>();
-        TYPES.forEach((name, type) ->
-                resources.put("/static/" + name, Resource.readable("static", new PageAsset(name, type))));
-        return resources;
+    /** All files, by name. */
+    public static SortedMap<String, PageAsset> all() {
+        SortedMap<String, PageAsset> assets = new TreeMap<>();
+        TYPES.forEach((name, type) -> assets.put(name, new PageAsset(name, type)));
+        return assets;
     }
 
     @Override
-    public CompletableFuture<Void> handle(Exchange exchange, RequestPath path) throws IOException {
-        exchange.setHeader("ETag", tag);
-        exchange.setHeader("Cache-Control", "no-cache");
-        exchange.setHeader("X-Content-Type-Options", "nosniff");
-        if (tag.equals(exchange.headers().get("If-None-Match"))) {
-            exchange.respond(304);
+    public void handle(Context ctx) throws IOException {
+        ctx.header("ETag", tag);
+        ctx.header("Cache-Control", "no-cache");
+        ctx.header("X-Content-Type-Options", "nosniff");
+        if (tag.equals(ctx.header("If-None-Match"))) {
+            Answer.empty(ctx, 304);
         } else {
-            Answer.contentType(exchange, type);
-            PageAnswer.sendCompressed(exchange, 200, content);
+            PageAnswer.sendCompressed(ctx, 200, type, content);
         }
-        return DONE;
     }
 
     private static String digest(byte[] content) {

@@ -4,6 +4,9 @@ import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.config.NodeConfig;
+import dev.quorumgate.gateway.request.ConcurrencyLimit;
+import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.gateway.scrape.GroupText;
 import dev.quorumgate.gateway.telemetry.ClusterInfo;
 import dev.quorumgate.gateway.telemetry.NodeInfo;
@@ -13,32 +16,29 @@ import dev.quorumgate.http.pages.view.Frame;
 import dev.quorumgate.http.pages.view.ManualPage;
 import dev.quorumgate.http.pages.view.Pages;
 import dev.quorumgate.http.pages.view.StatusPage;
-import dev.quorumgate.http.query.LinearizableReads;
 import dev.quorumgate.http.server.Answer;
-import dev.quorumgate.http.server.Exchange;
+import dev.quorumgate.http.server.LinearizableReads;
 import dev.quorumgate.http.server.QueryParameters;
-import dev.quorumgate.http.server.RequestException;
-import dev.quorumgate.http.server.RequestPath;
-import dev.quorumgate.http.server.Resource;
-import dev.quorumgate.http.server.Route;
-import dev.quorumgate.http.server.Turns;
+import dev.quorumgate.http.server.Requests;
+import dev.quorumgate.http.server.ServerLimits;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.state.view.Group;
+import io.javalin.http.Context;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 
 /** The web pages. They work with and without a majority, and say whether they are current. */
 public final class PageRoutes {
     private final PageViews views;
-    private final Turns turns;
+    private final ConcurrencyLimit renderers =
+            new ConcurrencyLimit(ServerLimits.PAGES_MAX, ServerLimits.PAGES_WAITING_MAX, "pages");
+    private final ListPages lists;
     private final LinearizableReads reads;
     private final NodeInfo info;
     private final ClusterInfo cluster;
@@ -47,14 +47,13 @@ public final class PageRoutes {
 
     public PageRoutes(
             PageViews views,
-            Turns turns,
             LinearizableReads reads,
             NodeInfo info,
             ClusterInfo cluster,
             NodeConfig.Web web,
             NameRules names) {
         this.views = views;
-        this.turns = turns;
+        this.lists = new ListPages(web, names);
         this.reads = reads;
         this.info = info;
         this.cluster = cluster;
@@ -62,24 +61,25 @@ public final class PageRoutes {
         this.names = names;
     }
 
-    /** By path below the prefix. */
-    public Map<String, Resource> resources() {
-        Map<String, Resource> resources = new HashMap<>();
-        ListPages lists = new ListPages(web, names);
-        Route jobs = list(Frame.Tab.JOBS, lists::jobs);
-        Route groups = list(Frame.Tab.GROUPS, lists::groups);
-        Route first = (exchange, path) -> (ListPages.asksForGroups(exchange) ? groups : jobs).handle(exchange, path);
-        resources.put("/", Resource.readable("status", first));
-        resources.put("/groups", Resource.readable("groups", groups));
-        resources.put("/refused", Resource.readable("refused", list(Frame.Tab.REFUSED, lists::refused)));
-        resources.put("/trash", Resource.readable("trash", list(Frame.Tab.TRASH, lists::trash)));
-        resources.put("/docs", Resource.readable("docs", this::manual));
-        resources.put("/group", Resource.readable("group", this::group));
-        resources.put("/group.txt", Resource.readable("group", this::text));
-        resources.put("/cluster", Resource.readable("cluster", this::cluster));
-        resources.put("/status", Resource.readable("status", this::status));
-        resources.putAll(PageAsset.resources());
-        return resources;
+    /** The first page lists jobs, unless the request searches or sorts groups. */
+    public void first(Context ctx) {
+        if (ListPages.asksForGroups(ctx)) {
+            groups(ctx);
+        } else {
+            list(ctx, Frame.Tab.JOBS, lists::jobs);
+        }
+    }
+
+    public void groups(Context ctx) {
+        list(ctx, Frame.Tab.GROUPS, lists::groups);
+    }
+
+    public void refused(Context ctx) {
+        list(ctx, Frame.Tab.REFUSED, lists::refused);
+    }
+
+    public void trash(Context ctx) {
+        list(ctx, Frame.Tab.TRASH, lists::trash);
     }
 
     /** Responds with a page. */
@@ -87,47 +87,47 @@ public final class PageRoutes {
         void of(PageViews.Seen seen) throws IOException;
     }
 
-    private CompletableFuture<Void> seen(Exchange exchange, Use use) {
-        return views.see(exchange)
+    private void render(Context ctx, Use use) {
+        Executor pool = Requests.pool(ctx);
+        ctx.future(() -> views.see(ctx)
                 .thenComposeAsync(
-                        seen -> turns.run(
+                        seen -> renderers.run(
                                 () -> {
                                     Answer.unchecked(() -> use.of(seen.get()));
                                     return null;
                                 },
-                                exchange.pool()),
-                        exchange.pool());
+                                pool),
+                        pool));
     }
 
-    private Route list(Frame.Tab tab, ListPages.Page page) {
-        return (exchange, path) ->
-                seen(exchange, seen -> ListPages.send(page, exchange, views.frame(exchange, tab, seen), seen.data()));
+    private void list(Context ctx, Frame.Tab tab, ListPages.Page page) {
+        render(ctx, seen -> ListPages.send(page, ctx, views.frame(ctx, tab, seen), seen.data()));
     }
 
-    private CompletableFuture<Void> group(Exchange exchange, RequestPath path) {
-        Optional<GroupingKey> key = key(exchange);
-        return seen(exchange, seen -> {
-            Frame frame = views.frame(exchange, Frame.Tab.GROUPS, seen);
+    public void group(Context ctx) {
+        Optional<GroupingKey> key = key(ctx);
+        render(ctx, seen -> {
+            Frame frame = views.frame(ctx, Frame.Tab.GROUPS, seen);
             Optional<Group> group = key.flatMap(it -> GroupsV2.find(seen.groups(), it));
             if (group.isEmpty()) {
-                PageAnswer.send(exchange, 404, Pages.failure(frame, "No such group", missing(key)));
-            } else if (!PageAnswer.isKnown(exchange, frame, seen.data(), List.of())) {
-                PageAnswer.send(exchange, 200, Pages.group(frame, seen.data(), group.get(), names));
+                PageAnswer.send(ctx, 404, Pages.failure(frame, "No such group", missing(key)));
+            } else if (!PageAnswer.isKnown(ctx, frame, seen.data(), List.of())) {
+                PageAnswer.send(ctx, 200, Pages.group(frame, seen.data(), group.get(), names));
             }
         });
     }
 
-    private CompletableFuture<Void> text(Exchange exchange, RequestPath path) {
-        Optional<GroupingKey> key = key(exchange);
-        return reads.answer(exchange, (groups, out) -> {
+    public void text(Context ctx) {
+        Optional<GroupingKey> key = key(ctx);
+        ctx.future(() -> reads.answer(ctx, (groups, out) -> {
             Optional<Group> group = key.flatMap(it -> GroupsV2.find(groups, it));
             if (group.isEmpty()) {
-                throw new RequestException(404, missing(key));
+                throw new RequestException(Reason.NOT_FOUND, missing(key));
             }
-            Answer.contentType(exchange, Answer.PLAIN_TEXT);
-            exchange.setHeader("X-Content-Type-Options", "nosniff");
+            Answer.contentType(ctx, Answer.PLAIN_TEXT);
+            ctx.header("X-Content-Type-Options", "nosniff");
             GroupText.write(group.get(), out);
-        });
+        }));
     }
 
     private static String missing(Optional<GroupingKey> key) {
@@ -135,11 +135,11 @@ public final class PageRoutes {
                 .orElse("The address of a group has each of its labels once, including job: group?job=some_job");
     }
 
-    private CompletableFuture<Void> cluster(Exchange exchange, RequestPath path) {
-        return seen(exchange, seen -> cluster(exchange, seen, seen.data().members()));
+    public void cluster(Context ctx) {
+        render(ctx, seen -> cluster(ctx, seen, seen.data().members()));
     }
 
-    private void cluster(Exchange exchange, PageViews.Seen seen, ClusterView view) throws IOException {
+    private void cluster(Context ctx, PageViews.Seen seen, ClusterView view) throws IOException {
         NodeReport own = cluster.report().get();
         List<Alarm> alarms = Stream.concat(
                         own.alarms().stream(),
@@ -147,14 +147,14 @@ public final class PageRoutes {
                                 .filter(report -> !report.self().equals(own.self()))
                                 .flatMap(report -> report.alarms().stream()))
                 .toList();
-        Frame frame = views.frame(
-                exchange, Frame.Tab.CLUSTER, seen, own, alarms, view.pushesRefusedBecause(seen.isCurrent()));
+        Frame frame =
+                views.frame(ctx, Frame.Tab.CLUSTER, seen, own, alarms, view.pushesRefusedBecause(seen.isCurrent()));
         ClusterPage page = ClusterPage.of(cluster.id().get(), own, view, seen.isCurrent());
-        PageAnswer.send(exchange, 200, Pages.cluster(frame, page));
+        PageAnswer.send(ctx, 200, Pages.cluster(frame, page));
     }
 
-    private CompletableFuture<Void> status(Exchange exchange, RequestPath path) {
-        return seen(exchange, seen -> {
+    public void status(Context ctx) {
+        render(ctx, seen -> {
             StatusPage page = StatusPage.of(
                     info.build(),
                     info.flags(),
@@ -164,22 +164,22 @@ public final class PageRoutes {
                     cluster.report().get(),
                     cluster.figures().get(),
                     web.telemetryPath());
-            PageAnswer.send(exchange, 200, Pages.status(views.frame(exchange, Frame.Tab.STATUS, seen), page));
+            PageAnswer.send(ctx, 200, Pages.status(views.frame(ctx, Frame.Tab.STATUS, seen), page));
         });
     }
 
-    private CompletableFuture<Void> manual(Exchange exchange, RequestPath path) {
-        String name = QueryParameters.all(exchange)
+    public void manual(Context ctx) {
+        String name = QueryParameters.all(ctx)
                 .getOrDefault("page", List.of(ManualPage.FIRST))
                 .get(0);
-        return seen(exchange, seen -> {
-            Frame frame = views.frame(exchange, Frame.Tab.DOCS, seen);
+        render(ctx, seen -> {
+            Frame frame = views.frame(ctx, Frame.Tab.DOCS, seen);
             Optional<ManualPage> page = ManualPage.of(name);
             if (page.isPresent()) {
-                PageAnswer.send(exchange, 200, Pages.manual(frame, page.get()));
+                PageAnswer.send(ctx, 200, Pages.manual(frame, page.get()));
             } else {
                 PageAnswer.send(
-                        exchange,
+                        ctx,
                         404,
                         Pages.failure(frame, "No such page", "The documentation has no page with this name."));
             }
@@ -187,10 +187,10 @@ public final class PageRoutes {
     }
 
     /** Each parameter is a label; empty if they are not a grouping key. */
-    private static Optional<GroupingKey> key(Exchange exchange) {
+    private static Optional<GroupingKey> key(Context ctx) {
         List<Label> labels = new ArrayList<>();
         try {
-            QueryParameters.all(exchange)
+            QueryParameters.all(ctx)
                     .forEach((name, values) -> values.forEach(value -> labels.add(new Label(name, value))));
             return Optional.of(GroupingKey.of(labels));
         } catch (IllegalArgumentException e) {

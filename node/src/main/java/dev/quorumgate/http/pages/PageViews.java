@@ -7,17 +7,18 @@ import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.config.NodeConfig;
+import dev.quorumgate.gateway.request.Access;
 import dev.quorumgate.gateway.telemetry.ClusterInfo;
 import dev.quorumgate.gateway.telemetry.Readiness;
-import dev.quorumgate.http.auth.AccessControl;
 import dev.quorumgate.http.pages.view.Format;
 import dev.quorumgate.http.pages.view.Frame;
 import dev.quorumgate.http.pages.view.Health;
 import dev.quorumgate.http.pages.view.Notice;
 import dev.quorumgate.http.pages.view.PageData;
-import dev.quorumgate.http.server.Exchange;
+import dev.quorumgate.http.server.Requests;
 import dev.quorumgate.state.rules.Right;
 import dev.quorumgate.state.view.Groups;
+import io.javalin.http.Context;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -86,14 +87,11 @@ public final class PageViews {
      * The best view that is available soon, with the reports of the members. The supplier narrows both to the rights of the client.
      * That takes time, so it runs when the page has its turn.
      */
-    CompletableFuture<Supplier<Seen>> see(Exchange exchange) {
+    CompletableFuture<Supplier<Seen>> see(Context ctx) {
         return read().thenCombine(cluster.survey().get(), (read, members) -> () -> {
-            Groups groups = AccessControl.permitted(exchange, read.groups, Right.SCRAPE);
+            Groups groups = Access.permitted(Requests.permissions(ctx, read.groups), read.groups, Right.SCRAPE);
             return new Seen(
-                    PageData.of(
-                            groups,
-                            AccessControl.permitted(AccessControl.permissions(exchange, groups), members),
-                            Instant.now()),
+                    PageData.of(groups, Access.permitted(Requests.permissions(ctx, groups), members), Instant.now()),
                     read.doubt);
         });
     }
@@ -133,9 +131,9 @@ public final class PageViews {
     }
 
     /** The frame of a page. */
-    Frame frame(Exchange exchange, Frame.Tab tab, Seen seen) {
+    Frame frame(Context ctx, Frame.Tab tab, Seen seen) {
         NodeReport own = cluster.report().get();
-        return frame(exchange, tab, seen, own, own.alarms(), own.pushesRefusedBecause());
+        return frame(ctx, tab, seen, own, own.alarms(), own.pushesRefusedBecause());
     }
 
     /**
@@ -144,8 +142,7 @@ public final class PageViews {
      * @param alarms of all members that have answered
      * @param refusal why pushes are refused, if they are
      */
-    Frame frame(
-            Exchange exchange, Frame.Tab tab, Seen seen, NodeReport own, List<Alarm> alarms, Optional<String> refusal) {
+    Frame frame(Context ctx, Frame.Tab tab, Seen seen, NodeReport own, List<Alarm> alarms, Optional<String> refusal) {
         List<Notice> notices = new ArrayList<>();
         readiness.brokenBecause().ifPresent(reason -> notices.add(Notice.error("This node is broken.", reason)));
         notices.addAll(standing(seen));
@@ -160,13 +157,13 @@ public final class PageViews {
                 tab,
                 nodeName,
                 Format.role(own.role()) + (own.drained() ? ", drained" : ""),
-                theme(exchange),
-                base(exchange),
+                theme(ctx),
+                base(ctx),
                 web.prometheusUrl(),
                 Health.of(seen.data.members(), seen.isCurrent()),
                 seen.data.now(),
                 notices,
-                AccessControl.permissions(exchange, seen.groups()));
+                Requests.permissions(ctx, seen.groups()));
     }
 
     /** Says whether the page is current. */
@@ -207,15 +204,15 @@ public final class PageViews {
     }
 
     /** The address at which users reach this node, as far as it knows. */
-    private String base(Exchange exchange) {
+    private String base(Context ctx) {
         return web.externalUrl().orElseGet(() -> {
-            String host = exchange.authority().orElse("localhost");
-            return exchange.request().getHttpURI().getScheme() + "://" + host + web.routePrefix();
+            String host = Requests.authority(ctx).orElse("localhost");
+            return Requests.sent(ctx).getHttpURI().getScheme() + "://" + host + web.routePrefix();
         });
     }
 
-    private static String theme(Exchange exchange) {
-        for (HttpCookie cookie : Request.getCookies(exchange.request())) {
+    private static String theme(Context ctx) {
+        for (HttpCookie cookie : Request.getCookies(Requests.sent(ctx))) {
             if (cookie.getName().equals(THEME) && List.of("light", "dark").contains(cookie.getValue())) {
                 return cookie.getValue();
             }

@@ -1,14 +1,16 @@
 package dev.quorumgate.http.push;
 
-import dev.quorumgate.http.server.Exchange;
-import dev.quorumgate.http.server.RequestPath;
-import dev.quorumgate.http.server.Route;
+import dev.quorumgate.gateway.request.CommandAppender;
+import dev.quorumgate.http.server.Answer;
+import dev.quorumgate.http.server.Requests;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
-import java.util.concurrent.CompletableFuture;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Outcome;
+import io.javalin.http.Context;
 
-/** DELETE of a group. The response follows when the group is deleted; the Pushgateway only queues the deletion. */
-public final class DeleteHandler implements Route {
+/** Deletes a group, or all. The response follows when they are deleted, so no later scrape shows them; the Pushgateway only queues that. */
+public final class DeleteHandler {
     private final NameRules names;
     private final CommandAppender log;
 
@@ -17,12 +19,18 @@ public final class DeleteHandler implements Route {
         this.log = log;
     }
 
-    @Override
-    public CompletableFuture<Void> handle(Exchange exchange, RequestPath path) {
-        GroupingKey key = GroupingKeyPath.parse(path, names);
-        return log.delete(exchange, key).thenAccept(outcome -> {
-            HintHeader.add(exchange, key, outcome);
-            exchange.respond(202);
-        });
+    public void delete(Context ctx) {
+        GroupingKey key = GroupingKeyPath.parse(Requests.path(ctx), GroupingKeyPath.PUSH_BASE, names);
+        ctx.future(() -> log.delete(Requests.client(ctx), key).thenAccept(outcome -> {
+            if (outcome instanceof Outcome.Accepted accepted) {
+                HintHeader.add(ctx, key, accepted.hint());
+            }
+            Answer.empty(ctx, 202);
+        }));
+    }
+
+    public void wipe(Context ctx) {
+        ctx.future(() ->
+                log.append(Requests.client(ctx), new Command.Wipe()).thenAccept(outcome -> Answer.empty(ctx, 202)));
     }
 }

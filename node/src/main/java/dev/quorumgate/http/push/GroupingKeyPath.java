@@ -1,7 +1,8 @@
 package dev.quorumgate.http.push;
 
 import dev.quorumgate.common.text.Utf8Length;
-import dev.quorumgate.http.server.RequestException;
+import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.http.server.RequestPath;
 import dev.quorumgate.metrics.format.GoQuote;
 import dev.quorumgate.metrics.format.NameRules;
@@ -15,7 +16,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
@@ -26,9 +26,12 @@ import java.util.function.UnaryOperator;
  * <p>Source: {@code docs/pushgateway.md}, "Grouping key".
  */
 public final class GroupingKeyPath {
+    /** What precedes {@code /job} in the path of a push. */
+    static final String PUSH_BASE = "/metrics";
+
     private static final String BASE64_SUFFIX = "@base64";
-    private static final String JOB_PATH = "/metrics/job/";
-    private static final String BASE64_JOB_PATH = "/metrics/job" + BASE64_SUFFIX + "/";
+    private static final String JOB_PATH = "/job/";
+    private static final String BASE64_JOB_PATH = "/job" + BASE64_SUFFIX + "/";
     private static final String RESERVED_PREFIX = "__";
     private static final String BASE64_ALPHABET = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
     private static final String PAIRS_ADVICE =
@@ -56,46 +59,30 @@ public final class GroupingKeyPath {
         this.rules = rules;
     }
 
-    /** Whether this is the path of a group; its labels may still be malformed. */
-    public static boolean matches(RequestPath path) {
-        return path.decoded().startsWith(JOB_PATH) || path.decoded().startsWith(BASE64_JOB_PATH);
-    }
-
     /**
      * The key.
      *
-     * @param path one that {@link #matches}
+     * @param path one that has matched a route of groups
+     * @param base what precedes {@code /job} in that route
      * @throws RequestException if it is malformed, in the Pushgateway's words
      */
-    public static GroupingKey parse(RequestPath path, NameRules rules) {
-        List<String> components = path.components();
-        List<String> pairs = components.subList(3, components.size());
+    public static GroupingKey parse(RequestPath path, String base, NameRules rules) {
+        // An encoded slash belongs to its value, unless the client has encoded the whole path.
+        boolean isPlain =
+                path.decoded().startsWith(base + JOB_PATH) || path.decoded().startsWith(base + BASE64_JOB_PATH);
+        List<String> components = (isPlain ? path : path.withEncodedSlashesAsSeparators())
+                .withoutPrefix(base)
+                .components();
+        List<String> pairs = components.subList(2, components.size());
         // A slash after the last value has no meaning: scripts build such paths from a base URL that ends in one.
         boolean endsInSlash =
                 pairs.size() % 2 != 0 && pairs.get(pairs.size() - 1).isEmpty();
         return new GroupingKeyPath(
-                        components.get(2),
-                        components.get(1).endsWith(BASE64_SUFFIX),
+                        components.get(1),
+                        components.get(0).endsWith(BASE64_SUFFIX),
                         endsInSlash ? pairs.subList(0, pairs.size() - 1) : pairs,
                         rules)
                 .key();
-    }
-
-    /**
-     * The key of labels that are given as names and values; the rules are the same.
-     *
-     * @throws RequestException if a name is not allowed, or there is no job
-     */
-    static GroupingKey key(SortedMap<String, String> labels, NameRules rules) {
-        for (String name : labels.keySet()) {
-            if (!rules.allowsLabel(name) || name.startsWith(RESERVED_PREFIX)) {
-                throw new RequestException(400, "improper label name " + GoQuote.quote(name));
-            }
-        }
-        if (labels.getOrDefault(GroupingKey.JOB, "").isEmpty()) {
-            throw new RequestException(400, "job name is required");
-        }
-        return GroupingKey.of(labels);
     }
 
     private GroupingKey key() {
@@ -103,12 +90,12 @@ public final class GroupingKeyPath {
         Map<String, String> labels = new TreeMap<>();
         addPairs(labels);
         if (job.isEmpty()) {
-            throw new RequestException(400, "job name is required\nthe value of job must not be empty");
+            throw new RequestException(Reason.MALFORMED, "job name is required\nthe value of job must not be empty");
         }
         labels.put(GroupingKey.JOB, job); // another label of that name is ignored
         if (labels.size() > GroupingKey.LABELS_MAX) {
             throw new RequestException(
-                    400,
+                    Reason.MALFORMED,
                     "too many grouping labels: " + labels.size() + ", the limit is " + GroupingKey.LABELS_MAX
                             + "\nlabels whose value differs between series belong to the metrics");
         }
@@ -129,7 +116,7 @@ public final class GroupingKeyPath {
         boolean hasHole = pairs.indexOf("") >= 0 && pairs.indexOf("") < pairs.size() - 1;
         if (pairs.size() % 2 != 0) {
             throw new RequestException(
-                    400,
+                    Reason.MALFORMED,
                     "odd number of components in label string " + quotedPairs()
                             + (hasHole ? EMPTY_VALUE_ADVICE : PAIRS_ADVICE));
         }
@@ -141,14 +128,15 @@ public final class GroupingKeyPath {
             Optional<String> name = labelName(written);
             if (name.isEmpty()) {
                 throw new RequestException(
-                        400, "improper label name " + quote(written) + (hasHole ? EMPTY_VALUE_ADVICE : NAME_ADVICE));
+                        Reason.MALFORMED,
+                        "improper label name " + quote(written) + (hasHole ? EMPTY_VALUE_ADVICE : NAME_ADVICE));
             }
             labels.put(
                     name.get(),
                     base64 ? fromBase64(value, sound -> "for label " + inWords(written) + "=" + quote(value)) : value);
         }
         if (hasHole) {
-            throw new RequestException(400, "improper label string " + quotedPairs() + EMPTY_VALUE_ADVICE);
+            throw new RequestException(Reason.MALFORMED, "improper label string " + quotedPairs() + EMPTY_VALUE_ADVICE);
         }
     }
 
@@ -182,7 +170,7 @@ public final class GroupingKeyPath {
         String digits = component.substring(0, sound).replace("\r", "").replace("\n", "");
         if (sound < end || digits.length() % 4 == 1) {
             throw new RequestException(
-                    400,
+                    Reason.MALFORMED,
                     "invalid base64 encoding " + where.apply(decode(digits.substring(0, digits.length() / 4 * 4)))
                             + ": illegal base64 data at input byte " + Math.min(sound, end - 1) + BASE64_ADVICE);
         }
@@ -203,7 +191,7 @@ public final class GroupingKeyPath {
         Optional<String> text = text(bytes);
         if (text.isEmpty()) {
             throw new RequestException(
-                    400,
+                    Reason.MALFORMED,
                     "invalid UTF-8 in value of label \"" + name + "\": " + quote(bytes)
                             + "\nlabel values are UTF-8, percent-encoded or in base64");
         }

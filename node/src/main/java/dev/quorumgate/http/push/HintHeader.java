@@ -1,25 +1,22 @@
 package dev.quorumgate.http.push;
 
-import dev.quorumgate.http.server.Exchange;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Hint;
-import dev.quorumgate.state.command.Outcome;
+import io.javalin.http.Context;
+import java.util.Optional;
 
 /**
  * Warns about probable mistakes in a header, which clients ignore: they rely on the status and the body.
  */
-public final class HintHeader {
+final class HintHeader {
     static final String NAME = "Quorumgate-Hint";
 
     private static final int SHOWN_CHARACTERS_MAX = 200;
 
     private HintHeader() {}
 
-    /** Adds the hint of an outcome, if it has one. */
-    public static void add(Exchange exchange, GroupingKey key, Outcome outcome) {
-        if (outcome instanceof Outcome.Accepted accepted) {
-            accepted.hint().ifPresent(hint -> exchange.setHeader(NAME, text(key, hint)));
-        }
+    static void add(Context ctx, GroupingKey key, Optional<Hint> hint) {
+        hint.ifPresent(given -> ctx.header(NAME, text(key, given)));
     }
 
     private static String text(GroupingKey key, Hint hint) {

@@ -1,62 +1,77 @@
 package dev.quorumgate.http.push;
 
-import dev.quorumgate.common.concurrent.Futures;
-import dev.quorumgate.http.server.Exchange;
-import dev.quorumgate.http.server.RequestException;
-import dev.quorumgate.http.server.RequestPath;
-import dev.quorumgate.http.server.Route;
+import dev.quorumgate.gateway.push.Push;
+import dev.quorumgate.gateway.push.PushResult;
+import dev.quorumgate.gateway.push.PushService;
+import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RequestException;
+import dev.quorumgate.http.server.Answer;
+import dev.quorumgate.http.server.RequestBodies;
+import dev.quorumgate.http.server.Requests;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Command;
-import dev.quorumgate.state.command.Outcome;
+import io.javalin.http.Context;
+import io.javalin.http.Header;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 
-/** PUT and POST of a group: the response follows when the push is on disk on a majority. */
-public final class PushHandler implements Route {
-    private final Command.Scope scope;
-    private final PushReader reader;
-    private final CommandAppender appender;
+/**
+ * PUT and POST of a group. It reads the grouping key from the path, passes the push to the {@link PushService}, and turns the result into a
+ * status and headers. A 200 means that the push is on disk on a majority.
+ */
+public final class PushHandler {
+    private final PushService service;
+    private final RequestBodies bodies;
     private final PushMonitor monitor;
 
-    /** @param scope what the method replaces */
-    public PushHandler(Command.Scope scope, PushReader reader, CommandAppender appender, PushMonitor monitor) {
-        this.scope = scope;
-        this.reader = reader;
-        this.appender = appender;
+    public PushHandler(PushService service, RequestBodies bodies, PushMonitor monitor) {
+        this.service = service;
+        this.bodies = bodies;
         this.monitor = monitor;
     }
 
-    @Override
-    public CompletableFuture<Void> handle(Exchange exchange, RequestPath path) {
-        return monitor.measure(exchange, () -> push(exchange, path));
+    /** Replaces all metrics of the group. */
+    public void put(Context ctx) {
+        handle(ctx, Command.Scope.GROUP);
     }
 
-    private CompletableFuture<Void> push(Exchange exchange, RequestPath path) {
-        GroupingKey key = GroupingKeyPath.parse(path, reader.names());
-        return reader.command(exchange, key, scope)
-                .thenCompose(command -> appender.append(exchange, command))
-                .handle((outcome, failure) -> {
-                    if (failure != null) {
-                        throw Futures.cause(failure) instanceof RequestException refusal
-                                ? refusal.with("group", key.asMap())
-                                : new CompletionException(Futures.cause(failure));
-                    }
-                    answer(exchange, key, outcome);
-                    return null;
-                });
+    /** Replaces the metrics of the group that have the pushed names. */
+    public void post(Context ctx) {
+        handle(ctx, Command.Scope.NAMED_FAMILIES);
     }
 
-    private void answer(Exchange exchange, GroupingKey key, Outcome outcome) {
-        if (outcome instanceof Outcome.Rejected rejected) {
-            RequestException refusal = PushReader.refusal(rejected).with("group", key.asMap());
+    private void handle(Context ctx, Command.Scope scope) {
+        long begun = System.nanoTime();
+        ctx.future(() -> push(ctx, scope)
+                .thenAccept(result -> answer(ctx, result))
+                .whenComplete((done, failure) -> monitor.measure(ctx, begun)));
+    }
+
+    private CompletableFuture<PushResult> push(Context ctx, Command.Scope scope) {
+        GroupingKey key;
+        try {
+            key = GroupingKeyPath.parse(
+                    Requests.path(ctx),
+                    GroupingKeyPath.PUSH_BASE,
+                    service.settings().names());
+        } catch (RequestException malformed) {
+            return CompletableFuture.completedFuture(new PushResult.Refused(malformed));
+        }
+        Push push = new Push(key, scope, Requests.header(ctx, Header.CONTENT_TYPE));
+        return service.push(Requests.client(ctx), push, bodies.of(ctx));
+    }
+
+    private void answer(Context ctx, PushResult result) {
+        boolean isChecked = service.settings().rules().checked();
+        if (result instanceof PushResult.Accepted accepted) {
+            HintHeader.add(ctx, accepted.keys().get(0), accepted.hint());
+        } else if (result instanceof PushResult.Refused refused) {
+            monitor.count(ctx, refused);
             // Without the check, the Pushgateway answers an inconsistent push with 202.
             // It knows no other refusals, and they must not go unnoticed.
-            if (reader.rules().checked() || rejected.cause() != Outcome.Cause.INCONSISTENT) {
-                throw refusal;
+            if (isChecked || refused.reason() != Reason.INCONSISTENT) {
+                throw refused.refusal();
             }
-            monitor.count(exchange, refusal);
         }
-        HintHeader.add(exchange, key, outcome);
-        exchange.respond(reader.rules().checked() ? 200 : 202);
+        Answer.empty(ctx, isChecked ? 200 : 202);
     }
 }

@@ -3,17 +3,17 @@ package dev.quorumgate.http.query;
 import dev.quorumgate.gateway.query.GroupQuery;
 import dev.quorumgate.gateway.query.Parameters;
 import dev.quorumgate.gateway.query.Search;
-import dev.quorumgate.http.auth.AccessControl;
+import dev.quorumgate.gateway.request.Access;
+import dev.quorumgate.gateway.request.CommandAppender;
+import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.http.json.GroupsV2;
 import dev.quorumgate.http.json.JsonDocument;
-import dev.quorumgate.http.push.CommandAppender;
 import dev.quorumgate.http.push.GroupingKeyPath;
-import dev.quorumgate.http.server.Answer;
-import dev.quorumgate.http.server.Exchange;
 import dev.quorumgate.http.server.JsonAnswer;
+import dev.quorumgate.http.server.LinearizableReads;
 import dev.quorumgate.http.server.QueryParameters;
-import dev.quorumgate.http.server.RequestException;
-import dev.quorumgate.http.server.RequestPath;
+import dev.quorumgate.http.server.Requests;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Command;
@@ -27,6 +27,7 @@ import dev.quorumgate.state.select.SelectorParser;
 import dev.quorumgate.state.select.TooMuchToMatchException;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.Groups;
+import io.javalin.http.Context;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -37,9 +38,8 @@ import org.jspecify.annotations.Nullable;
 public final class GroupRoutesV2 {
 
     /** Followed by the path of a group as behind {@code /metrics}. */
-    static final String BASE = "/api/v2/groups";
+    private static final String BASE = "/api/v2/groups";
 
-    private static final String PUSH_BASE = "/metrics";
     private static final String DRY_RUN = "dry_run";
     private static final String EXPECTED_COUNT = "expected_count";
     private static final String ALL = "all";
@@ -57,18 +57,9 @@ public final class GroupRoutesV2 {
         this.adminApi = adminApi;
     }
 
-    /** Whether this is the path of one group. */
-    static boolean matches(RequestPath path) {
-        return path.isBelow(BASE) && GroupingKeyPath.matches(pushPath(path));
-    }
-
-    CompletableFuture<Void> list(Exchange exchange, RequestPath path) {
-        try {
-            GroupQuery query = GroupQuery.of(QueryParameters.of(exchange, GroupQuery.parameters()));
-            return reads.answer(exchange, (groups, out) -> JsonAnswer.stream(exchange, list(groups, query), out));
-        } catch (InvalidParameterException e) {
-            throw RequestException.of(e);
-        }
+    public void list(Context ctx) throws InvalidParameterException {
+        GroupQuery query = GroupQuery.of(QueryParameters.of(ctx, GroupQuery.parameters()));
+        ctx.future(() -> reads.answer(ctx, (groups, out) -> JsonAnswer.stream(ctx, list(groups, query), out)));
     }
 
     private JsonDocument list(Groups groups, GroupQuery query) {
@@ -79,65 +70,54 @@ public final class GroupRoutesV2 {
         }
     }
 
-    CompletableFuture<Void> one(Exchange exchange, RequestPath path) {
-        boolean values;
-        try {
-            values = QueryParameters.of(exchange, "metrics").isOn("metrics");
-        } catch (InvalidParameterException e) {
-            throw RequestException.of(e);
-        }
-        GroupingKey key = GroupingKeyPath.parse(pushPath(path), names);
-        return reads.answer(exchange, (groups, out) -> {
-            AccessControl.refuse(AccessControl.permissions(exchange, groups).denial(Right.SCRAPE, key));
+    public void one(Context ctx) throws InvalidParameterException {
+        boolean values = QueryParameters.of(ctx, "metrics").isOn("metrics");
+        GroupingKey key = GroupingKeyPath.parse(Requests.path(ctx), BASE, names);
+        ctx.future(() -> reads.answer(ctx, (groups, out) -> {
+            Access.refuse(Requests.permissions(ctx, groups).denial(Right.SCRAPE, key));
             Optional<Group> group = key.readings().stream()
                     .flatMap(reading -> GroupsV2.find(groups, reading).stream())
                     .findFirst();
             if (group.isEmpty()) {
-                throw new RequestException(404, "there is no group " + key).with("group", key.asMap());
+                throw new RequestException(Reason.NOT_FOUND, "there is no group " + key).with("group", key.asMap());
             }
-            JsonAnswer.stream(exchange, GroupsV2.one(groups, group.get(), values, names), out);
-        });
+            JsonAnswer.stream(ctx, GroupsV2.one(groups, group.get(), values, names), out);
+        }));
     }
 
-    CompletableFuture<Void> deleteOne(Exchange exchange, RequestPath path) {
-        QueryParameters.of(exchange);
-        return deleted(exchange, log.delete(exchange, GroupingKeyPath.parse(pushPath(path), names)));
+    public void deleteOne(Context ctx) throws InvalidParameterException {
+        QueryParameters.of(ctx);
+        GroupingKey key = GroupingKeyPath.parse(Requests.path(ctx), BASE, names);
+        ctx.future(() -> deleted(ctx, log.delete(Requests.client(ctx), key)));
     }
 
-    CompletableFuture<Void> deleteMatching(Exchange exchange, RequestPath path) {
+    public void deleteMatching(Context ctx) throws InvalidParameterException {
         Parameters parameters =
-                QueryParameters.of(exchange, SelectorParser.PARAMETER, Search.PARAMETER, DRY_RUN, EXPECTED_COUNT, ALL);
-        Search search;
-        OptionalLong expected;
-        boolean dryRun;
-        boolean all;
-        try {
-            search = search(parameters);
-            expected = parameters.number(EXPECTED_COUNT, 0, Long.MAX_VALUE);
-            dryRun = parameters.isOn(DRY_RUN);
-            all = parameters.isOn(ALL);
-        } catch (InvalidParameterException e) {
-            throw RequestException.of(e);
-        }
+                QueryParameters.of(ctx, SelectorParser.PARAMETER, Search.PARAMETER, DRY_RUN, EXPECTED_COUNT, ALL);
+        Search search = search(parameters);
+        OptionalLong expected = parameters.number(EXPECTED_COUNT, 0, Long.MAX_VALUE);
+        boolean dryRun = parameters.isOn(DRY_RUN);
+        boolean all = parameters.isOn(ALL);
         if (search.words().isEmpty()) {
             requireNarrow(search.selector(), all, dryRun);
         }
         if (dryRun) {
-            return reads.answer(
-                    exchange,
+            ctx.future(() -> reads.answer(
+                    ctx,
                     Right.DELETE,
                     (groups, out) -> JsonAnswer.stream(
-                            exchange, GroupsV2.wouldDelete(groups, found(groups, search, expected), names), out));
+                            ctx, GroupsV2.wouldDelete(groups, found(groups, search, expected), names), out)));
+        } else {
+            ctx.future(() -> deleted(
+                    ctx,
+                    search.words().isEmpty()
+                            ? deleteSelected(ctx, search, expected)
+                            : deleteFound(ctx, search, expected)));
         }
-        return deleted(
-                exchange,
-                search.words().isEmpty()
-                        ? deleteSelected(exchange, search, expected)
-                        : deleteFound(exchange, search, expected));
     }
 
     private static Search search(Parameters parameters) throws InvalidParameterException {
-        Search matchers = new Search(SelectorParser.selector(parameters), List.of());
+        Search matchers = new Search(SelectorParser.selector(parameters.all(SelectorParser.PARAMETER)), List.of());
         Search search = Search.of(parameters);
         if (!matchers.isEmpty() && !search.isEmpty()) {
             throw new InvalidParameterException(Search.PARAMETER, "use match or search, not both");
@@ -145,30 +125,32 @@ public final class GroupRoutesV2 {
         return search.isEmpty() ? matchers : search;
     }
 
-    private CompletableFuture<Outcome> deleteSelected(Exchange exchange, Search search, OptionalLong expected) {
-        return reads.find(exchange, "delete", groups -> {
+    private CompletableFuture<Outcome> deleteSelected(Context ctx, Search search, OptionalLong expected) {
+        return reads.find(ctx, "delete", groups -> {
                     found(groups, search, expected);
                     return Command.DeleteMatching.seenIn(groups, search.selector(), expected);
                 })
-                .thenCompose(command -> log.append(exchange, command));
+                .thenCompose(command -> log.append(Requests.client(ctx), command));
     }
 
     /** The log gets the keys, so that the meaning of words does not become a part of its format. */
-    private CompletableFuture<Outcome> deleteFound(Exchange exchange, Search search, OptionalLong expected) {
+    private CompletableFuture<Outcome> deleteFound(Context ctx, Search search, OptionalLong expected) {
         if (expected.isEmpty()) {
             throw new RequestException(
-                            400, "words can match more than you think, so set expected_count; dry_run=true shows it")
+                            Reason.MALFORMED,
+                            "words can match more than you think, so set expected_count; dry_run=true shows it")
                     .with("parameter", EXPECTED_COUNT);
         }
-        return reads.find(exchange, "delete", groups -> keysToDelete(groups, search, expected))
-                .thenCompose(keys -> log.append(exchange, new Command.DeleteGroups(keys)));
+        return reads.find(ctx, "delete", groups -> keysToDelete(groups, search, expected))
+                .thenCompose(keys -> log.append(Requests.client(ctx), new Command.DeleteGroups(keys)));
     }
 
     private List<GroupingKey> keysToDelete(Groups groups, Search search, OptionalLong expected) {
         List<Group> found = found(groups, search, expected);
         if (!adminApi && search.amountsToWipe(found, groups)) {
             throw new RequestException(
-                    403, "the search finds all groups, and deleting them needs a node with --web.enable-admin-api");
+                    Reason.FORBIDDEN,
+                    "the search finds all groups, and deleting them needs a node with --web.enable-admin-api");
         }
         return found.stream().map(Group::key).toList();
     }
@@ -180,14 +162,14 @@ public final class GroupRoutesV2 {
         }
         if (!all) {
             throw new RequestException(
-                            400,
+                            Reason.MALFORMED,
                             "the matchers " + selector + " select groups of any job; add a matcher "
                                     + "that excludes most groups, such as match=job=\"x\", or set all=true")
                     .with("parameter", SelectorParser.PARAMETER);
         }
         if (!dryRun && !adminApi) {
             throw new RequestException(
-                            403,
+                            Reason.FORBIDDEN,
                             "the matchers " + selector + " select groups of any job, and deleting "
                                     + "them needs a node with --web.enable-admin-api; dry_run=true is allowed")
                     .with("parameter", ALL);
@@ -208,10 +190,10 @@ public final class GroupRoutesV2 {
         }
     }
 
-    private static CompletableFuture<Void> deleted(Exchange exchange, CompletableFuture<Outcome> deletion) {
+    private static CompletableFuture<Void> deleted(Context ctx, CompletableFuture<Outcome> deletion) {
         return deletion.thenAccept(outcome -> {
             long groups = deletedBy(outcome);
-            Answer.unchecked(() -> JsonAnswer.send(exchange, GroupsV2.deleted(groups, Hint.NotRestorable.in(outcome))));
+            JsonAnswer.send(ctx, GroupsV2.deleted(groups, Hint.NotRestorable.in(outcome)));
         });
     }
 
@@ -229,16 +211,14 @@ public final class GroupRoutesV2 {
     }
 
     private static RequestException tooMuch(@Nullable String reason) {
-        return new RequestException(400, String.valueOf(reason)).with("parameter", SelectorParser.PARAMETER);
+        return new RequestException(Reason.MALFORMED, String.valueOf(reason))
+                .with("parameter", SelectorParser.PARAMETER);
     }
 
     private static RequestException unexpected(long matching) {
         return new RequestException(
-                        409, matching + " groups match, which is not the expected count; nothing was deleted")
+                        Reason.UNEXPECTED_COUNT,
+                        matching + " groups match, which is not the expected count; nothing was deleted")
                 .with("matching", matching);
-    }
-
-    private static RequestPath pushPath(RequestPath path) {
-        return new RequestPath(PUSH_BASE + path.decoded().substring(BASE.length()));
     }
 }

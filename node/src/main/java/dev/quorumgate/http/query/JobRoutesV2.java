@@ -2,17 +2,16 @@ package dev.quorumgate.http.query;
 
 import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.gateway.query.JobQuery;
-import dev.quorumgate.http.auth.AccessControl;
+import dev.quorumgate.gateway.request.Access;
 import dev.quorumgate.http.json.JobsV2;
-import dev.quorumgate.http.server.Answer;
-import dev.quorumgate.http.server.Exchange;
 import dev.quorumgate.http.server.JsonAnswer;
+import dev.quorumgate.http.server.LinearizableReads;
 import dev.quorumgate.http.server.QueryParameters;
-import dev.quorumgate.http.server.RequestException;
-import dev.quorumgate.http.server.RequestPath;
+import dev.quorumgate.http.server.Requests;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Right;
 import dev.quorumgate.state.select.InvalidParameterException;
+import io.javalin.http.Context;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -27,39 +26,23 @@ public final class JobRoutesV2 {
         this.survey = survey;
     }
 
-    CompletableFuture<Void> jobs(Exchange exchange, RequestPath path) {
-        try {
-            JobQuery query = JobQuery.of(QueryParameters.of(exchange, JobQuery.parameters()));
-            return survey.get()
-                    .thenCompose(members -> reads.answer(
-                            exchange,
-                            (groups, out) -> JsonAnswer.stream(
-                                    exchange,
-                                    JobsV2.jobs(
-                                            groups,
-                                            AccessControl.permitted(
-                                                    AccessControl.permissions(exchange, groups), members),
-                                            query,
-                                            Instant.now()),
-                                    out)));
-        } catch (InvalidParameterException e) {
-            throw RequestException.of(e);
-        }
+    public void jobs(Context ctx) throws InvalidParameterException {
+        JobQuery query = JobQuery.of(QueryParameters.of(ctx, JobQuery.parameters()));
+        ctx.future(() -> survey.get()
+                .thenCompose(members -> reads.answer(ctx, (groups, out) -> {
+                    ClusterView permitted = Access.permitted(Requests.permissions(ctx, groups), members);
+                    JsonAnswer.stream(ctx, JobsV2.jobs(groups, permitted, query, Instant.now()), out);
+                })));
     }
 
     /** Needs no majority, because that is when many pushes are refused. */
-    CompletableFuture<Void> refusedPushes(Exchange exchange, RequestPath path) {
-        try {
-            String job = QueryParameters.of(exchange, "job").one("job").orElse("");
-            Permissions client = reads.permissions(exchange);
-            AccessControl.refuse(client.denialForAny(Right.SCRAPE));
-            return survey.get()
-                    .thenAcceptAsync(
-                            members -> Answer.unchecked(() -> JsonAnswer.send(
-                                    exchange, JobsV2.refusedPushes(AccessControl.permitted(client, members), job))),
-                            exchange.pool());
-        } catch (InvalidParameterException e) {
-            throw RequestException.of(e);
-        }
+    public void refusedPushes(Context ctx) throws InvalidParameterException {
+        String job = QueryParameters.of(ctx, "job").one("job").orElse("");
+        Permissions client = reads.permissions(ctx);
+        Access.refuse(client.denialForAny(Right.SCRAPE));
+        ctx.future(() -> survey.get()
+                .thenAcceptAsync(
+                        members -> JsonAnswer.send(ctx, JobsV2.refusedPushes(Access.permitted(client, members), job)),
+                        Requests.pool(ctx)));
     }
 }

@@ -6,15 +6,12 @@ import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.gateway.telemetry.NodeInfo;
 import dev.quorumgate.gateway.telemetry.Readiness;
 import dev.quorumgate.http.json.NodeV2;
-import dev.quorumgate.http.server.Exchange;
 import dev.quorumgate.http.server.JsonAnswer;
 import dev.quorumgate.http.server.QueryParameters;
-import dev.quorumgate.http.server.RequestPath;
-import dev.quorumgate.http.server.Route;
-import java.io.IOException;
+import dev.quorumgate.state.select.InvalidParameterException;
+import io.javalin.http.Context;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** Shows what the node knows by itself, with or without a majority. */
@@ -41,22 +38,19 @@ public final class NodeRoutesV2 {
         this.reader = reader;
     }
 
-    CompletableFuture<Void> cluster(Exchange exchange, RequestPath path) throws IOException {
-        QueryParameters.of(exchange);
+    public void cluster(Context ctx) throws InvalidParameterException {
+        QueryParameters.of(ctx);
         Optional<RaftStatus> known = status.get();
         // Unlike /-/ready, this does not ask other nodes, so that it always answers.
         Optional<String> unready = readiness
                 .unreadyBecause()
                 .or(() -> known.filter(it -> it.leader().isEmpty()).map(it -> "this node knows no leader"));
-        JsonAnswer.send(
-                exchange, NodeV2.cluster(nodeName, initialMembers, known, unready, readiness.unhealthyBecause()));
-        return Route.DONE;
+        JsonAnswer.send(ctx, NodeV2.cluster(nodeName, initialMembers, known, unready, readiness.unhealthyBecause()));
     }
 
-    CompletableFuture<Void> status(Exchange exchange, RequestPath path) throws IOException {
-        QueryParameters.of(exchange);
+    public void status(Context ctx) throws InvalidParameterException {
+        QueryParameters.of(ctx);
         JsonAnswer.send(
-                exchange, NodeV2.status(info.build(), info.flags(), info.startedAt(), Instant.now(), reader.latest()));
-        return Route.DONE;
+                ctx, NodeV2.status(info.build(), info.flags(), info.startedAt(), Instant.now(), reader.latest()));
     }
 }

@@ -1,26 +1,25 @@
 package dev.quorumgate.http.query;
 
 import dev.quorumgate.http.server.Answer;
-import dev.quorumgate.http.server.Exchange;
 import dev.quorumgate.http.server.JsonAnswer;
 import dev.quorumgate.http.server.QueryParameters;
-import dev.quorumgate.http.server.RequestPath;
-import dev.quorumgate.http.server.Route;
+import dev.quorumgate.state.select.InvalidParameterException;
+import io.javalin.http.Context;
+import io.javalin.http.Handler;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.CompletableFuture;
 
 /** Serves the description of {@code /api/v2}, with the path on this node. */
-final class OpenApi implements Route {
+public final class OpenApi implements Handler {
     private static final String RESOURCE = "/openapi.json";
     private static final String SERVER_OF_FILE = "\"url\": \"/api/v2\"";
 
     private final byte[] description;
 
     /** @param base path of the API on this node */
-    OpenApi(String base) {
+    public OpenApi(String base) {
         try (InputStream in = OpenApi.class.getResourceAsStream(RESOURCE)) {
             if (in == null) {
                 throw new IllegalStateException(RESOURCE + " is missing from the program file");
@@ -34,10 +33,8 @@ final class OpenApi implements Route {
     }
 
     @Override
-    public CompletableFuture<Void> handle(Exchange exchange, RequestPath path) throws IOException {
-        QueryParameters.of(exchange);
-        Answer.contentType(exchange, JsonAnswer.JSON);
-        exchange.respond(200, description);
-        return DONE;
+    public void handle(Context ctx) throws InvalidParameterException {
+        QueryParameters.of(ctx);
+        Answer.bytes(ctx, 200, JsonAnswer.JSON, description);
     }
 }

@@ -3,20 +3,21 @@ package dev.quorumgate.http.query;
 import dev.quorumgate.gateway.query.Parameters;
 import dev.quorumgate.gateway.query.Search;
 import dev.quorumgate.gateway.query.TrashQuery;
+import dev.quorumgate.gateway.request.CommandAppender;
+import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.http.json.TrashV2;
-import dev.quorumgate.http.push.CommandAppender;
-import dev.quorumgate.http.server.Answer;
-import dev.quorumgate.http.server.Exchange;
 import dev.quorumgate.http.server.JsonAnswer;
+import dev.quorumgate.http.server.LinearizableReads;
 import dev.quorumgate.http.server.QueryParameters;
-import dev.quorumgate.http.server.RequestException;
-import dev.quorumgate.http.server.RequestPath;
+import dev.quorumgate.http.server.Requests;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.PushRules;
 import dev.quorumgate.state.select.InvalidParameterException;
 import dev.quorumgate.state.select.TooMuchToMatchException;
 import dev.quorumgate.state.view.Groups;
+import io.javalin.http.Context;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 
@@ -36,48 +37,36 @@ public final class TrashRoutesV2 {
         this.rules = rules;
     }
 
-    CompletableFuture<Void> list(Exchange exchange, RequestPath path) {
-        try {
-            TrashQuery query = TrashQuery.of(
-                    QueryParameters.of(exchange, Search.PARAMETER, TrashQuery.DELETION, TrashQuery.MAX_AGE));
-            return reads.answer(
-                    exchange, (groups, out) -> JsonAnswer.stream(exchange, TrashV2.list(find(groups, query)), out));
-        } catch (InvalidParameterException e) {
-            throw RequestException.of(e);
+    public void list(Context ctx) throws InvalidParameterException {
+        TrashQuery query =
+                TrashQuery.of(QueryParameters.of(ctx, Search.PARAMETER, TrashQuery.DELETION, TrashQuery.MAX_AGE));
+        ctx.future(() ->
+                reads.answer(ctx, (groups, out) -> JsonAnswer.stream(ctx, TrashV2.list(find(groups, query)), out)));
+    }
+
+    public void restore(Context ctx) throws InvalidParameterException {
+        Parameters parameters = QueryParameters.of(ctx, Search.PARAMETER, TrashQuery.DELETION, TrashQuery.MAX_AGE, ALL);
+        TrashQuery query = TrashQuery.of(parameters);
+        if (!parameters.isOn(ALL) && query.selectsAll()) {
+            throw new InvalidParameterException(
+                    ALL, "select groups with search, deletion or max_age_seconds, or set all=true");
         }
+        ctx.future(() ->
+                reads.find(ctx, "restore", groups -> find(groups, query)).thenCompose(found -> restore(ctx, found)));
     }
 
-    CompletableFuture<Void> restore(Exchange exchange, RequestPath path) {
-        TrashQuery query = restoreQuery(exchange);
-        return reads.find(exchange, "restore", groups -> find(groups, query))
-                .thenCompose(found -> log.append(exchange, Command.Restore.of(found.groups(), rules))
-                        .thenAccept(result -> answer(exchange, (Outcome.Restored) result, found.pushedAgain())));
-    }
-
-    private static TrashQuery restoreQuery(Exchange exchange) {
-        Parameters parameters =
-                QueryParameters.of(exchange, Search.PARAMETER, TrashQuery.DELETION, TrashQuery.MAX_AGE, ALL);
-        try {
-            TrashQuery query = TrashQuery.of(parameters);
-            if (!parameters.isOn(ALL) && query.selectsAll()) {
-                throw new InvalidParameterException(
-                        ALL, "select groups with search, deletion or max_age_seconds, or set all=true");
-            }
-            return query;
-        } catch (InvalidParameterException e) {
-            throw RequestException.of(e);
-        }
-    }
-
-    private static void answer(Exchange exchange, Outcome.Restored result, int pushedAgain) {
-        Answer.unchecked(() -> JsonAnswer.send(exchange, TrashV2.restored(result, pushedAgain)));
+    private CompletableFuture<Void> restore(Context ctx, TrashQuery.Found found) {
+        return log.append(Requests.client(ctx), Command.Restore.of(found.groups(), rules))
+                .thenAccept(result ->
+                        JsonAnswer.send(ctx, TrashV2.restored((Outcome.Restored) result, found.pushedAgain())));
     }
 
     private static TrashQuery.Found find(Groups groups, TrashQuery query) {
         try {
             return query.find(groups, Instant.now());
         } catch (TooMuchToMatchException e) {
-            throw new RequestException(400, String.valueOf(e.getMessage())).with("parameter", Search.PARAMETER);
+            throw new RequestException(Reason.MALFORMED, String.valueOf(e.getMessage()))
+                    .with("parameter", Search.PARAMETER);
         }
     }
 }

@@ -3,24 +3,25 @@ package dev.quorumgate.http.scrape;
 import dev.quorumgate.cluster.log.GroupsReader;
 import dev.quorumgate.cluster.log.ReadUnavailableException;
 import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.gateway.request.Access;
+import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.gateway.scrape.Compression;
 import dev.quorumgate.gateway.scrape.Scrape;
 import dev.quorumgate.gateway.scrape.ScrapeCache;
 import dev.quorumgate.gateway.telemetry.NodeMetrics;
-import dev.quorumgate.http.auth.AccessControl;
 import dev.quorumgate.http.server.Answer;
-import dev.quorumgate.http.server.Exchange;
 import dev.quorumgate.http.server.Query;
 import dev.quorumgate.http.server.ReadMemory;
-import dev.quorumgate.http.server.RequestException;
-import dev.quorumgate.http.server.RequestPath;
-import dev.quorumgate.http.server.Route;
+import dev.quorumgate.http.server.Requests;
 import dev.quorumgate.http.server.SendingSlots;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.write.ExpositionFormat;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Right;
 import dev.quorumgate.state.view.Groups;
+import io.javalin.http.Context;
+import io.javalin.http.Handler;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -41,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * GET and HEAD of the metrics, from a linearizable view. If no majority confirms one, and the operator allows it, the last confirmed view
  * is served for a while and marked as stale.
  */
-public final class ScrapeHandler implements Route {
+public final class ScrapeHandler implements Handler {
     private static final double NANOS_PER_SECOND = 1e9;
     private static final String COLLECT = "collect[]";
     private static final String PUSHED = "pushed";
@@ -81,20 +82,24 @@ public final class ScrapeHandler implements Route {
     }
 
     @Override
-    public CompletableFuture<Void> handle(Exchange exchange, RequestPath path) {
-        Set<String> sections = sections(exchange.query());
+    public void handle(Context ctx) {
+        Set<String> sections = sections(ctx.queryString());
+        ctx.future(() -> scrape(ctx, sections));
+    }
+
+    private CompletableFuture<Void> scrape(Context ctx, Set<String> sections) {
         long begun = System.nanoTime();
         if (!sections.contains(PUSHED)) {
             // Nothing replicated is in it, and an operator needs it most when there is no majority.
             return CompletableFuture.runAsync(
-                    () -> Answer.unchecked(() -> write(exchange, sections, reader.latest(), false)), exchange.pool());
+                    () -> Answer.unchecked(() -> write(ctx, sections, reader.latest(), false)), Requests.pool(ctx));
         }
         return view().handleAsync(
                         (groups, failure) -> {
-                            Answer.unchecked(() -> answer(exchange, sections, begun, groups, failure));
+                            Answer.unchecked(() -> answer(ctx, sections, begun, groups, failure));
                             return null;
                         },
-                        exchange.pool());
+                        Requests.pool(ctx));
     }
 
     private CompletableFuture<Groups> view() {
@@ -104,35 +109,35 @@ public final class ScrapeHandler implements Route {
     }
 
     private void answer(
-            Exchange exchange, Set<String> sections, long begun, @Nullable Groups groups, @Nullable Throwable failure)
+            Context ctx, Set<String> sections, long begun, @Nullable Groups groups, @Nullable Throwable failure)
             throws IOException {
         if (groups != null) {
             metrics.observeScrapeWait((System.nanoTime() - begun) / NANOS_PER_SECOND);
             metrics.countScrape(NodeMetrics.ScrapeResult.CURRENT);
-            write(exchange, sections, groups, false);
+            write(ctx, sections, groups, false);
             return;
         }
         Groups latest = reader.latest();
         if (latest.isLoaded() && mayServeStale()) {
             metrics.countScrape(NodeMetrics.ScrapeResult.STALE);
-            write(exchange, sections, latest, true);
+            write(ctx, sections, latest, true);
         } else {
             metrics.countScrape(NodeMetrics.ScrapeResult.REFUSED);
-            Answer.error(exchange, 503, reason(failure));
+            Answer.error(ctx, 503, reason(failure));
         }
     }
 
     /** The metrics of the node name jobs and count all groups, so they need the right to scrape everything. */
-    private void write(Exchange exchange, Set<String> sections, Groups groups, boolean stale) throws IOException {
-        Permissions client = AccessControl.permissions(exchange, groups);
-        AccessControl.refuse(
+    private void write(Context ctx, Set<String> sections, Groups groups, boolean stale) throws IOException {
+        Permissions client = Requests.permissions(ctx, groups);
+        Access.refuse(
                 sections.contains(PUSHED) ? client.denialForAny(Right.SCRAPE) : client.denialForAll(Right.SCRAPE));
-        try (SendingSlots.Slot slot = (sections.contains(PUSHED) ? slots : nodeSlots).take(exchange)) {
+        try (SendingSlots.Slot slot = (sections.contains(PUSHED) ? slots : nodeSlots).take(ctx)) {
             memory.hold(
                     groups,
                     slot::abort,
                     () -> send(
-                            exchange,
+                            ctx,
                             client.mayAll(Right.SCRAPE) ? sections : Set.of(PUSHED),
                             groups.permitted(client, Right.SCRAPE),
                             stale,
@@ -140,11 +145,11 @@ public final class ScrapeHandler implements Route {
         }
     }
 
-    private void send(Exchange exchange, Set<String> sections, Groups groups, boolean stale, OutputStream out)
+    private void send(Context ctx, Set<String> sections, Groups groups, boolean stale, OutputStream out)
             throws IOException {
         long begun = System.nanoTime();
-        ExpositionFormat wanted = ExpositionFormat.negotiate(exchange.header("Accept"));
-        Compression compression = AcceptEncoding.preferred(exchange.header("Accept-Encoding"));
+        ExpositionFormat wanted = ExpositionFormat.negotiate(Requests.header(ctx, "Accept"));
+        Compression compression = AcceptEncoding.preferred(Requests.header(ctx, "Accept-Encoding"));
         List<MetricFamily> own = new ArrayList<>();
         if (sections.contains(NODE)) {
             own.addAll(metrics.collect());
@@ -155,7 +160,7 @@ public final class ScrapeHandler implements Route {
         Scrape scrape = sections.contains(PUSHED)
                 ? new Scrape(groups, own, wanted, memory.cache())
                 : new Scrape(Groups.EMPTY, own, wanted, new ScrapeCache(0));
-        HttpServletResponse response = exchange.response();
+        HttpServletResponse response = ctx.res();
         response.setStatus(200);
         response.setContentType(scrape.format().contentType());
         response.setHeader("Vary", "Accept, Accept-Encoding");
@@ -171,7 +176,7 @@ public final class ScrapeHandler implements Route {
         if (compression != Compression.IDENTITY) {
             response.setHeader("Content-Encoding", compression.name().toLowerCase(Locale.ROOT));
         }
-        if (exchange.method().equals("HEAD")) {
+        if (Requests.isHead(ctx)) {
             out.flush(); // or the response would claim a length of 0
             return;
         }
@@ -211,7 +216,8 @@ public final class ScrapeHandler implements Route {
         for (String half : wanted) {
             if (!half.equals(PUSHED) && !half.equals(NODE)) {
                 throw new RequestException(
-                        400, "unknown " + COLLECT + " value \"" + half + "\"; expected \"pushed\" or \"node\"");
+                        Reason.MALFORMED,
+                        "unknown " + COLLECT + " value \"" + half + "\"; expected \"pushed\" or \"node\"");
             }
         }
         return new TreeSet<>(wanted);

@@ -1,12 +1,16 @@
 package dev.quorumgate.http.server;
 
 import dev.quorumgate.common.concurrent.Futures;
+import io.javalin.http.Context;
+import jakarta.servlet.http.HttpServletResponse;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketException;
 import java.nio.channels.ClosedChannelException;
 import java.util.concurrent.TimeoutException;
+import org.eclipse.jetty.ee10.servlet.ServletContextResponse;
 import org.eclipse.jetty.io.QuietException;
+import org.eclipse.jetty.server.Request;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -14,38 +18,52 @@ import org.slf4j.LoggerFactory;
 public final class Failures {
     private static final Logger logger = LoggerFactory.getLogger(Failures.class);
 
+    private static final String CONTEXT = Context.class.getName();
+    private static final String FAULT = "internal error while answering a request; please report this";
+
     private Failures() {}
 
     /**
      * Responds with 500. If the response has begun, aborts it: half a scrape must not look like a whole one. A fault is logged once; that a
      * client has gone is not a fault.
      */
-    static void end(Exchange exchange, Throwable failure) {
+    public static void end(Throwable failure, Context ctx) {
         Throwable cause = Futures.cause(failure);
         if (isOfConnection(cause)) {
-            logger.debug("the client at {} disconnected, or does not read its response", exchange.source(), cause);
-            exchange.abort();
+            logger.debug("the client at {} disconnected, or does not read its response", Requests.source(ctx), cause);
+            Answer.abort(Requests.sent(ctx));
             return;
         }
         logger.atError()
                 .setCause(cause)
-                .addKeyValue("method", exchange.method())
-                .addKeyValue("path", exchange.rawPath())
-                .addKeyValue("source", exchange.source())
-                .log("internal error while answering a request; please report this");
-        if (exchange.outgoing().isCommitted()) {
-            exchange.abort();
+                .addKeyValue("method", Requests.method(ctx))
+                .addKeyValue("path", Requests.rawPath(ctx))
+                .addKeyValue("source", Requests.source(ctx))
+                .log(FAULT);
+        if (ctx.res().isCommitted()) {
+            Answer.abort(Requests.sent(ctx));
             return;
         }
-        try {
-            exchange.reset();
-            exchange.refuse(new RequestException(
-                    500,
-                    "internal error; the log of this node has the details. It is unknown whether the request "
-                            + "had an effect"));
-        } catch (IOException e) {
-            logger.debug("the client at {} disconnected", exchange.source(), e);
-            exchange.abort();
+        ctx.res().reset();
+        Refusals.send(
+                ctx,
+                500,
+                "internal error; the log of this node has the details. It is unknown whether the request had an effect");
+    }
+
+    /** Keeps the context of a request for {@link #end(HttpServletResponse, Error)}. */
+    public static void rememberContext(Context ctx) {
+        ctx.attribute(CONTEXT, ctx);
+    }
+
+    /** Javalin passes an error, such as a full heap, by the exception mappers, and reports it without its context. */
+    public static void end(HttpServletResponse response, Error error) {
+        Request request =
+                ServletContextResponse.getServletContextResponse(response).getRequest();
+        if (request.getAttribute(CONTEXT) instanceof Context ctx) {
+            end(error, ctx);
+        } else {
+            logger.error(FAULT, error);
         }
     }
 

@@ -2,11 +2,12 @@ package dev.quorumgate.http.server;
 
 import dev.quorumgate.config.ListenAddress;
 import dev.quorumgate.config.NodeConfig;
+import dev.quorumgate.http.server.jetty.PassedSocket;
+import dev.quorumgate.http.server.jetty.StoppingConnector;
 import dev.quorumgate.http.webconfig.WebConfigFile;
 import io.javalin.Javalin;
 import io.javalin.compression.CompressionStrategy;
-import io.javalin.http.Context;
-import io.javalin.http.servlet.DefaultTasks;
+import io.javalin.config.JavalinConfig;
 import io.javalin.util.JavalinException;
 import java.io.Closeable;
 import java.io.IOException;
@@ -14,13 +15,11 @@ import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.nio.channels.ServerSocketChannel;
 import java.security.GeneralSecurityException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
-import org.eclipse.jetty.ee10.servlet.ServletContextRequest;
+import java.util.function.Consumer;
 import org.eclipse.jetty.http.HttpCompliance;
 import org.eclipse.jetty.http.UriCompliance;
 import org.eclipse.jetty.server.ConnectionFactory;
@@ -36,61 +35,30 @@ import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The web server: one handler for all paths and methods, which is the {@link Router}. */
+/** The web server: starts and stops Javalin and its Jetty, with connections as the Pushgateway has them. It knows no route. */
 public final class HttpServer implements Closeable {
     private static final Logger logger = LoggerFactory.getLogger(HttpServer.class);
 
-    private static final int THREADS_MAX = 200;
     private static final int THREADS_MIN = 8;
-    /** Fewer than there are threads, so that health checks and pushes find one. */
-    public static final int SCRAPES_MAX = 30;
-
-    /** Responses of the query API, which may be as long as a scrape. */
-    public static final int API_READS_MAX = 10;
-
-    /** Pages that are rendered at a time. */
-    public static final int PAGES_MAX = 8;
-
-    /** Pages that wait to be rendered, without a thread each. */
-    public static final int PAGES_WAITING_MAX = 100;
-
-    private static final int CONNECTIONS_MAX = 10_000;
     private static final int ACCEPT_QUEUE = 1024;
-    /** As Go's server has it: a grouping key may be long. */
-    static final int REQUEST_HEADER_BYTES_MAX = 1 << 20;
 
-    /**
-     * How long a connection may be idle within a request; also between two requests, if there are more than {@link #RESTING_MAX}
-     * connections.
-     */
-    public static final Duration IDLE_TIMEOUT = Duration.ofMinutes(2);
-
-    public static final int RESTING_MAX = CONNECTIONS_MAX / 2;
-
-    static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
-
-    private final Duration idleTimeout;
-    private final int restingMax;
+    private final ServerLimits limits;
     private final Javalin javalin;
     private final List<ServerConnector> connectors = new ArrayList<>();
-
     private final Optional<TlsServer> tls;
 
     /** @param passed the socket to use instead of the configured addresses */
     private HttpServer(
-            Router router,
-            Handler.Wrapper auth,
+            Consumer<JavalinConfig> api,
             NodeConfig.Web web,
             WebConfigFile webConfig,
-            Optional<ServerSocketChannel> passed,
-            Duration idleTimeout,
-            int restingMax)
+            ServerLimits limits,
+            Optional<ServerSocketChannel> passed)
             throws GeneralSecurityException {
-        this.idleTimeout = idleTimeout;
-        this.restingMax = restingMax;
+        this.limits = limits;
         this.tls = webConfig.state().tls().isEmpty() ? Optional.empty() : Optional.of(new TlsServer(webConfig.state()));
         tls.ifPresent(server -> webConfig.onChange(server::reload));
-        QueuedThreadPool pool = new QueuedThreadPool(THREADS_MAX, THREADS_MIN);
+        QueuedThreadPool pool = new QueuedThreadPool(ServerLimits.THREADS_MAX, THREADS_MIN);
         pool.setName("http");
         javalin = Javalin.create(config -> {
             config.startup.showJavalinBanner = false;
@@ -98,55 +66,37 @@ public final class HttpServer implements Closeable {
             config.startup.startupWatcherEnabled = false;
             config.http.compressionStrategy = CompressionStrategy.NONE; // scrapes have rules of their own
             config.http.asyncTimeout = 0; // each future completes in time by itself
+            config.http.prefer405over404 = true;
+            config.router.ignoreTrailingSlashes = false; // the Pushgateway redirects them
             config.jetty.threadPool = pool;
             config.jetty.modifyServletContextHandler(
                     context -> context.getSessionHandler().setUsingCookies(false));
-            config.unsafe.servletRequestLifecycle =
-                    List.of(DefaultTasks.INSTANCE.getBEFORE()); // the other stages have no handlers
-
             config.jetty.modifyHttpConfiguration(HttpServer::configure);
-            config.jetty.modifyServer(server -> configure(server, auth, new PushShortcut(router)));
+            config.jetty.modifyServer(server -> configure(server, web.routePrefix()));
             passed.ifPresentOrElse(
                     socket -> config.jetty.addConnector((server, http) -> connector(server, http, socket)),
                     () -> web.listenAddresses()
                             .forEach(address ->
                                     config.jetty.addConnector((server, http) -> connector(server, http, address))));
-            // Runs for every path and method, known or not; nothing else is registered.
-            config.routes.before(context -> answer(router, context, pool));
+            api.accept(config);
         });
     }
 
     /**
      * Listens on all addresses, or on the socket that systemd passes.
      *
-     * @param auth decides which requests reach the router
+     * @param api registers the routes
      * @param webConfig is followed from now on
      * @throws IOException if one of them cannot be bound, or no socket is passed; the message says what to do
      */
-    public static HttpServer start(Router router, Handler.Wrapper auth, NodeConfig.Web web, WebConfigFile webConfig)
-            throws IOException {
-        return start(router, auth, web, webConfig, IDLE_TIMEOUT, RESTING_MAX);
-    }
-
-    /**
-     * As above.
-     *
-     * @param idleTimeout how long a connection may be idle within a request
-     * @param restingMax the number of connections from which on that also holds between two requests
-     */
     public static HttpServer start(
-            Router router,
-            Handler.Wrapper auth,
-            NodeConfig.Web web,
-            WebConfigFile webConfig,
-            Duration idleTimeout,
-            int restingMax)
+            Consumer<JavalinConfig> api, NodeConfig.Web web, WebConfigFile webConfig, ServerLimits limits)
             throws IOException {
         Optional<ServerSocketChannel> passed =
                 web.systemdSocket() ? Optional.of(PassedSocket.take(System.getenv())) : Optional.empty();
         HttpServer server;
         try {
-            server = new HttpServer(router, auth, web, webConfig, passed, idleTimeout, restingMax);
+            server = new HttpServer(api, web, webConfig, limits, passed);
         } catch (GeneralSecurityException e) {
             throw new IOException(
                     "--web.config.file: this version of Java does not support these TLS settings: " + e.getMessage(),
@@ -182,7 +132,7 @@ public final class HttpServer implements Closeable {
     }
 
     /**
-     * Accepts no new connections, waits until the requests under way are answered, and stops. After {@link #STOP_TIMEOUT} it aborts those
+     * Accepts no new connections, waits until the requests under way are answered, and stops. After {@link StoppingConnector#STOP_TIMEOUT} it aborts those
      * that are left.
      */
     @Override
@@ -195,17 +145,8 @@ public final class HttpServer implements Closeable {
                 throw e;
             }
             logger.warn(
-                    "HTTP server stopped; requests that took longer than {} s were aborted", STOP_TIMEOUT.toSeconds());
-        }
-    }
-
-    private static void answer(Router router, Context context, QueuedThreadPool pool) {
-        context.skipRemainingHandlers();
-        ServletContextRequest request = ServletContextRequest.getServletContextRequest(context.req());
-        ErrorFormat errors = router.errorFormat(request.getHttpURI().getPath());
-        CompletableFuture<Void> answered = router.route(new ServletExchange(request, pool, errors));
-        if (!answered.isDone()) {
-            context.future(() -> answered);
+                    "HTTP server stopped; requests that took longer than {} s were aborted",
+                    StoppingConnector.STOP_TIMEOUT.toSeconds());
         }
     }
 
@@ -233,7 +174,7 @@ public final class HttpServer implements Closeable {
     }
 
     private boolean hasRoom() {
-        return connections() < restingMax;
+        return connections() < limits.restingMax();
     }
 
     /** The number of open connections, including idle ones. */
@@ -244,7 +185,7 @@ public final class HttpServer implements Closeable {
     }
 
     private ServerConnector added(ServerConnector connector) {
-        connector.setIdleTimeout(idleTimeout.toMillis());
+        connector.setIdleTimeout(limits.idleTimeout().toMillis());
         connectors.add(connector);
         return connector;
     }
@@ -255,8 +196,8 @@ public final class HttpServer implements Closeable {
     }
 
     private static void configure(HttpConfiguration http) {
-        http.setUriCompliance(UriCompliance.UNSAFE); // the router has better errors for malformed paths
-        http.setRequestHeaderSize(REQUEST_HEADER_BYTES_MAX);
+        http.setUriCompliance(UriCompliance.UNSAFE); // RequestPath has better errors for malformed paths
+        http.setRequestHeaderSize(ServerLimits.REQUEST_HEADER_BYTES_MAX);
         http.setHttpCompliance(HttpCompliance.RFC9110.with(
                 "like the Pushgateway",
                 // An authority in the request line counts, whatever Host says: RFC 9112, section 3.2.2.
@@ -266,17 +207,15 @@ public final class HttpServer implements Closeable {
         http.setSendServerVersion(false);
     }
 
-    private static void configure(Server server, Handler.Wrapper auth, PushShortcut pushes) {
+    private static void configure(Server server, String routePrefix) {
         // Javalin adds these two, which work for each request and each second. Nothing reads their results.
         server.setHandler((Handler) null);
         server.removeBean(server.getBean(LowResourceMonitor.class));
         server.setRequestLog(new AccessLog());
-        server.setStopTimeout(STOP_TIMEOUT.toMillis());
-        server.insertHandler(new ServerWideOptions());
-        server.insertHandler(pushes);
-        server.insertHandler(auth);
+        server.setStopTimeout(StoppingConnector.STOP_TIMEOUT.toMillis());
+        server.insertHandler(new Normalizer(routePrefix));
         server.insertHandler(new GracefulHandler());
-        server.addBean(new NetworkConnectionLimit(CONNECTIONS_MAX, server));
+        server.addBean(new NetworkConnectionLimit(ServerLimits.CONNECTIONS_MAX, server));
         server.setErrorHandler((request, response, callback) -> {
             PlainErrors.write(request, response, callback);
             return true;

@@ -1,6 +1,7 @@
 package dev.quorumgate.http.server;
 
 import dev.quorumgate.http.json.JsonDocument;
+import io.javalin.http.Context;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
@@ -15,25 +16,23 @@ public final class JsonAnswer {
     private JsonAnswer() {}
 
     /** Responds with a small document. It is created in memory and sent without a thread that waits. */
-    public static void send(Exchange exchange, JsonDocument document) throws IOException {
-        send(exchange, 200, JSON, document);
+    public static void send(Context ctx, JsonDocument document) {
+        send(ctx, 200, JSON, document);
     }
 
     /** As above, with another status and type. */
-    public static void send(Exchange exchange, int status, String contentType, JsonDocument document)
-            throws IOException {
+    public static void send(Context ctx, int status, String contentType, JsonDocument document) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        document.writeTo(out);
-        Answer.contentType(exchange, contentType);
-        exchange.respond(status, out.toByteArray());
+        Answer.unchecked(() -> document.writeTo(out));
+        Answer.bytes(ctx, status, contentType, out.toByteArray());
     }
 
     /** Sends a document of any size while it is created, which may block. The response to HEAD has no body. */
-    public static void stream(Exchange exchange, JsonDocument document, OutputStream client) throws IOException {
-        HttpServletResponse response = exchange.response();
+    public static void stream(Context ctx, JsonDocument document, OutputStream client) throws IOException {
+        HttpServletResponse response = ctx.res();
         response.setStatus(200);
         response.setContentType(JSON);
-        if (exchange.method().equals("HEAD")) {
+        if (Requests.isHead(ctx)) {
             client.flush(); // or the response would claim a length of 0
             return;
         }

@@ -1,6 +1,7 @@
 package dev.quorumgate.http.server;
 
 import dev.quorumgate.metrics.model.GroupingKey;
+import io.javalin.http.Context;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -21,19 +22,20 @@ final class PathHint {
     private PathHint() {}
 
     /** The line, with the line feed before it; empty if there is no suggestion. */
-    static String of(Exchange exchange, String prefix) {
-        List<String> components = Arrays.stream(exchange.rawPath().split("/", -1))
+    static String of(Context ctx) {
+        String prefix = NormalizedRequest.of(ctx).prefix();
+        List<String> components = Arrays.stream(Requests.rawPath(ctx).split("/", -1))
                 .filter(component -> !component.isEmpty())
                 .toList();
         if (components.stream().limit(4).anyMatch(ELSEWHERE::contains)) {
             return "";
         }
-        String method = exchange.method();
+        String method = Requests.method(ctx);
         int job = components.indexOf(GroupingKey.JOB);
-        if (job >= 0 && job + 1 < components.size() && exchange.rawPath().length() <= SHOWN_MAX) {
+        if (job >= 0 && job + 1 < components.size() && Requests.rawPath(ctx).length() <= SHOWN_MAX) {
             String group = group(components, job, prefix);
             return method.equals("GET")
-                    ? "\nthe group is shown at GET " + prefix + Router.API_V2 + "/groups/" + group
+                    ? "\nthe group is shown at GET " + prefix + Refusals.API_V2 + "/groups/" + group
                     : "\ndid you mean " + prefix + "/" + METRICS + "/" + group + "?";
         }
         if (!PUSHING.contains(method)) {
@@ -44,7 +46,7 @@ final class PathHint {
         if (components.contains(METRICS)
                 && !labels.isEmpty()
                 && labels.size() % 2 == 0
-                && exchange.rawPath().length() <= SHOWN_MAX) {
+                && Requests.rawPath(ctx).length() <= SHOWN_MAX) {
             return "\na push needs a job: " + prefix + "/" + METRICS + "/job/JOB/" + String.join("/", labels);
         }
         boolean isOther = !components.isEmpty() && OF_OTHER_PROTOCOLS.contains(components.get(components.size() - 1));

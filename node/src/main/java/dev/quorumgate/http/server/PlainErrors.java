@@ -9,10 +9,10 @@ import org.eclipse.jetty.server.handler.ErrorHandler;
 import org.eclipse.jetty.util.Callback;
 
 /**
- * Writes errors as text for requests that do not reach the router. Jetty itself would send HTML, for example if the request line is
+ * Writes errors as text for requests that do not reach Javalin. Jetty itself would send HTML, for example if the request line is
  * malformed or the headers are too long.
  */
-public final class PlainErrors {
+final class PlainErrors {
     private PlainErrors() {}
 
     static void write(Request request, Response response, Callback callback) {
@@ -21,11 +21,6 @@ public final class PlainErrors {
         Object message = request.getAttribute(ErrorHandler.ERROR_MESSAGE);
         String text =
                 message == null || status.endsWith(message.toString()) ? status + hint(code) : status + ": " + message;
-        send(response, text, callback);
-    }
-
-    /** Sends the text and a line feed. The status is already set. */
-    public static void send(Response response, String text, Callback callback) {
         response.getHeaders().put(HttpHeader.CONTENT_TYPE, Answer.PLAIN_TEXT);
         response.getHeaders().put("X-Content-Type-Options", "nosniff");
         Content.Sink.write(response, true, text + "\n", callback);
@@ -38,7 +33,7 @@ public final class PlainErrors {
                 ": the request line or the length of the body is invalid; in a path, "
                         + "each % needs two hexadecimal digits, %00 is not allowed, and \"..\" must not lead out of it";
             case HttpStatus.URI_TOO_LONG_414, HttpStatus.REQUEST_HEADER_FIELDS_TOO_LARGE_431 ->
-                ": request line and headers" + " may have " + HttpServer.REQUEST_HEADER_BYTES_MAX + " bytes together";
+                ": request line and headers" + " may have " + ServerLimits.REQUEST_HEADER_BYTES_MAX + " bytes together";
             case HttpStatus.EXPECTATION_FAILED_417 -> ": only \"Expect: 100-continue\" is supported";
             case HttpStatus.SERVICE_UNAVAILABLE_503 -> ": this node is stopping; nothing was stored, ask another node";
             default -> "";

@@ -2,6 +2,7 @@ package dev.quorumgate.http.server;
 
 import dev.quorumgate.gateway.query.Parameters;
 import dev.quorumgate.state.select.InvalidParameterException;
+import io.javalin.http.Context;
 import java.util.List;
 import java.util.Map;
 
@@ -13,20 +14,15 @@ public final class QueryParameters {
      * The parameters, by name.
      *
      * @param known the parameters that exist
-     * @throws RequestException if the query has another one
+     * @throws InvalidParameterException if the query has another one
      */
-    public static Parameters of(Exchange exchange, String... known) {
-
-        try {
-            return Parameters.of(all(exchange), known);
-        } catch (InvalidParameterException e) {
-            throw RequestException.of(e);
-        }
+    public static Parameters of(Context ctx, String... known) throws InvalidParameterException {
+        return Parameters.of(all(ctx), known);
     }
 
     /** All parameters, unchecked. */
-    public static Map<String, List<String>> all(Exchange exchange) {
-        String query = exchange.query();
+    public static Map<String, List<String>> all(Context ctx) {
+        String query = ctx.queryString();
         return Query.parameters(query == null ? "" : query);
     }
 }

@@ -1,6 +1,11 @@
 package dev.quorumgate.http.server;
 
+import dev.quorumgate.gateway.push.RawBody;
+import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.metrics.format.ByteBuilder;
+import io.javalin.http.Context;
+import io.javalin.http.Header;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collections;
@@ -77,16 +82,19 @@ public final class RequestBodies {
     }
 
     /**
-     * Reads a body. The future completes on a thread that may block.
-     *
-     * @return the body; or {@link RequestException} if it is too large (413), too slow (408), incomplete (400), or if there is no memory for it
-     *     (503)
+     * The body of a request, which is read on demand. The future of that completes on a thread that may block. It fails with {@link
+     * RequestException} if the body is too large, too slow or incomplete, or if there is no memory for it.
      */
-    public CompletableFuture<ByteBuilder> read(Request request) {
+    public RawBody of(Context ctx) {
+        Request request = Requests.sent(ctx);
+        return new RawBody(Requests.header(ctx, Header.CONTENT_ENCODING), () -> read(request));
+    }
+
+    private CompletableFuture<ByteBuilder> read(Request request) {
         boolean isChunked = request.getHeaders().contains(HttpHeader.TRANSFER_ENCODING); // then a length does not count
         long announced = isChunked ? 0 : Math.max(0, request.getLength());
         if (announced > bytesMax) {
-            return CompletableFuture.failedFuture(tooLarge(bytesMax));
+            return CompletableFuture.failedFuture(RequestException.bodyTooLarge(bytesMax));
         }
         Kept body = new Kept(request, (int) Math.min(announced, FIRST_CAPACITY_MAX));
         body.run();
@@ -94,30 +102,38 @@ public final class RequestBodies {
     }
 
     /**
-     * Reads the rest of the body of a refused request, and drops it. Many clients, Python's among them, read the response only when they have
-     * sent everything, and would otherwise get a broken pipe in its place.
-     *
-     * @param respond sends the response; called if the body has not arrived completely, so that the client gets the response meanwhile
-     * @return completes when the body has arrived, or does not arrive; the web server then closes the connection
+     * Closes the connection after a request with two lengths. A proxy may have used the other one, and would take a different byte for the
+     * start of the next request.
      */
-    public CompletableFuture<Void> discard(Request request, Supplier<CompletableFuture<Void>> respond) {
-        boolean isHeldBack = request.getHeaders().contains(HttpHeader.EXPECT); // the client waits for 100 Continue
-        if (isHeldBack || request.getAttribute(ARRIVING) != null) {
-            return CompletableFuture.completedFuture(null);
+    public static void closeIfLengthIsAmbiguous(Context ctx) {
+        if (ctx.header(Header.TRANSFER_ENCODING) != null && ctx.header(Header.CONTENT_LENGTH) != null) {
+            ctx.header(Header.CONNECTION, "close");
         }
+    }
+
+    /**
+     * Reads the rest of the body of a refused request, and drops it. Many clients, Python's among them, read the response only when they have
+     * sent everything, and would otherwise get a broken pipe in its place. The response is sent meanwhile. If the body does not arrive, the
+     * web server closes the connection.
+     */
+    public void discardIfRefused(Context ctx) {
+        if (ctx.statusCode() < 400) {
+            return;
+        }
+        Request request = Requests.sent(ctx);
+        boolean isHeldBack = request.getHeaders().contains(HttpHeader.EXPECT); // the client waits for 100 Continue
+        if (!isHeldBack && request.getAttribute(ARRIVING) == null) {
+            ctx.future(() -> discard(request, () -> Answer.sendNow(ctx)));
+        }
+    }
+
+    private CompletableFuture<Void> discard(Request request, Supplier<CompletableFuture<Void>> respond) {
         Discarded body = new Discarded(request, respond);
         body.run();
         return body.arrived
                 .exceptionally(failure -> null)
                 .thenCompose(done -> body.sent)
                 .exceptionally(failure -> null);
-    }
-
-    public static RequestException tooLarge(int bytesMax) {
-        return new RequestException(
-                413,
-                "the body has more than " + bytesMax
-                        + " bytes, before or after decompression; push less at a time, or raise --push.max-body-size");
     }
 
     /** A body on its way. */
@@ -252,7 +268,7 @@ public final class RequestBodies {
         @Override
         void take(ByteBuffer part) {
             if (part.remaining() > bytesMax - bytes.length()) {
-                throw tooLarge(bytesMax);
+                throw RequestException.bodyTooLarge(bytesMax);
             }
             if (isWaiting) {
                 use(this, 2L * part.remaining()); // the array doubles when it is full
@@ -293,7 +309,7 @@ public final class RequestBodies {
         void take(ByteBuffer part) {
             left -= part.remaining();
             if (left < 0) {
-                throw tooLarge(bytesMax);
+                throw RequestException.bodyTooLarge(bytesMax);
             }
         }
 
@@ -316,7 +332,8 @@ public final class RequestBodies {
             Kept loser = slowest.behindNanos() > pace.slowAfter.toNanos() ? slowest : body;
             release(loser);
             RequestException refusal = new RequestException(
-                    503, "other requests use all memory for slow bodies; nothing was stored, send it again");
+                    Reason.UNAVAILABLE,
+                    "other requests use all memory for slow bodies; nothing was stored, send it again");
             if (loser == body) {
                 throw refusal;
             }
@@ -337,7 +354,7 @@ public final class RequestBodies {
     }
 
     private static RequestException tooSlow() {
-        return new RequestException(408, "the body arrived too slowly; nothing was stored");
+        return new RequestException(Reason.TIMEOUT, "the body arrived too slowly; nothing was stored");
     }
 
     /** The response to a client that may still be there: a malformed chunk looks just like the end of the connection. */
@@ -345,7 +362,7 @@ public final class RequestBodies {
         return Failures.isTimeout(failure)
                 ? tooSlow()
                 : new RequestException(
-                        400,
+                        Reason.MALFORMED,
                         "unexpected EOF: the body ended before the announced length, or its chunks are malformed;"
                                 + " nothing was stored");
     }

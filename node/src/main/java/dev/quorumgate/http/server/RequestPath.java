@@ -1,10 +1,11 @@
 package dev.quorumgate.http.server;
 
 import dev.quorumgate.common.text.Utf8Length;
+import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RequestException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * The path of a request, percent-decoded once. An encoded slash belongs to its component.
@@ -28,7 +29,8 @@ public record RequestPath(String decoded) {
         if (raw.indexOf(REPLACEMENT) >= 0) {
             // The web server replaces bytes that it cannot decode with this character, so that different paths would
             // name one group.
-            throw new RequestException(400, "invalid UTF-8 in the path; if U+FFFD itself is meant, percent-encode it");
+            throw new RequestException(
+                    Reason.MALFORMED, "invalid UTF-8 in the path; if U+FFFD itself is meant, percent-encode it");
         }
         if (raw.indexOf('%') < 0 && !raw.contains("/.") && raw.startsWith("/") && Utf8Length.of(raw) == raw.length()) {
             return new RequestPath(raw); // nothing to decode or refuse
@@ -36,7 +38,8 @@ public record RequestPath(String decoded) {
         for (String component : raw.split("/", -1)) {
             if (component.equals(".") || component.equals("..")) {
                 throw new RequestException(
-                        400, "path component \"" + component + "\" is not allowed; write it as %2E in a label value");
+                        Reason.MALFORMED,
+                        "path component \"" + component + "\" is not allowed; write it as %2E in a label value");
             }
         }
         byte[] bytes = raw.getBytes(StandardCharsets.UTF_8);
@@ -49,7 +52,7 @@ public record RequestPath(String decoded) {
             int high = i + 2 < bytes.length ? Character.digit(bytes[i + 1], 16) : -1;
             int low = i + 2 < bytes.length ? Character.digit(bytes[i + 2], 16) : -1;
             if (high < 0 || low < 0) {
-                throw new RequestException(400, "400 Bad Request: malformed percent escape in the path");
+                throw new RequestException(Reason.MALFORMED, "400 Bad Request: malformed percent escape in the path");
             }
             char c = (char) (high << 4 | low);
             decoded.append(c == '/' ? ENCODED_SLASH : c);
@@ -58,11 +61,9 @@ public record RequestPath(String decoded) {
         return new RequestPath(decoded.toString());
     }
 
-    /** The path if encoded slashes separate components, for clients that encode the whole path; empty if there are none. */
-    Optional<RequestPath> withEncodedSlashesAsSeparators() {
-        return decoded.indexOf(ENCODED_SLASH) < 0
-                ? Optional.empty()
-                : Optional.of(new RequestPath(decoded.replace(ENCODED_SLASH, '/')));
+    /** The path if encoded slashes separate components, for clients that encode the whole path. */
+    public RequestPath withEncodedSlashesAsSeparators() {
+        return new RequestPath(decoded.replace(ENCODED_SLASH, '/')).withoutLeadingSlashes();
     }
 
     /** Without doubled slashes at the start, which result from a base URL that ends in a slash. */
@@ -89,7 +90,8 @@ public record RequestPath(String decoded) {
                 && (decoded.length() == prefix.length() || decoded.charAt(prefix.length()) == '/');
     }
 
-    RequestPath withoutPrefix(String prefix) {
+    /** What follows a prefix that this path {@linkplain #isBelow is below}. */
+    public RequestPath withoutPrefix(String prefix) {
         return new RequestPath(decoded.substring(prefix.length()));
     }
 

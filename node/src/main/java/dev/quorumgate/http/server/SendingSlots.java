@@ -1,5 +1,8 @@
 package dev.quorumgate.http.server;
 
+import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RequestException;
+import io.javalin.http.Context;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -44,34 +47,35 @@ public final class SendingSlots {
      *
      * @throws RequestException if there is none (503)
      */
-    public synchronized Slot take(Exchange exchange) {
+    public synchronized Slot take(Context ctx) {
         if (taken.size() == atOnce) {
             Slot slowest = taken.stream()
                     .filter(slot -> slot.isSending && slot.behindNanos() > slowAfter.toNanos())
                     .max(Comparator.comparing(Slot::behindNanos))
                     .orElseThrow(() -> new RequestException(
-                            503, "this node sends " + atOnce + " other " + responses + "; try again soon"));
+                            Reason.UNAVAILABLE,
+                            "this node sends " + atOnce + " other " + responses + "; try again soon"));
             slowest.abort();
         }
-        Slot slot = new Slot(exchange);
+        Slot slot = new Slot(ctx);
         taken.add(slot);
         return slot;
     }
 
     /** A place for one response, which is closed when the response is sent or aborted. Its fields are guarded by the lock of all slots. */
     public final class Slot implements AutoCloseable {
-        private final Exchange exchange;
+        private final Context ctx;
         private boolean isSending;
         private long sendingSince;
         private long behindNanos;
 
-        private Slot(Exchange exchange) {
-            this.exchange = exchange;
+        private Slot(Context ctx) {
+            this.ctx = ctx;
         }
 
         /** Where the response is written. */
         public OutputStream out() throws IOException {
-            OutputStream client = exchange.response().getOutputStream();
+            OutputStream client = ctx.res().getOutputStream();
             return new OutputStream() {
                 @Override
                 public void write(int b) throws IOException {
@@ -119,7 +123,7 @@ public final class SendingSlots {
         public void abort() {
             synchronized (SendingSlots.this) { // once the slot is closed, its connection may serve another request
                 if (taken.remove(this)) {
-                    exchange.abort();
+                    Answer.abort(Requests.sent(ctx));
                 }
             }
         }

@@ -1,6 +1,7 @@
 package dev.quorumgate.http.server;
 
 import dev.quorumgate.common.tls.ClientTrust;
+import dev.quorumgate.http.server.jetty.PlainHttpRefusal;
 import dev.quorumgate.http.webconfig.ClientAuth;
 import dev.quorumgate.http.webconfig.Curves;
 import dev.quorumgate.http.webconfig.TlsMaterial;

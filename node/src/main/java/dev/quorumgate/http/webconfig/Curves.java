@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import javax.net.ssl.SSLParameters;
 
 /**
- * Elliptic curves for the key exchange, with the names of Go. From version 20 on, Java can choose them for each server.
+ * Elliptic curves for the key ctx, with the names of Go. From version 20 on, Java can choose them for each server.
  * Older versions have only a system property for the whole process.
  */
 public final class Curves {

@@ -1,7 +1,5 @@
 package dev.quorumgate.state.select;
 
-import dev.quorumgate.gateway.query.Parameters;
-import dev.quorumgate.gateway.query.Search;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -35,16 +33,14 @@ public final class SelectorParser {
         this.isSearch = isSearch;
     }
 
+    /** The parts of a search. The words are in lower case. */
+    public record Terms(GroupSelector selector, List<String> words) {}
+
     /**
-     * Returns the selector for all matchers in a query. Without any, it selects every group.
+     * Returns the selector for all matchers in some texts. Without any, it selects every group.
      *
      * @throws InvalidParameterException at the first mistake, with its place
      */
-    public static GroupSelector selector(Parameters parameters) throws InvalidParameterException {
-        return selector(parameters.all(PARAMETER));
-    }
-
-    /** Like {@link #selector(Parameters)}, for the texts themselves. */
     public static GroupSelector selector(List<String> texts) throws InvalidParameterException {
         List<LabelMatcher> matchers = new ArrayList<>();
         for (String text : texts) {
@@ -54,7 +50,7 @@ public final class SelectorParser {
     }
 
     /** Parses the text of a search: matchers and words, separated by blanks or commas. */
-    public static Search search(String text) throws InvalidParameterException {
+    public static Terms search(String text) throws InvalidParameterException {
         SelectorParser parser = new SelectorParser(text, true);
         List<LabelMatcher> matchers = new ArrayList<>();
         List<String> words = new ArrayList<>();
@@ -69,7 +65,7 @@ public final class SelectorParser {
             }
         }
         words.removeIf(String::isEmpty);
-        return new Search(selectorOf(matchers), words);
+        return new Terms(selectorOf(matchers), words);
     }
 
     /** Returns whether more text follows. */

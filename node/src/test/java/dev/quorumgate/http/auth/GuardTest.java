@@ -204,12 +204,12 @@ class GuardTest {
 
             Files.writeString(file, "");
             await().until(() -> server.get("/-/healthy").status() == 500);
-            assertThat(logs.events())
+            await().untilAsserted(() -> assertThat(logs.events())
                     .filteredOn(event -> !event.getLoggerName().endsWith("FailedLogins"))
                     .hasSize(2)
                     .allSatisfy(event -> assertThat(event.getLevel()).isEqualTo(Level.ERROR))
                     .extracting(Object::toString)
-                    .noneMatch(text -> text.contains(HASH) || text.contains("secret"));
+                    .noneMatch(text -> text.contains(HASH) || text.contains("secret")));
         }
     }
 

@@ -10,25 +10,14 @@ import dev.quorumgate.cluster.log.NotAppendedException;
 import dev.quorumgate.cluster.log.OutcomeUnknownException;
 import dev.quorumgate.cluster.log.StoreFullException;
 import dev.quorumgate.cluster.log.TooLargeException;
-import dev.quorumgate.config.ListenAddress;
-import dev.quorumgate.config.NodeConfig;
-import dev.quorumgate.gateway.telemetry.BuildInfo;
-import dev.quorumgate.gateway.telemetry.NodeMetrics;
 import dev.quorumgate.http.Logs;
 import dev.quorumgate.http.RawConnection;
 import dev.quorumgate.http.Reply;
 import dev.quorumgate.http.TestServer;
 import dev.quorumgate.http.server.HttpServer;
-import dev.quorumgate.http.server.RequestBodies;
-import dev.quorumgate.http.server.Resource;
-import dev.quorumgate.http.server.Route;
-import dev.quorumgate.http.server.Router;
-import dev.quorumgate.http.webconfig.WebConfigFile;
 import java.io.EOFException;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -207,7 +196,7 @@ class AnswersTest {
 
     @Test
     void answersAHandlerErrorAsText() throws IOException {
-        try (HttpServer faulty = serving((exchange, path) -> {
+        try (HttpServer faulty = server.serveWith("/faulty", ctx -> {
             throw new StackOverflowError(SECRET);
         })) {
             assertFault(get(faulty));
@@ -215,9 +204,20 @@ class AnswersTest {
     }
 
     @Test
+    void answersAnErrorAtTheStartOfAFutureAsText() throws IOException {
+        try (HttpServer faulty = server.serveWith(
+                "/faulty",
+                ctx -> ctx.future(() -> {
+                    throw new StackOverflowError(SECRET);
+                }))) {
+            assertFault(get(faulty));
+        }
+    }
+
+    @Test
     void abortsAResponseThatItCannotFinish() throws IOException {
-        try (HttpServer faulty = serving((exchange, path) -> {
-            exchange.response().getOutputStream().write(new byte[1 << 20]);
+        try (HttpServer faulty = server.serveWith("/faulty", ctx -> {
+            ctx.res().getOutputStream().write(new byte[1 << 20]);
             throw new IllegalStateException(SECRET);
         })) {
             // Chunked: an end in good order would make half a scrape look like a whole one.
@@ -243,24 +243,10 @@ class AnswersTest {
         });
     }
 
-    /** A web server with one path, {@code /}. */
-    private static HttpServer serving(Route route) throws IOException {
-        Router router = new Router(
-                "",
-                Map.of("/", Resource.readable("", route)),
-                Map.of(),
-                List.of(),
-                new NodeMetrics(new BuildInfo("test"), Optional.empty()),
-                new RequestBodies(1 << 20, 1 << 20, RequestBodies.Pace.DEFAULT));
-        NodeConfig.Web web = NodeConfig.Web.on(List.of(new ListenAddress("localhost", 0)));
-        return TestServer.serve(
-                router, web, WebConfigFile.open(Optional.empty()), HttpServer.IDLE_TIMEOUT, HttpServer.RESTING_MAX);
-    }
-
-    private static Reply get(HttpServer server) throws IOException {
+    private static Reply get(HttpServer faulty) throws IOException {
         try (RawConnection connection =
-                RawConnection.open(server.addresses().get(0).port())) {
-            return connection.send(RawConnection.head("GET", "/")).receive();
+                RawConnection.open(faulty.addresses().get(0).port())) {
+            return connection.send(RawConnection.head("GET", "/faulty")).receive();
         }
     }
 }

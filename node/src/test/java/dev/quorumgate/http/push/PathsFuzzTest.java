@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.api.FuzzedDataProvider;
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import dev.quorumgate.http.server.RequestException;
+import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.http.server.RequestPath;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
@@ -29,8 +29,8 @@ class PathsFuzzTest {
         for (NameRules rules : NameRules.values()) {
             try {
                 RequestPath path = RequestPath.decode(raw).withoutLeadingSlashes();
-                if (GroupingKeyPath.matches(path)) {
-                    GroupingKey key = GroupingKeyPath.parse(path, rules);
+                if (path.decoded().startsWith("/metrics/job/") || path.decoded().startsWith("/metrics/job@base64/")) {
+                    GroupingKey key = GroupingKeyPath.parse(path, "/metrics", rules);
                     assertCanBeWritten(key, rules);
                 }
             } catch (RequestException e) {
@@ -58,7 +58,7 @@ class PathsFuzzTest {
                 path.append(component(rules == NameRules.UTF8 ? escaped(label.name()) : label.name(), label.value()));
             }
         }
-        assertThat(GroupingKeyPath.parse(RequestPath.decode(path.toString()), rules))
+        assertThat(GroupingKeyPath.parse(RequestPath.decode(path.toString()), "/metrics", rules))
                 .as(path.toString())
                 .isEqualTo(key);
     }

@@ -13,23 +13,10 @@ import dev.quorumgate.cluster.log.OutcomeUnknownException;
 import dev.quorumgate.cluster.log.ReadUnavailableException;
 import dev.quorumgate.cluster.log.StoreFullException;
 import dev.quorumgate.cluster.log.TooLargeException;
-import dev.quorumgate.common.concurrent.PauseWatch;
-import dev.quorumgate.config.NodeConfig;
-import dev.quorumgate.gateway.telemetry.BuildInfo;
-import dev.quorumgate.gateway.telemetry.NodeInfo;
 import dev.quorumgate.http.Bytes;
 import dev.quorumgate.http.Reply;
 import dev.quorumgate.http.SharedServer;
 import dev.quorumgate.http.TestServer;
-import dev.quorumgate.http.auth.AccessControl;
-import dev.quorumgate.http.auth.CsrfCheck;
-import dev.quorumgate.http.push.CommandAppender;
-import dev.quorumgate.http.push.PushMonitor;
-import dev.quorumgate.http.push.PushReader;
-import dev.quorumgate.http.server.MemoryBudget;
-import dev.quorumgate.http.server.RequestBodies;
-import dev.quorumgate.http.server.SendingSlots;
-import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.proto.client.BucketSpan;
 import dev.quorumgate.proto.client.Histogram;
 import dev.quorumgate.proto.client.Metric;
@@ -37,7 +24,6 @@ import dev.quorumgate.proto.client.MetricFamily;
 import dev.quorumgate.proto.client.MetricType;
 import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.command.Command;
-import dev.quorumgate.state.command.PushRules;
 import java.io.IOException;
 import java.util.Base64;
 import java.util.List;
@@ -47,7 +33,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -75,9 +60,7 @@ class OpenApiTest extends SharedServer {
             described.put(path.getKey(), String.join(", ", methods));
         });
 
-        Map<String, String> served = new TreeMap<>();
-        routes().templates().forEach((path, resource) -> served.put(path, resource.allow()));
-        assertThat(served).isEqualTo(described);
+        assertThat(served()).isEqualTo(described);
 
         for (Map.Entry<String, String> path : described.entrySet()) {
             Reply reply = server.ask("OPTIONS", BASE + path.getKey().replace("{job}", "x"), "");
@@ -279,29 +262,20 @@ class OpenApiTest extends SharedServer {
         }
     }
 
-    private static ApiV2Routes routes() {
-        LinearizableReads reads = new LinearizableReads(
-                server.log, server.readMemory, new SendingSlots(1, SendingSlots.SLOW_AFTER, "answers"));
-        NodeInfo info = new NodeInfo(new BuildInfo("test"), new TreeMap<>(), new TreeMap<>(), TestServer.STARTED_AT);
-        CommandAppender log = new CommandAppender(server.log, PauseWatch.ofThisProcess(), CommandAppender.HELD);
-        return new ApiV2Routes(
-                new GroupRoutesV2(reads, log, NameRules.LEGACY, false),
-                new JobRoutesV2(reads, CompletableFuture::new),
-                new TrashRoutesV2(reads, log, PushRules.CHECKED),
-                new NodeRoutesV2("n1", info, TestServer.MEMBERS, () -> server.status, server.readiness, server.log),
-                new MultiPushHandler(
-                        new PushReader(
-                                new AccessControl(server.log),
-                                new RequestBodies(1, 1, RequestBodies.Pace.DEFAULT),
-                                new MemoryBudget(1),
-                                1,
-                                NameRules.LEGACY,
-                                PushRules.CHECKED),
-                        reads,
-                        log,
-                        new PushMonitor(server.metrics, server.refusals, TestServer.NODE)),
-                new CsrfCheck(NodeConfig.Web.on(List.of())),
-                "");
+    /** The methods of each path, as {@code Allow} lists them. OpenAPI can describe only the plain path of a group with one label. */
+    private static Map<String, String> served() {
+        Map<String, Set<String>> methods = new TreeMap<>();
+        server.routes().stream()
+                .filter(route -> route.getPath().startsWith(BASE))
+                .forEach(route -> methods.computeIfAbsent(
+                                route.getPath()
+                                        .substring(BASE.length())
+                                        .replaceFirst("/job(@base64)?/\\*", "/job/{job}"),
+                                path -> new TreeSet<>(Set.of("OPTIONS")))
+                        .add(route.getHttpMethod().name()));
+        Map<String, String> served = new TreeMap<>();
+        methods.forEach((path, names) -> served.put(path, String.join(", ", names)));
+        return served;
     }
 
     private static Map<Integer, RuntimeException> appendFailures() {

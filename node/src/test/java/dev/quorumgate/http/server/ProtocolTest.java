@@ -9,8 +9,6 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import dev.quorumgate.config.ListenAddress;
 import dev.quorumgate.config.NodeConfig;
-import dev.quorumgate.gateway.telemetry.BuildInfo;
-import dev.quorumgate.gateway.telemetry.NodeMetrics;
 import dev.quorumgate.http.Logs;
 import dev.quorumgate.http.RawConnection;
 import dev.quorumgate.http.Reply;
@@ -24,7 +22,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -416,16 +413,7 @@ class ProtocolTest extends SharedServer {
     void explainsWhatToDoAboutAPortInUse() throws IOException {
         WebConfigFile noConfig = WebConfigFile.open(Optional.empty());
         NodeConfig.Web web = NodeConfig.Web.on(List.of(new ListenAddress("localhost", server.port())));
-        Router router = new Router(
-                "",
-                Map.of(),
-                Map.of(),
-                List.of(),
-                new NodeMetrics(new BuildInfo("test"), Optional.empty()),
-                new RequestBodies(1 << 20, 1 << 20, RequestBodies.Pace.DEFAULT));
-
-        assertThatThrownBy(
-                        () -> TestServer.serve(router, web, noConfig, HttpServer.IDLE_TIMEOUT, HttpServer.RESTING_MAX))
+        assertThatThrownBy(() -> HttpServer.start(noRoutes -> {}, web, noConfig, ServerLimits.of(1 << 20)))
                 .isInstanceOf(IOException.class)
                 .hasMessageMatching(
                         "--web.listen-address: cannot listen on \\[localhost:\\d+]: .*; stop the process that"

@@ -19,7 +19,6 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -110,8 +109,7 @@ public final class ImportVerb extends OnlineVerb {
 
     private GroupSelector selector() {
         try {
-            return SelectorParser.selector(dev.quorumgate.gateway.query.Parameters.of(
-                    Map.of(SelectorParser.PARAMETER, match), SelectorParser.PARAMETER));
+            return SelectorParser.selector(match);
         } catch (InvalidParameterException e) {
             throw usage("--match: " + e.getMessage());
         }

@@ -129,7 +129,7 @@ public record StatusPage(
         return all.dividedBy(count);
     }
 
-    /** Turns {@code buildDate} into {@code build date}. The keys are those of the Pushgateway. */
+    /** ConcurrencyLimit {@code buildDate} into {@code build date}. The keys are those of the Pushgateway. */
     private static String words(String key) {
         return key.equals("goVersion")
                 ? "Java"

@@ -1,0 +1,75 @@
+package dev.quorumgate.gateway.push;
+
+import dev.quorumgate.gateway.request.RequestException;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Outcome;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** The commands for a request with several pushes. Each refusal from here says which of them is at fault. */
+final class MultiPush {
+    private static final String POSITION = "push";
+
+    private final List<Command.Push> pushes;
+
+    /** The push after the others, if it contradicts itself. Those behind it were not parsed. */
+    private final Optional<Command.RecordFailure> failure;
+
+    private MultiPush(List<Command.Push> pushes, Optional<Command.RecordFailure> failure) {
+        this.pushes = pushes;
+        this.failure = failure;
+    }
+
+    static MultiPush of(List<PushPart> parts, Function<PushPart, Command> parser) {
+        List<Command.Push> pushes = new ArrayList<>();
+        for (PushPart part : parts) {
+            try {
+                Command command = parser.apply(part);
+                if (command instanceof Command.RecordFailure failure) {
+                    return new MultiPush(pushes, Optional.of(failure));
+                }
+                pushes.add((Command.Push) command);
+            } catch (RequestException e) {
+                throw e.with(POSITION, pushes.size()).with(PushResult.Refused.GROUP, part.labels());
+            }
+        }
+        return new MultiPush(List.copyOf(pushes), Optional.empty());
+    }
+
+    /** A push that contradicts itself moves the failure time of its group, as if it had been sent by itself. */
+    Command command() {
+        return failure.isPresent() ? failure.get() : new Command.PushGroups(pushes);
+    }
+
+    /** Returns the pushes, and refuses the request if one of them contradicts itself. */
+    List<Command.Push> pushes() {
+        if (failure.isPresent()) {
+            throw refusal(
+                    failure.get().key(),
+                    new Outcome.Rejected(
+                            Outcome.Cause.INCONSISTENT, failure.get().reason(), pushes.size()));
+        }
+        return pushes;
+    }
+
+    /** Returns the keys of the pushes, and refuses the request if the outcome of {@link #command} rejects one. */
+    List<GroupingKey> keysIfAccepted(Outcome outcome) {
+        List<GroupingKey> keys = pushes().stream().map(Command.Push::key).toList();
+        if (outcome instanceof Outcome.Rejected rejected) {
+            throw refusal(keys.get(rejected.position()), rejected);
+        }
+        return keys;
+    }
+
+    private static RequestException refusal(GroupingKey key, Outcome.Rejected rejected) {
+        String where = "; this is push " + rejected.position() + " of the request, to " + key
+                + ", and none of its pushes was stored";
+        return RequestException.of(
+                        new Outcome.Rejected(rejected.cause(), rejected.reason() + where, rejected.position()))
+                .with(POSITION, rejected.position())
+                .with(PushResult.Refused.GROUP, key.asMap());
+    }
+}

@@ -1,0 +1,100 @@
+package dev.quorumgate.gateway.push;
+
+import dev.quorumgate.common.text.Utf8Length;
+import dev.quorumgate.gateway.request.Client;
+import dev.quorumgate.gateway.request.ConcurrencyLimit;
+import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RequestException;
+import dev.quorumgate.metrics.format.ByteBuilder;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Label;
+import dev.quorumgate.metrics.model.PushedFamily;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** Limits the threads and the memory that all requests use together while their bodies are parsed. Thread-safe. */
+final class ParseLimits {
+    /** Memory for a byte of a body while it is parsed, nearly at worst: a body of nothing but short samples. */
+    private static final int BYTES_PER_BODY_BYTE = 24;
+
+    /** Memory for a byte of the grouping labels that each metric is given, nearly at worst. */
+    private static final int BYTES_PER_LABEL_BYTE = 4;
+
+    /** Bodies that are parsed at a time: more would only use more memory. */
+    private static final int PARSED_AT_ONCE_MAX = 32;
+
+    private static final int WAITING_MAX = 1000;
+
+    private final ConcurrencyLimit parsers = new ConcurrencyLimit(PARSED_AT_ONCE_MAX, WAITING_MAX, "pushes");
+    private final MemoryBudget memory;
+    private final long labelBytesMax;
+
+    ParseLimits(MemoryBudget memory, int bodyBytesMax) {
+        this.memory = memory;
+        this.labelBytesMax = 2L * bodyBytesMax;
+    }
+
+    Usage usageOf(Client client) {
+        return new Usage(client);
+    }
+
+    /** What one request uses. Each method refuses the request if that would be too much. */
+    final class Usage {
+        private final Client client;
+        private final MemoryBudget.Share share = memory.share();
+        private long labelBytes;
+        private PushResult.Size size = PushResult.Size.NONE;
+
+        private Usage(Client client) {
+            this.client = client;
+        }
+
+        /** Runs a parser when it is its turn, and then gives the memory back. */
+        <T> CompletableFuture<T> parse(ByteBuilder body, Supplier<T> parser) {
+            if (client.isOperator()) {
+                return CompletableFuture.completedFuture(parser.get());
+            }
+            take(body.length());
+            return parsers.run(parser, client.executor()).whenComplete((parsed, failure) -> share.close());
+        }
+
+        /** Takes the memory to parse so many decompressed bytes. */
+        void takeBody(int bytes) {
+            take((long) BYTES_PER_BODY_BYTE * bytes);
+        }
+
+        /** Long labels and many metrics, each within its limit, could otherwise fill the memory many times over. */
+        void takeLabels(GroupingKey key, List<PushedFamily> families) {
+            long each = 0;
+            for (Label label : key.labels()) {
+                each += Utf8Length.of(label.name()) + Utf8Length.of(label.value());
+            }
+            long metrics = 0;
+            for (PushedFamily family : families) {
+                metrics += family.metrics().size();
+            }
+            size = new PushResult.Size(size.families() + families.size(), size.series() + metrics);
+            if (each * metrics > labelBytesMax - labelBytes) {
+                throw new RequestException(
+                        Reason.TOO_LARGE,
+                        "the grouping labels have " + each + " bytes, on each of " + metrics + " metrics"
+                                + (labelBytes == 0 ? "" : ", after " + labelBytes + " bytes of the pushes before")
+                                + "; all together may have " + labelBytesMax
+                                + "; push less at a time, or raise --push.max-body-size");
+            }
+            labelBytes += each * metrics;
+            take(BYTES_PER_LABEL_BYTE * each * metrics);
+        }
+
+        PushResult.Size size() {
+            return size;
+        }
+
+        private void take(long bytes) {
+            if (!client.isOperator()) {
+                share.take(bytes);
+            }
+        }
+    }
+}

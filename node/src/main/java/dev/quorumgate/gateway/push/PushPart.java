@@ -1,0 +1,67 @@
+package dev.quorumgate.gateway.push;
+
+import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RequestException;
+import dev.quorumgate.metrics.format.GoQuote;
+import dev.quorumgate.metrics.format.NameRules;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.select.InvalidParameterException;
+import java.io.InputStream;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+
+/** One push in a request with several. Nothing in it has been checked yet. */
+public final class PushPart {
+    private static final String RESERVED_PREFIX = "__";
+
+    private final SortedMap<String, String> labels;
+    private final Command.Scope scope;
+    private final String contentType;
+    private final byte[] body;
+
+    /** Takes the parts out of a request. Each protocol with such requests has its own. */
+    public interface Reader {
+        /** Reads a decompressed body, in which no text may be longer than {@code bytesMax}. */
+        List<PushPart> read(InputStream body, int bytesMax) throws InvalidParameterException;
+    }
+
+    public PushPart(SortedMap<String, String> labels, Command.Scope scope, String contentType, byte[] body) {
+        this.labels = Collections.unmodifiableSortedMap(labels);
+        this.scope = scope;
+        this.contentType = contentType;
+        this.body = body;
+    }
+
+    public SortedMap<String, String> labels() {
+        return labels;
+    }
+
+    public Command.Scope scope() {
+        return scope;
+    }
+
+    /** Returns the content type of the body; empty if there is none. */
+    public String contentType() {
+        return contentType;
+    }
+
+    /** Returns the body, which is not compressed. Parsing it may change the array. */
+    public byte[] body() {
+        return body;
+    }
+
+    /** Checks the labels by the rules for those in a path. */
+    Push checked(NameRules rules) {
+        for (String name : labels.keySet()) {
+            if (!rules.allowsLabel(name) || name.startsWith(RESERVED_PREFIX)) {
+                throw new RequestException(Reason.MALFORMED, "improper label name " + GoQuote.quote(name));
+            }
+        }
+        if (labels.getOrDefault(GroupingKey.JOB, "").isEmpty()) {
+            throw new RequestException(Reason.MALFORMED, "job name is required");
+        }
+        return new Push(GroupingKey.of(labels), scope, contentType);
+    }
+}

@@ -1,0 +1,57 @@
+package dev.quorumgate.gateway.push;
+
+import dev.quorumgate.cluster.model.RefusedPush;
+import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RequestException;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.command.Hint;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** What has become of a push, or of a request with several. Each protocol turns it into its own response. */
+public sealed interface PushResult {
+    Size size();
+
+    /** What was parsed; nothing if the request was refused before that. */
+    record Size(int families, long series) {
+        static final Size NONE = new Size(0, 0);
+    }
+
+    /**
+     * The pushes are on disk on a majority. After a dry run, they would be accepted.
+     *
+     * @param keys of the groups, in the order of the request
+     * @param hint a probable mistake of the client
+     */
+    record Accepted(List<GroupingKey> keys, Optional<Hint> hint, Size size) implements PushResult {}
+
+    /** No push of the request was stored, unless the reason is {@link Reason#OUTCOME_UNKNOWN}. */
+    record Refused(RequestException refusal, Size size) implements PushResult {
+        /** The detail of a refusal that has the grouping labels. */
+        static final String GROUP = "group";
+
+        /** For a request that does not get as far as the {@link PushService}. */
+        public Refused(RequestException refusal) {
+            this(refusal, Size.NONE);
+        }
+
+        /** The group whose push was refused; empty if the request names no valid one. */
+        public Optional<GroupingKey> key() {
+            Map<String, String> labels = new HashMap<>();
+            if (refusal.details().get(GROUP) instanceof Map<?, ?> group) {
+                group.forEach((name, value) -> labels.put(String.valueOf(name), String.valueOf(value)));
+            }
+            return RefusedPush.keyOf(labels);
+        }
+
+        public Reason reason() {
+            return refusal.reason();
+        }
+
+        public String text() {
+            return refusal.text();
+        }
+    }
+}

@@ -1,0 +1,181 @@
+package dev.quorumgate.gateway.push;
+
+import dev.quorumgate.cluster.log.GroupsReader;
+import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.gateway.request.Access;
+import dev.quorumgate.gateway.request.Client;
+import dev.quorumgate.gateway.request.CommandAppender;
+import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RequestException;
+import dev.quorumgate.metrics.format.BodyTooLargeException;
+import dev.quorumgate.metrics.format.ByteBuilder;
+import dev.quorumgate.metrics.format.MalformedPushException;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.PushedFamily;
+import dev.quorumgate.metrics.parse.PushBody;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.LimitExceededException;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.command.PushCommands;
+import dev.quorumgate.state.rules.Permissions;
+import dev.quorumgate.state.rules.Right;
+import dev.quorumgate.state.select.InvalidParameterException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+
+/**
+ * Takes a push from its bytes to its result, for every protocol. It checks the client's rights, reads the body, has {@link PushBody}
+ * decompress and parse it, has {@link PushCommands} make the command, and appends that to the log, whose first stop is the {@code Batcher}.
+ *
+ * <p>Each step refuses a push by throwing {@link RequestException}. Thread-safe.
+ */
+public final class PushService {
+    private final PushSettings settings;
+    private final GroupsReader reader;
+    private final CommandAppender appender;
+    private final ParseLimits limits;
+
+    /** @param memory for the bodies that are parsed, and their commands */
+    public PushService(PushSettings settings, GroupsReader reader, CommandAppender appender, MemoryBudget memory) {
+        this.settings = settings;
+        this.reader = reader;
+        this.appender = appender;
+        this.limits = new ParseLimits(memory, settings.bodyBytesMax());
+    }
+
+    public PushSettings settings() {
+        return settings;
+    }
+
+    /** Stores a push to one group. The future completes when the push is on disk on a majority, or refused. */
+    public CompletableFuture<PushResult> push(Client client, Push push, RawBody body) {
+        return push(client, push, body, command -> appender.append(client, command));
+    }
+
+    /** Returns the result that a push would have now, and stores nothing. */
+    public CompletableFuture<PushResult> dryRun(Client client, Push push, RawBody body) {
+        return push(
+                client,
+                push,
+                body,
+                command -> reader.linearizable()
+                        .thenApplyAsync(view -> view.tried(command).outcomes().get(0), client.executor()));
+    }
+
+    private CompletableFuture<PushResult> push(
+            Client client, Push push, RawBody body, Function<Command, CompletableFuture<Outcome>> append) {
+        GroupingKey key = push.key();
+        ParseLimits.Usage usage = limits.usageOf(client);
+        return Access.current(reader, client, rights -> rights.may(Right.PUSH, key))
+                .thenAccept(rights -> Access.refuse(rights.denial(Right.PUSH, key)))
+                .thenCompose(allowed -> body.read().get())
+                .thenCompose(bytes ->
+                        usage.parse(bytes, () -> command(client, push, decode(bytes, body, usage), usage)))
+                .thenCompose(append)
+                .thenApply(outcome -> result(key, outcome, usage))
+                .exceptionally(failure -> refused(refusal(failure).with(PushResult.Refused.GROUP, key.asMap()), usage));
+    }
+
+    private PushBody decode(ByteBuilder bytes, RawBody body, ParseLimits.Usage usage) {
+        try {
+            return PushBody.decode(
+                    bytes.array(), bytes.length(), body.encoding(), settings.bodyBytesMax(), usage::takeBody);
+        } catch (MalformedPushException e) {
+            throw malformed(e);
+        } catch (BodyTooLargeException e) {
+            throw RequestException.bodyTooLarge(settings.bodyBytesMax());
+        }
+    }
+
+    /** A push that contradicts itself becomes a {@link Command.RecordFailure}, which moves the failure time of its group. */
+    private Command command(Client client, Push push, PushBody body, ParseLimits.Usage usage) {
+        try {
+            List<PushedFamily> families = body.parse(push.contentType(), settings.names());
+            usage.takeLabels(push.key(), families);
+            Command command =
+                    PushCommands.command(push.key(), families, push.scope(), settings.rules(), client.source());
+            return push.importedTimes().isPresent() && command instanceof Command.Push valid
+                    ? valid.importedWith(push.importedTimes().get())
+                    : command;
+        } catch (MalformedPushException e) {
+            throw malformed(e);
+        } catch (LimitExceededException e) {
+            throw new RequestException(Reason.PUSH_LIMIT, Outcome.Rejected.WORDS + ": " + e.getMessage());
+        }
+    }
+
+    private static PushResult result(GroupingKey key, Outcome outcome, ParseLimits.Usage usage) {
+        if (outcome instanceof Outcome.Rejected rejected) {
+            throw RequestException.of(rejected);
+        }
+        return accepted(List.of(key), outcome, usage);
+    }
+
+    /** Stores pushes to several groups: all of them, or none. */
+    public CompletableFuture<PushResult> pushAll(Client client, RawBody body, PushPart.Reader parts) {
+        ParseLimits.Usage usage = limits.usageOf(client);
+        return commands(client, body, parts, usage)
+                .thenCompose(all -> appender.append(client, all.command())
+                        .thenApply(outcome -> accepted(all.keysIfAccepted(outcome), outcome, usage)))
+                .exceptionally(failure -> refused(refusal(failure), usage));
+    }
+
+    /** Returns the commands that {@link #pushAll} would append, for a dry run. Fails with {@link RequestException}. */
+    public CompletableFuture<List<Command.Push>> prepareAll(Client client, RawBody body, PushPart.Reader parts) {
+        return commands(client, body, parts, limits.usageOf(client)).thenApply(MultiPush::pushes);
+    }
+
+    private CompletableFuture<MultiPush> commands(
+            Client client, RawBody body, PushPart.Reader parts, ParseLimits.Usage usage) {
+        return Access.current(reader, client, rights -> rights.mayAll(Right.PUSH))
+                .thenCompose(rights -> {
+                    Access.refuse(rights.denialForAny(Right.PUSH));
+                    return body.read()
+                            .get()
+                            .thenCompose(bytes -> usage.parse(
+                                    bytes,
+                                    () -> MultiPush.of(
+                                            read(parts, decode(bytes, body, usage)),
+                                            part -> command(client, rights, part, usage))));
+                });
+    }
+
+    private List<PushPart> read(PushPart.Reader parts, PushBody body) {
+        try {
+            return parts.read(body.stream(), settings.bodyBytesMax());
+        } catch (InvalidParameterException e) {
+            throw RequestException.of(e);
+        }
+    }
+
+    private Command command(Client client, Permissions rights, PushPart part, ParseLimits.Usage usage) {
+        Push push = part.checked(settings.names());
+        Access.refuse(rights.denial(Right.PUSH, push.key()));
+        usage.takeBody(part.body().length);
+        return command(client, push, PushBody.of(part.body()), usage);
+    }
+
+    private static PushResult accepted(List<GroupingKey> keys, Outcome outcome, ParseLimits.Usage usage) {
+        return new PushResult.Accepted(
+                keys, outcome instanceof Outcome.Accepted accepted ? accepted.hint() : Optional.empty(), usage.size());
+    }
+
+    private static PushResult refused(RequestException refusal, ParseLimits.Usage usage) {
+        return new PushResult.Refused(refusal, usage.size());
+    }
+
+    /** Any other failure is a fault of this node, and no result. */
+    private static RequestException refusal(Throwable failure) {
+        if (Futures.cause(failure) instanceof RequestException refusal) {
+            return refusal;
+        }
+        throw new CompletionException(Futures.cause(failure));
+    }
+
+    private static RequestException malformed(MalformedPushException e) {
+        return new RequestException(Reason.MALFORMED, String.valueOf(e.getMessage()));
+    }
+}

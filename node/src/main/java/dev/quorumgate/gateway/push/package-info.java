@@ -1,0 +1,8 @@
+/**
+ * The life of a push on the node that receives it, for every protocol. Start at
+ * {@link dev.quorumgate.gateway.push.PushService}.
+ */
+@NullMarked
+package dev.quorumgate.gateway.push;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,49 @@
+package dev.quorumgate.gateway.request;
+
+import dev.quorumgate.gateway.audit.Actor;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.rules.Permissions;
+import dev.quorumgate.state.view.Groups;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinPool;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The sender of one request, whatever its protocol is.
+ *
+ * @param isOperator whether it uses the admin port, which has all rights and limits of its own
+ * @param userNames the user of the password, or the names in a verified certificate; empty for an anonymous client
+ * @param source its address, {@code host:port}
+ * @param idempotencyKey marks the retries of this request
+ * @param isGone whether it has closed its connection; any thread may ask, and does not wait
+ * @param executor continues the request after a wait. The thread that ends the wait serves all clients
+ */
+public record Client(
+        boolean isOperator,
+        List<String> userNames,
+        String source,
+        Optional<UUID> idempotencyKey,
+        BooleanSupplier isGone,
+        Executor executor) {
+    /** A client of the admin port. */
+    public static Client operator(String source) {
+        return new Client(true, List.of(), source, Optional.empty(), () -> false, ForkJoinPool.commonPool());
+    }
+
+    /** The rights of this client under the rules of a view. */
+    public Permissions permissions(Groups view) {
+        return isOperator ? Permissions.ALL : Permissions.of(view.rules().document(), userNames);
+    }
+
+    /** Adds what the state machine needs to check the rights, and to recognize a retry. */
+    Command signed(Command command) {
+        return isOperator ? command : new Command.Request(command, userNames, idempotencyKey);
+    }
+
+    public Actor actor() {
+        return Actor.of(userNames, source);
+    }
+}

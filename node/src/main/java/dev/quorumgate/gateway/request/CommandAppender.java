@@ -1,0 +1,117 @@
+package dev.quorumgate.gateway.request;
+
+import dev.quorumgate.cluster.log.AbandonedException;
+import dev.quorumgate.cluster.log.CommandLog;
+import dev.quorumgate.cluster.log.NotAppendedException;
+import dev.quorumgate.cluster.log.OutcomeUnknownException;
+import dev.quorumgate.cluster.log.StoreFullException;
+import dev.quorumgate.cluster.log.TooLargeException;
+import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.common.concurrent.Moment;
+import dev.quorumgate.common.concurrent.PauseWatch;
+import dev.quorumgate.gateway.audit.AuditLog;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Hint;
+import dev.quorumgate.state.command.Outcome;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Appends the commands of requests to the log. It drops a command that is late and whose client has closed its connection: the client may have
+ * sent a newer one to another node, which this one would undo.
+ *
+ * <p>That a client has closed its connection proves little: {@code nc -N} closes its half at once and waits for the response. So it counts only
+ * for a request that the log has held for long, or that may have waited in the socket while this process was paused.
+ *
+ * @param held how long a request waits for the log before it is late
+ */
+public record CommandAppender(CommandLog log, PauseWatch pauses, Duration held) {
+    /** Longer than an ordinary client has to wait. */
+    public static final Duration HELD = Duration.ofSeconds(1);
+
+    /** For how long after a pause requests may be older than they look. */
+    private static final Duration AFTER_A_PAUSE = Duration.ofSeconds(2);
+
+    /** The end of a connection that is on its way behind the request arrives within this time. */
+    private static final long END_ARRIVES_MILLIS = 100;
+
+    public CommandAppender(CommandLog log) {
+        this(log, PauseWatch.ofThisProcess(), HELD);
+    }
+
+    /** Carries out a command with all its steps. The future completes on the client's executor, and fails with {@link RequestException}. */
+    public CompletableFuture<Outcome> append(Client client, Command command) {
+        return AuditLog.run(
+                        client.actor(),
+                        command,
+                        first -> appendUnlessAbandoned(client, client.signed(first)),
+                        later -> log.append(client.signed(later)),
+                        client.executor())
+                .handleAsync(
+                        (outcome, failure) -> {
+                            if (failure != null) {
+                                throw refusal(client, Futures.cause(failure));
+                            }
+                            if (outcome instanceof Outcome.Rejected rejected
+                                    && rejected.cause() == Outcome.Cause.DENIED) {
+                                throw RequestException.of(rejected);
+                            }
+                            return outcome;
+                        },
+                        client.executor());
+    }
+
+    private CompletableFuture<Outcome> appendUnlessAbandoned(Client client, Command command) {
+        BooleanSupplier isGone = client.isGone();
+        if (!pauses.endedWithin(AFTER_A_PAUSE)) {
+            Moment begun = Moment.now();
+            return log.append(command, () -> !begun.isPast(held) || !isGone.getAsBoolean());
+        }
+        Executor later =
+                CompletableFuture.delayedExecutor(END_ARRIVES_MILLIS, TimeUnit.MILLISECONDS, client.executor());
+        return CompletableFuture.runAsync(() -> {}, later)
+                .thenCompose(done -> log.append(command, () -> !isGone.getAsBoolean()));
+    }
+
+    /** Deletes the group that a key means: the first of its {@linkplain GroupingKey#readings readings} that exists. */
+    public CompletableFuture<Outcome> delete(Client client, GroupingKey key) {
+        return delete(client, key.readings().iterator());
+    }
+
+    private CompletableFuture<Outcome> delete(Client client, Iterator<GroupingKey> readings) {
+        return append(client, new Command.Delete(readings.next()))
+                .thenCompose(outcome -> Hint.isGiven(Hint.NoSuchGroup.class, outcome) && readings.hasNext()
+                        ? delete(client, readings)
+                        : CompletableFuture.completedFuture(outcome));
+    }
+
+    private static RequestException refusal(Client client, Throwable cause) {
+        String why = String.valueOf(cause.getMessage());
+        if (cause instanceof NotAppendedException) {
+            // An earlier attempt with this key, such as that of a load balancer, may have been stored.
+            String advice = client.idempotencyKey().isPresent()
+                    ? "not stored by this attempt; for an aggregated group, repeat it only with the same Idempotency-Key: "
+                    : "not stored, it is safe to send it again: ";
+            return new RequestException(
+                    cause instanceof AbandonedException ? Reason.ABANDONED : Reason.UNAVAILABLE, advice + why, cause);
+        }
+        if (cause instanceof StoreFullException) {
+            return new RequestException(Reason.NO_SPACE, "not stored: " + why, cause);
+        }
+        if (cause instanceof OutcomeUnknownException) {
+            return new RequestException(Reason.OUTCOME_UNKNOWN, "may or may not have been stored: " + why, cause);
+        }
+        if (cause instanceof TooLargeException) {
+            return new RequestException(
+                    Reason.TOO_LARGE,
+                    "the push is too large: " + why + "; push less at a time, or raise --push.max-body-size",
+                    cause);
+        }
+        throw new IllegalStateException("a write failed unexpectedly", cause);
+    }
+}

@@ -1,0 +1,72 @@
+package dev.quorumgate.gateway.request;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
+
+/**
+ * Limits how many requests do expensive work at the same time, so that some threads, processors and memory remain for others. Requests that
+ * wait need no thread. Calls may overlap.
+ */
+public final class ConcurrencyLimit {
+    private final int atOnce;
+    private final int waitingMax;
+    private final String requests;
+    private final Deque<Runnable> waiting = new ArrayDeque<>();
+    private int running;
+
+    /** @param requests what they are, for error messages */
+    public ConcurrencyLimit(int atOnce, int waitingMax, String requests) {
+        this.atOnce = atOnce;
+        this.waitingMax = waitingMax;
+        this.requests = requests;
+    }
+
+    /** Runs {@code work}, now or later on a thread of the pool. Fails with {@link RequestException} (503) if too many others wait. */
+    public <T> CompletableFuture<T> run(Supplier<T> work, Executor pool) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        Runnable turn = () -> {
+            Runnable complete;
+            try {
+                T value = work.get();
+                complete = () -> result.complete(value);
+            } catch (Throwable failure) { // such a request gets a response, too
+                complete = () -> result.completeExceptionally(failure);
+            }
+            passOn(pool); // first, since what follows may take long
+            complete.run();
+        };
+        synchronized (this) {
+            if (running == atOnce && waiting.size() == waitingMax) {
+                return CompletableFuture.failedFuture(new RequestException(
+                        Reason.UNAVAILABLE, "too many other " + requests + " are waiting; try again soon"));
+            }
+            if (running == atOnce) {
+                waiting.add(turn);
+                return result;
+            }
+            running++;
+        }
+        turn.run();
+        return result;
+    }
+
+    private void passOn(Executor pool) {
+        Runnable next;
+        synchronized (this) {
+            next = waiting.poll();
+            if (next == null) {
+                running--;
+                return;
+            }
+        }
+        try {
+            pool.execute(next);
+        } catch (RejectedExecutionException e) {
+            next.run(); // the server is stopping
+        }
+    }
+}

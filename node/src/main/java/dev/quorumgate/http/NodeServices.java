@@ -1,0 +1,39 @@
+package dev.quorumgate.http;
+
+import dev.quorumgate.cluster.log.GroupsReader;
+import dev.quorumgate.gateway.push.PushService;
+import dev.quorumgate.gateway.request.CommandAppender;
+import dev.quorumgate.gateway.telemetry.ClusterInfo;
+import dev.quorumgate.gateway.telemetry.NodeInfo;
+import dev.quorumgate.gateway.telemetry.NodeMetrics;
+import dev.quorumgate.gateway.telemetry.Readiness;
+import dev.quorumgate.gateway.telemetry.RefusalLog;
+import dev.quorumgate.http.server.ReadMemory;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * The parts of a node that its HTTP routes use.
+ *
+ * @param nodeName of this node, for responses
+ * @param commands appends what is not a push
+ * @param confirmsLeadership asks a majority whether this node leads
+ * @param refusals records refused pushes
+ * @param maxStaleness how long scrapes may show the last confirmed view
+ * @param quit stops the node soon; may be called again
+ */
+public record NodeServices(
+        String nodeName,
+        PushService pushes,
+        CommandAppender commands,
+        GroupsReader reader,
+        Supplier<CompletableFuture<Boolean>> confirmsLeadership,
+        Readiness readiness,
+        NodeMetrics metrics,
+        RefusalLog refusals,
+        NodeInfo info,
+        ClusterInfo cluster,
+        Duration maxStaleness,
+        ReadMemory readMemory,
+        Runnable quit) {}

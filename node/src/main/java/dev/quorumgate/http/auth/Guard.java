@@ -1,0 +1,34 @@
+package dev.quorumgate.http.auth;
+
+import dev.quorumgate.cluster.log.GroupsReader;
+import dev.quorumgate.gateway.request.Access;
+import dev.quorumgate.http.server.Requests;
+import dev.quorumgate.state.rules.Right;
+import io.javalin.http.Context;
+import io.javalin.security.RouteRole;
+import java.util.Set;
+
+/** What is checked before a route runs, besides the password. The rights for groups are checked where the groups are known. */
+public enum Guard implements RouteRole {
+    /** The client needs the right {@code admin} for all groups, because the route shows or stops the node itself. */
+    ADMIN,
+
+    /** The request must not come from a page of another site. */
+    SAME_SITE,
+
+    /** For pushes, which the Pushgateway accepts from any page. Another site gains something only from the credentials of a user. */
+    SAME_SITE_IF_AUTHENTICATED;
+
+    /** Refuses a request that fails a guard of its route. It uses the rules that this node has, so it needs no majority. */
+    public static void check(Context ctx, GroupsReader reader, CsrfCheck csrf) {
+        Set<RouteRole> guards = ctx.routeRoles();
+        if (guards.contains(ADMIN)) {
+            Access.refuse(Requests.permissions(ctx, reader.latest()).denialForAll(Right.ADMIN));
+        }
+        if (guards.contains(SAME_SITE)
+                || (guards.contains(SAME_SITE_IF_AUTHENTICATED)
+                        && !Requests.userNames(ctx).isEmpty())) {
+            csrf.check(ctx);
+        }
+    }
+}

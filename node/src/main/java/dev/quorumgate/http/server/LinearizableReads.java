@@ -1,0 +1,98 @@
+package dev.quorumgate.http.server;
+
+import dev.quorumgate.cluster.log.GroupsReader;
+import dev.quorumgate.cluster.log.ReadUnavailableException;
+import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.gateway.audit.Actor;
+import dev.quorumgate.gateway.audit.AuditLog;
+import dev.quorumgate.gateway.request.Access;
+import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RequestException;
+import dev.quorumgate.state.rules.Permissions;
+import dev.quorumgate.state.rules.Right;
+import dev.quorumgate.state.view.Groups;
+import io.javalin.http.Context;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** Reads for the query API and dry runs: each shows every write that was acknowledged before the request, or fails with 503. */
+public final class LinearizableReads {
+    private final GroupsReader reader;
+    private final ReadMemory memory;
+    private final SendingSlots slots;
+
+    public LinearizableReads(GroupsReader reader, ReadMemory memory, SendingSlots slots) {
+        this.memory = memory;
+        this.reader = reader;
+        this.slots = slots;
+    }
+
+    /** Responds from a view. */
+    public interface Use {
+        /** Writes it to {@code out}, by {@link JsonAnswer#stream}. */
+        void of(Groups groups, OutputStream out) throws IOException;
+    }
+
+    /** Answers from the groups that the client may scrape. */
+    public CompletableFuture<Void> answer(Context ctx, Use use) {
+        return answer(ctx, Right.SCRAPE, use);
+    }
+
+    /** Answers from the groups for which the client has a right. */
+    public CompletableFuture<Void> answer(Context ctx, Right right, Use use) {
+        return answerFromAll(
+                ctx, (groups, out) -> use.of(Access.permitted(Requests.permissions(ctx, groups), groups, right), out));
+    }
+
+    /** Answers from the whole view, on a thread of the pool; fails with {@link RequestException} if there is no view, or no slot. */
+    public CompletableFuture<Void> answerFromAll(Context ctx, Use use) {
+        return reader.linearizable()
+                .exceptionally(failure -> {
+                    throw unavailable(Futures.cause(failure));
+                })
+                .thenAcceptAsync(groups -> Answer.unchecked(() -> withSlot(ctx, groups, use)), Requests.pool(ctx));
+    }
+
+    /** Like {@link #answer}, for a request that deletes or restores the groups that it finds. */
+    public <T> CompletableFuture<T> find(Context ctx, String action, Function<Groups, T> search) {
+        CompletableFuture<T> found = new CompletableFuture<>();
+        return answerFromAll(ctx, (groups, out) -> {
+                    logIfDenied(ctx, action, groups);
+                    found.complete(
+                            search.apply(Access.permitted(Requests.permissions(ctx, groups), groups, Right.DELETE)));
+                })
+                .thenCompose(done -> found);
+    }
+
+    private static void logIfDenied(Context ctx, String action, Groups groups) {
+        Permissions client = Requests.permissions(ctx, groups);
+        if (client.denialForAny(Right.DELETE).isPresent()) {
+            String query = String.valueOf(ctx.queryString());
+            AuditLog.write(
+                    Actor.of(Requests.userNames(ctx), Requests.source(ctx)),
+                    new AuditLog.Action(action, query),
+                    AuditLog.DENIED,
+                    0);
+        }
+    }
+
+    /** Returns the rights of the client by the view of this node. */
+    public Permissions permissions(Context ctx) {
+        return Requests.permissions(ctx, reader.latest());
+    }
+
+    private void withSlot(Context ctx, Groups groups, Use use) throws IOException {
+        try (SendingSlots.Slot slot = slots.take(ctx)) {
+            memory.hold(groups, slot::abort, () -> use.of(groups, slot.out()));
+        }
+    }
+
+    private static RequestException unavailable(Throwable cause) {
+        if (cause instanceof ReadUnavailableException) {
+            return new RequestException(Reason.UNAVAILABLE, String.valueOf(cause.getMessage()));
+        }
+        throw new IllegalStateException("a read failed unexpectedly", cause);
+    }
+}

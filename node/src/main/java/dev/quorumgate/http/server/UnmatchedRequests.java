@@ -1,0 +1,82 @@
+package dev.quorumgate.http.server;
+
+import io.javalin.event.HandlerMetaInfo;
+import io.javalin.http.Context;
+import io.javalin.http.Header;
+import io.javalin.http.MethodNotAllowedResponse;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * Answers the requests that match no route, as the Pushgateway does: with the allowed methods, a redirect, or 404.
+ *
+ * <p>Source: {@code docs/pushgateway.md}, "Routes and methods". A method that writes is never redirected to another route.
+ */
+public final class UnmatchedRequests {
+    /** A redirect repeats the query in a header, which has less room than a request. */
+    private static final int REDIRECTED_QUERY_MAX = 4096;
+
+    private static final String OPTIONS = "OPTIONS";
+
+    private final Set<String> routedPaths = new HashSet<>();
+
+    /** Learns the path of a route. All are added before the server starts. */
+    public void add(HandlerMetaInfo route) {
+        if (route.getHttpMethod().isHttpMethod()) {
+            routedPaths.add(route.getPath());
+        }
+    }
+
+    /** Answers a request whose path has routes for other methods. */
+    public void methodNotAllowed(MethodNotAllowedResponse others, Context ctx) {
+        SortedSet<String> allowed = new TreeSet<>(Set.of(OPTIONS));
+        others.getDetails().values().forEach(methods -> allowed.addAll(List.of(methods.split(", ", -1))));
+        if (allowed.size() == 1) {
+            notFound(ctx); // every path below /api/v1/ answers OPTIONS, whether it exists or not
+            return;
+        }
+        ctx.header(Header.ALLOW, String.join(", ", allowed));
+        if (Requests.method(ctx).equals(OPTIONS)) {
+            Answer.empty(ctx, 200);
+        } else {
+            Refusals.send(ctx, 405, "Method Not Allowed" + PathHint.of(ctx));
+        }
+    }
+
+    /** Answers a request whose path has no route. */
+    public void notFound(Context ctx) {
+        NormalizedRequest request = NormalizedRequest.of(ctx);
+        String method = Requests.method(ctx);
+        String path = request.path()
+                .map(below -> below.withEncodedSlashesAsSeparators().decoded())
+                .orElse("/");
+        String trimmed = new RequestPath(path).withoutTrailingSlashes().decoded();
+        if (request.malformed().isPresent()) {
+            Refusals.send(request.malformed().get(), ctx);
+        } else if (method.equals(OPTIONS) && request.rawPath().equals("*")) {
+            Answer.empty(ctx, 200);
+        } else if (path.isEmpty()) {
+            redirect(ctx, request.prefix() + "/");
+        } else if (method.equals("GET") && routedPaths.contains(NormalizedRequest.routable(trimmed))) {
+            redirect(ctx, request.prefix() + trimmed);
+        } else {
+            Refusals.send(ctx, 404, "404 page not found" + PathHint.of(ctx));
+        }
+    }
+
+    private static void redirect(Context ctx, String target) {
+        String query = ctx.queryString();
+        if (query != null && query.length() > REDIRECTED_QUERY_MAX) {
+            Refusals.send(
+                    ctx,
+                    414,
+                    "the query has more than " + REDIRECTED_QUERY_MAX + " bytes, too many for a redirect to " + target);
+            return;
+        }
+        ctx.header(Header.LOCATION, query == null ? target : target + "?" + query);
+        Answer.empty(ctx, 301);
+    }
+}

@@ -1,0 +1,25 @@
+package dev.quorumgate.http.server.jetty;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.server.Connector;
+import org.eclipse.jetty.server.DetectorConnectionFactory;
+import org.eclipse.jetty.server.SslConnectionFactory;
+import org.eclipse.jetty.util.Callback;
+
+/** Responds to clients that connect to the TLS port without TLS, as Go's server does. */
+public final class PlainHttpRefusal extends DetectorConnectionFactory {
+    private static final String HEAD = "HTTP/1.0 400 Bad Request\r\n\r\n";
+    private static final String TEXT = "Client sent an HTTP request to an HTTPS server.\n";
+
+    public PlainHttpRefusal(SslConnectionFactory tls) {
+        super(tls);
+    }
+
+    @Override
+    protected void nextProtocol(Connector connector, EndPoint client, ByteBuffer received) {
+        Callback close = Callback.from(client::close, failure -> client.close());
+        client.write(close, ByteBuffer.wrap((HEAD + TEXT).getBytes(StandardCharsets.US_ASCII)));
+    }
+}

@@ -1,0 +1,50 @@
+package dev.quorumgate.gateway.request;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** Goal: requests wait for their turn, up to a limit, and each gets a response even if its work fails. */
+class ConcurrencyLimitTest {
+    private final ConcurrencyLimit turns = new ConcurrencyLimit(1, 1, "pages");
+    private final Deque<Runnable> pool = new ArrayDeque<>();
+    private CompletableFuture<String> waiting = new CompletableFuture<>();
+    private CompletableFuture<String> refused = new CompletableFuture<>();
+
+    @Test
+    void limitsWaitingRequests() {
+        CompletableFuture<String> first = turns.run(
+                () -> {
+                    waiting = turns.run(() -> "second", pool::add);
+                    refused = turns.run(() -> "third", pool::add);
+                    return "first";
+                },
+                pool::add);
+
+        assertThat(first).isCompleted();
+        assertThat(waiting).isNotDone();
+        assertThatThrownBy(refused::join)
+                .cause()
+                .isInstanceOfSatisfying(
+                        RequestException.class,
+                        refusal -> assertThat(refusal.status()).isEqualTo(503));
+        pool.remove().run();
+        assertThat(waiting).isCompleted();
+    }
+
+    @Test
+    void continuesAfterAFailure() {
+        CompletableFuture<String> failed = turns.run(
+                () -> {
+                    throw new IllegalStateException("as meant");
+                },
+                pool::add);
+
+        assertThatThrownBy(failed::join).hasRootCauseMessage("as meant");
+        assertThat(turns.run(() -> "next", pool::add)).isCompleted();
+    }
+}
