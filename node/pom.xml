@@ -204,9 +204,8 @@
         <directory>${project.basedir}/..</directory>
         <includes>
           <include>README.md</include>
-          <include>docs/*.md</include>
+          <include>docs/**/*.md</include>
           <include>docker/*.md</include>
-          <include>docker/runbooks/*.md</include>
         </includes>
         <targetPath>page</targetPath>
       </resource>

@@ -45,7 +45,7 @@ final class ManPage {
             /var/lib/quorumgate
             Its data.
             .TP
-            /usr/share/doc/quorumgate/docker/OPERATING.md
+            /usr/share/doc/quorumgate/docs/operating.md
             The operator's guide.
             """;
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
  */
 @ClusterTest
 class DocumentsTest {
-    private static final Pattern LINK = Pattern.compile("\\[[^\\]]+]\\(([^)\\s]+)\\)");
+    private static final Pattern LINK = Pattern.compile("\\[[^\\]]*]\\(([^)\\s]+)\\)");
     private static final Pattern CODE = Pattern.compile("(?s)```.*?```|`[^`\\n]*`");
     /** Without what the launcher alone knows. */
     private static final Pattern VERB =

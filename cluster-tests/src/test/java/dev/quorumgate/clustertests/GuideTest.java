@@ -23,13 +23,13 @@ import org.junit.jupiter.api.Test;
 /**
  * Goal: the commands of the operator's guide do what it says.
  *
- * <p>Method: the test reads them from {@code docker/OPERATING.md} and runs them on three machines with the names in the
+ * <p>Method: the test reads them from {@code docs/operating.md} and runs them on three machines with the names in the
  * guide. It causes the problem of a section, runs the commands one after the other on the right machine, and checks the
  * result. A command that was not run fails the test, and so does a section without a test.
  */
 @ClusterTest
 class GuideTest {
-    private static final Guide GUIDE = Guide.read(Build.root().resolve("docker/OPERATING.md"));
+    private static final Guide GUIDE = Guide.read(Build.root().resolve("docs/operating.md"));
     private static final String FIRST = "Three nodes for the first time";
     private static final List<String> HOSTS = List.of("host1", "host2", "host3");
 

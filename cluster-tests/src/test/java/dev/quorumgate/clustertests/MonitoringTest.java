@@ -43,6 +43,7 @@ import org.junit.jupiter.api.Test;
 @ClusterTest
 class MonitoringTest {
     private static final Path DOCKER = Build.root().resolve("docker");
+    private static final Path DOCS = Build.root().resolve("docs");
     private static final Path ALERTS = DOCKER.resolve("monitoring/alerts.yml");
     private static final Pattern ALERT = Pattern.compile("alert: (\\w+)\\n((?: {8}.*\\n)+)");
     private static final Pattern EXPRESSION = Pattern.compile("^ {8}expr: (.*)$", Pattern.MULTILINE);
@@ -64,7 +65,7 @@ class MonitoringTest {
     @Test
     void theGuidesConfigurationIsValid(TestRun run) throws Exception {
         Matcher yaml =
-                Pattern.compile("(?s)```yaml\\n(.*?)```").matcher(Files.readString(DOCKER.resolve("OPERATING.md")));
+                Pattern.compile("(?s)```yaml\\n(.*?)```").matcher(Files.readString(DOCS.resolve("operating.md")));
         assertThat(yaml.find()).isTrue();
         Path folder = run.folder("prometheus");
         Files.copy(ALERTS, folder.resolve("alerts.yml"));
@@ -82,14 +83,14 @@ class MonitoringTest {
         assertThat(alerts).hasSizeGreaterThan(15).allSatisfy((alert, rule) -> {
             assertThat(rule).containsPattern("severity: (critical|warning|info)}");
             assertThat(rule).contains("summary: ", "description: ");
-            assertThat(rule).contains("runbook_url: docker/runbooks/" + alert + ".md\n");
-            assertThat(DOCKER.resolve("runbooks/" + alert + ".md"))
+            assertThat(rule).contains("runbook_url: docs/runbooks/" + alert + ".md\n");
+            assertThat(DOCS.resolve("runbooks/" + alert + ".md"))
                     .content()
                     .startsWith("# " + alert + "\n")
                     .contains("**Impact:**", "## Look first", "## What to do", "**The alert ends**");
-            assertThat(DOCKER.resolve("runbooks/README.md")).content().contains("(" + alert + ".md)");
+            assertThat(DOCS.resolve("runbooks/README.md")).content().contains("(" + alert + ".md)");
         });
-        try (Stream<Path> pages = Files.list(DOCKER.resolve("runbooks"))) {
+        try (Stream<Path> pages = Files.list(DOCS.resolve("runbooks"))) {
             assertThat(pages.map(page -> page.getFileName().toString().replace(".md", ""))
                             .filter(page -> !page.equals("README")))
                     .containsExactlyInAnyOrderElementsOf(alerts.keySet());

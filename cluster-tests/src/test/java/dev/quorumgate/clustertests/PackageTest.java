@@ -132,7 +132,7 @@ class PackageTest {
         assertThat(folder.resolve(name).resolve("licences/THIRD-PARTY.txt"))
                 .content()
                 .contains("ratis-server", "rocksdbjni");
-        for (String file : List.of("README.md", "docker/OPERATING.md", "docker/systemd/quorumgate.service")) {
+        for (String file : List.of("README.md", "docs/operating.md", "docker/systemd/quorumgate.service")) {
             assertThat(folder.resolve(name).resolve(file)).isNotEmptyFile();
         }
         // What its parts name is there, too.

@@ -583,8 +583,34 @@ class PagesTest extends SharedServer {
                     .forEach(pages::add);
         }
 
-        assertThat(pages).contains("docs?page=docs/jobs.md", "docs?page=docker/runbooks/QuorumgateJobOverdue.md");
+        assertThat(pages)
+                .contains(
+                        "docs?page=docs/jobs.md",
+                        "docs?page=docs/runbooks/QuorumgateJobOverdue.md",
+                        "docs?page=docs/internals/raft.md");
         assertThat(server.get("/docs?page=../openapi.json").status()).isEqualTo(404);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', textBlock = """
+            docker/OPERATING.md                   | operating-quorumgate | docs/cli.md#exit-codes
+            docker/runbooks/README.md             | runbooks             | docs/runbooks/QuorumgateNoLeader.md
+            docker/runbooks/QuorumgateRestarts.md | quorumgaterestarts   | docs/performance.md#sizing
+            docker/README.md                      | deployment-files     | docs/operating.md
+            """)
+    void showsDocumentationAtTheAddressesOfEarlierReleases(String page, String heading, String link)
+            throws IOException {
+        Reply reply = server.get("/docs?page=" + page);
+
+        assertThat(reply.status()).isEqualTo(200);
+        assertThat(reply.text()).contains("<h1 id=\"" + heading + "\"", "href=\"docs?page=" + link + "\"");
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({"docker/runbooks/Unknown.md", "docker/runbooks/", "docker/runbooks/../jobs.md", "docker/OPERATING.md.md"
+    })
+    void hasNoOtherDocumentationAtThoseAddresses(String page) throws IOException {
+        assertThat(server.get("/docs?page=" + page).status()).isEqualTo(404);
     }
 
     @Test

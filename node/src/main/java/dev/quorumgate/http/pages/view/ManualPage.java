@@ -26,6 +26,10 @@ public record ManualPage(String html) {
     /** A path in the repository. It cannot leave the folder of the pages. */
     private static final Pattern NAME = Pattern.compile("([\\w-]+/){0,2}[\\w-]+\\.md");
 
+    /** Earlier releases had these pages at other paths, and alerts that operators have installed still link to them. */
+    private static final Map<String, String> MOVED =
+            Map.of("docker/OPERATING.md", "docs/operating.md", "docker/runbooks/", "docs/runbooks/");
+
     private static final List<Extension> EXTENSIONS =
             List.of(TablesExtension.create(), HeadingAnchorExtension.create());
     private static final Parser PARSER = Parser.builder().extensions(EXTENSIONS).build();
@@ -34,8 +38,9 @@ public record ManualPage(String html) {
             .attributeProviderFactory(context -> ManualPage::adjust)
             .build();
 
-    /** Returns the page with this path in the repository; empty if the program does not have it. */
-    public static Optional<ManualPage> of(String name) throws IOException {
+    /** Returns the page that has or had this path in the repository; empty if the program does not have it. */
+    public static Optional<ManualPage> of(String path) throws IOException {
+        String name = currentName(path);
         Optional<URL> file = find(name);
         if (file.isEmpty()) {
             return Optional.empty();
@@ -55,6 +60,14 @@ public record ManualPage(String html) {
             });
             return Optional.of(new ManualPage(RENDERER.render(document)));
         }
+    }
+
+    private static String currentName(String path) {
+        return MOVED.entrySet().stream()
+                .filter(move -> path.startsWith(move.getKey()))
+                .map(move -> move.getValue() + path.substring(move.getKey().length()))
+                .findFirst()
+                .orElse(path);
     }
 
     private static Optional<URL> find(String name) {

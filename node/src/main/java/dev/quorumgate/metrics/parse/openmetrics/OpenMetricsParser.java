@@ -13,7 +13,7 @@ import java.util.OptionalInt;
 /**
  * Parses a push in OpenMetrics 1.0 text. Takes time and memory in proportion to the body, whatever it contains.
  *
- * <p>Source: OpenMetrics 1.0; {@code DESIGN.md} lists the exceptions, and how families are stored.
+ * <p>Source: OpenMetrics 1.0; {@code docs/internals/formats.md} lists the exceptions, and how families are stored.
  */
 public final class OpenMetricsParser {
     private static final byte[] EOF = "# EOF".getBytes(StandardCharsets.US_ASCII);
