@@ -10,33 +10,31 @@ import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.Waiting;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Goal: the commands of the operator's guide do what it says.
  *
- * <p>Method: the test reads them from {@code docs/operating.md} and runs them on three machines with the names in the
+ * <p>Method: the test reads them from the pages of the guide and runs them on three machines with the names in the
  * guide. It causes the problem of a section, runs the commands one after the other on the right machine, and checks the
  * result. A command that was not run fails the test, and so does a section without a test.
  */
 @ClusterTest
 class GuideTest {
-    private static final Guide GUIDE = Guide.read(Build.root().resolve("docs/operating.md"));
-    private static final String FIRST = "Three nodes for the first time";
+    private static final Guide GUIDE = Guide.read(pages());
+    private static final String FIRST = "Start a cluster";
     private static final List<String> HOSTS = List.of("host1", "host2", "host3");
-
-    /** Sections whose commands other tests run. */
-    private static final Map<String, Class<?>> ELSEWHERE = Map.of(
-            "Moving from a Pushgateway", ImportTest.class,
-            "Certificates", TlsClusterTest.class);
 
     private static final List<String> HERE = List.of(
             "Operating Quorumgate",
@@ -46,15 +44,25 @@ class GuideTest {
             "A node that is cut off",
             "Stopping and restarting",
             "An upgrade that fails",
-            "A member that is to be added",
-            "A member that is gone for good",
-            "Backup, and its rehearsal",
+            "Add a member",
+            "Replace a member",
+            "Take a backup and rehearse a restore",
             "The majority is lost",
             "All addresses change",
             "Wiped by mistake",
             "A clock that is wrong",
             "A disk fills up",
-            "Do all hold the same?");
+            "Compare the data of the members");
+
+    private static Path[] pages() {
+        Path docs = Build.root().resolve("docs");
+        try (Stream<Path> tasks = Files.list(docs.resolve("operating"))) {
+            return Stream.concat(Stream.of(docs.resolve("clustering.md"), docs.resolve("operating.md")), tasks)
+                    .toArray(Path[]::new);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
 
     /** The commands of one section, taken in their order. */
     private static final class Walk {
@@ -95,11 +103,7 @@ class GuideTest {
 
     @Test
     void eachSectionIsRunByATest() {
-        assertThat(GUIDE.sections())
-                .containsAll(HERE)
-                .allSatisfy(section -> assertThat(HERE.contains(section) || ELSEWHERE.containsKey(section))
-                        .as("the commands of '%s' are run by a test", section)
-                        .isTrue());
+        assertThat(GUIDE.sections()).containsExactlyInAnyOrderElementsOf(HERE);
     }
 
     @Tag("long")
@@ -133,7 +137,7 @@ class GuideTest {
         firstDay(machines);
         push(machines, "host1", "etl", 3);
 
-        Walk rehearsal = new Walk(machines, "Backup, and its rehearsal");
+        Walk rehearsal = new Walk(machines, "Take a backup and rehearse a restore");
         String today = "$(date +%F)";
         rehearsal.nextAs("host1", today, "2026-11-21");
         rehearsal.next("host1");
@@ -156,7 +160,7 @@ class GuideTest {
         assertThat(machines.gateway("host3").scrapePushed().text())
                 .contains("value{instance=\"\",job=\"etl\"} 3", "value{instance=\"\",job=\"db\"} 5");
 
-        Walk same = new Walk(machines, "Do all hold the same?");
+        Walk same = new Walk(machines, "Compare the data of the members");
         same.next("host3");
         same.end();
     }
@@ -202,7 +206,7 @@ class GuideTest {
         Machines machines = Machines.create(run, 4);
         List<NodeProcess> nodes = firstDay(machines);
 
-        Walk added = new Walk(machines, "A member that is to be added");
+        Walk added = new Walk(machines, "Add a member");
         String dryRun = added.next("host1");
         int command = dryRun.indexOf("quorumgate serve");
         assertThat(command).as(dryRun).isNotNegative();
@@ -212,7 +216,7 @@ class GuideTest {
         added.end();
 
         nodes.get(2).kill();
-        Walk gone = new Walk(machines, "A member that is gone for good");
+        Walk gone = new Walk(machines, "Replace a member");
         machines.run("host3", "rm -rf /var/lib/quorumgate");
         machines.serve("host3", "n3", gone.take());
         gone.next("host1");

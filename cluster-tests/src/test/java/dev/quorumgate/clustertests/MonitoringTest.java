@@ -64,8 +64,8 @@ class MonitoringTest {
 
     @Test
     void theGuidesConfigurationIsValid(TestRun run) throws Exception {
-        Matcher yaml =
-                Pattern.compile("(?s)```yaml\\n(.*?)```").matcher(Files.readString(DOCS.resolve("operating.md")));
+        Matcher yaml = Pattern.compile("(?s)```yaml\\n(.*?)```")
+                .matcher(Files.readString(DOCS.resolve("operating/monitoring.md")));
         assertThat(yaml.find()).isTrue();
         Path folder = run.folder("prometheus");
         Files.copy(ALERTS, folder.resolve("alerts.yml"));

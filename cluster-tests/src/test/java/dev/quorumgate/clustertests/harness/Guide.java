@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** The command lines of a document in Markdown, by the headings that they stand under. Immutable. */
+/** The command lines of documents in Markdown, by the headings that they stand under. Immutable. */
 public final class Guide {
     private static final Pattern COMMENT = Pattern.compile("\\s+# .*$");
     private static final String INDENT = "    ";
@@ -24,8 +24,15 @@ public final class Guide {
     /**
      * Reads indented blocks, one command per line, with continuations after {@code \}. It skips comments and fenced blocks.
      */
-    public static Guide read(Path document) {
+    public static Guide read(Path... documents) {
         Map<String, List<String>> commands = new LinkedHashMap<>();
+        for (Path document : documents) {
+            read(document, commands);
+        }
+        return new Guide(commands);
+    }
+
+    private static void read(Path document, Map<String, List<String>> commands) {
         String section = "";
         boolean isFenced = false;
         StringBuilder open = new StringBuilder();
@@ -50,7 +57,6 @@ public final class Guide {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return new Guide(commands);
     }
 
     /** Headings of sections that have commands, in order. */
