@@ -15,7 +15,7 @@ import java.util.UUID;
 
 /**
  * Applies commands to a {@link GroupsDelta}, one by one. They have the effects that {@code docs/pushgateway.md}, "Pushes and deletions",
- * describes, except for the defects that {@code DESIGN.md} names.
+ * describes, except for the defects that {@code docs/internals/state-machine.md} names.
  */
 public final class CommandExecutor implements Command.Cases<Outcome> {
     private static final long COMMAND_STEPS = 20;
