@@ -1,4 +1,4 @@
-import dev.quorumgate.cli.Cli;
+import dev.quorumgate.admin.cli.Cli;
 import dev.quorumgate.config.FlagHelp;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
