@@ -146,7 +146,8 @@ public final class RatisProperties {
     }
 
     private static void setReadsAndWrites(RaftProperties properties, RaftSettings settings, int entryBytesMax) {
-        // Needed to ask the leader for its commit index. These reads alone are not linearizable (DESIGN.md).
+        // Needed to ask the leader for its commit index. These reads alone are not linearizable
+        // (docs/internals/raft.md).
         RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
         RaftServerConfigKeys.Read.setLeaderLeaseEnabled(properties, false);
         RaftServerConfigKeys.Read.setTimeout(properties, time(RaftSettings.TRY_TIMEOUT));
