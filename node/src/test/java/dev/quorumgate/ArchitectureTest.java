@@ -81,6 +81,18 @@ class ArchitectureTest {
         }
     }
 
+    /** Jazzer finds the inputs of a test by its package, and runs without them if they are elsewhere. */
+    @Test
+    void theInputsOfAFuzzTestAreInItsPackage() throws IOException {
+        Path resources = Path.of("src/test/resources");
+        try (Stream<Path> all = Files.walk(resources)) {
+            assertThat(all.map(path -> resources.relativize(path).toString()).filter(name -> name.endsWith("Inputs")))
+                    .isNotEmpty()
+                    .allSatisfy(name -> assertThat(Path.of("src/test/java", name.replaceFirst("Inputs$", ".java")))
+                            .exists());
+        }
+    }
+
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = ';', textBlock = """
             org.apache.ratis ; cluster.raft storage.codec
