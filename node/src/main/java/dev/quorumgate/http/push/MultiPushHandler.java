@@ -24,9 +24,6 @@ import java.util.concurrent.CompletableFuture;
 public final class MultiPushHandler implements Handler {
     private static final String DRY_RUN = "dry_run";
 
-    private static final RequestException NOT_JSON = new RequestException(
-            Reason.UNSUPPORTED_TYPE, "expected Content-Type: application/json; see /api/v2/openapi.json");
-
     private final PushService service;
     private final RequestBodies bodies;
     private final LinearizableReads reads;
@@ -48,7 +45,7 @@ public final class MultiPushHandler implements Handler {
     private CompletableFuture<PushResult> push(Context ctx) {
         return isJson(ctx)
                 ? service.pushAll(Requests.client(ctx), bodies.of(ctx), PushRequest::parse)
-                : CompletableFuture.completedFuture(new PushResult.Refused(NOT_JSON));
+                : CompletableFuture.completedFuture(new PushResult.Refused(notJson()));
     }
 
     private void answer(Context ctx, PushResult result) {
@@ -64,7 +61,7 @@ public final class MultiPushHandler implements Handler {
 
     private CompletableFuture<Void> dryRun(Context ctx) {
         if (!isJson(ctx)) {
-            throw NOT_JSON;
+            throw notJson();
         }
         return service.prepareAll(Requests.client(ctx), bodies.of(ctx), PushRequest::parse)
                 .thenCompose(pushes -> reads.answerFromAll(ctx, (groups, out) -> {
@@ -75,6 +72,11 @@ public final class MultiPushHandler implements Handler {
                             PushReport.tried(groups, pushes, service.settings().names()),
                             out);
                 }));
+    }
+
+    private static RequestException notJson() {
+        return new RequestException(
+                Reason.UNSUPPORTED_TYPE, "expected Content-Type: application/json; see /api/v2/openapi.json");
     }
 
     private static boolean isJson(Context ctx) {
