@@ -9,9 +9,14 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyP
 import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.domain.AccessTarget;
+import com.tngtech.archunit.core.domain.AccessTarget.CodeUnitAccessTarget;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaConstructor;
 import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -23,6 +28,8 @@ import io.javalin.config.JavalinConfig;
 import io.javalin.router.JavalinDefaultRoutingApi;
 import jakarta.servlet.Filter;
 import jakarta.servlet.Servlet;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.Serializable;
@@ -32,6 +39,7 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
@@ -55,6 +63,17 @@ class ArchitectureTest {
 
     private static final String[] STATE_MACHINE = ours("state", "metrics.model", "metrics.sum", "common.tree");
 
+    /** These return a consistent view, a plain value, or a preview of the rules. */
+    private static final Set<String> BUILDERS_FOR_READERS = Set.of(
+            "Groups.at",
+            "Groups.permitted",
+            "Groups.unloaded",
+            "Position.<init>",
+            "Failure.<init>",
+            "Pause.<init>",
+            "ActiveRules.later",
+            "ActiveRules.replacedBy");
+
     private static final int PACKAGE_FILES_MAX = 30;
 
     @Test
@@ -62,6 +81,62 @@ class ArchitectureTest {
         try (Stream<Path> entries = Files.list(SOURCES)) {
             assertThat(entries.map(entry -> entry.getFileName().toString())).containsExactlyInAnyOrderElementsOf(ROOMS);
         }
+    }
+
+    @Test
+    void aRoomUsesOnlyTheRoomsBeforeIt() {
+        for (int i = 1; i < ROOMS.size(); i++) {
+            noClasses()
+                    .that(resideInAnyPackage(ours(ROOMS.subList(0, i).toArray(String[]::new))))
+                    .should()
+                    .dependOnClassesThat(resideInAnyPackage(ours(ROOMS.get(i))))
+                    .check(CLASSES);
+        }
+    }
+
+    /** A package and the one above it count as two. The generated templates belong to the package of their data. */
+    @Test
+    void packagesFormNoCircle() {
+        SliceAssignment byPackage = new SliceAssignment() {
+            @Override
+            public SliceIdentifier getIdentifierOf(JavaClass type) {
+                return CLASSES.contain(type.getName())
+                        ? SliceIdentifier.of(type.getPackageName().replace("http.pages.templates", "http.pages.view"))
+                        : SliceIdentifier.ignore();
+            }
+
+            @Override
+            public String getDescription() {
+                return "our packages";
+            }
+        };
+        slices().assignedFrom(byPackage).should().beFreeOfCycles().check(CLASSES);
+    }
+
+    /**
+     * The parts of a view have public constructors, and methods that return a changed copy, only because other packages
+     * build views. A part that is changed elsewhere would not fit the hash and the indexes of its view.
+     */
+    @Test
+    void onlyTheStateMachineAndTheStoreBuildThePartsOfAView() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages(ours("state", "storage.rocks"))
+                .should()
+                .accessTargetWhere(
+                        describe("builds a part of a view", access -> buildsAPartOfAView(access.getTarget())))
+                .check(CLASSES);
+    }
+
+    private static boolean buildsAPartOfAView(AccessTarget target) {
+        JavaClass owner = target.getOwner();
+        if (!owner.getPackageName().equals("dev.quorumgate.state.view")
+                || !(target instanceof CodeUnitAccessTarget code)) {
+            return false;
+        }
+        boolean builds =
+                code.getRawReturnType().equals(owner) || code.getName().equals(JavaConstructor.CONSTRUCTOR_NAME);
+        return builds && !BUILDERS_FOR_READERS.contains(owner.getSimpleName() + "." + code.getName());
     }
 
     @Test
@@ -95,7 +170,7 @@ class ArchitectureTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = ';', textBlock = """
-            org.apache.ratis ; cluster.raft storage.codec
+            org.apache.ratis ; cluster.raft
             org.rocksdb      ; storage.rocks
             io.grpc          ; common.grpc common.tls cluster.peer admin app
             io.javalin       ; http

@@ -78,7 +78,7 @@ import org.slf4j.LoggerFactory;
  * checks work and requests wait while the log is replayed. It stops before replication, so that requests in progress can
  * still use the log.
  */
-public final class NodeAssembly implements Closeable {
+final class NodeAssembly implements Closeable {
     private static final Logger logger = LoggerFactory.getLogger(NodeAssembly.class);
 
     /** The time that the shipped systemd unit allows for a stop. */
@@ -237,7 +237,7 @@ public final class NodeAssembly implements Closeable {
     }
 
     /** Like {@link #close}, but without time for load balancers, because a disk that fills up does not wait. */
-    public void closeAtOnce() {
+    void closeAtOnce() {
         drain = () -> {};
         close();
     }

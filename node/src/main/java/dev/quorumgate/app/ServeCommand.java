@@ -63,7 +63,7 @@ final class ServeCommand {
         Logging.configure(config.log());
         ShutdownHook termination = new ShutdownHook();
         NodeAssembly node = new NodeAssembly(config, new Supervisor(), termination);
-        termination.stops(node);
+        termination.stops(node::close, node::closeAtOnce);
         try {
             node.start();
         } catch (RemovedException e) {

@@ -186,7 +186,7 @@ public final class Cli {
             case "doctor" -> new CommandLine(new DoctorVerb());
             case "import" -> new CommandLine(new ImportVerb());
             case "version" -> new CommandLine(new VersionVerb());
-            case "completion" -> new CommandLine(new CompletionVerb());
+            case "completion" -> new CommandLine(new CompletionVerb(Cli::tree));
             default -> throw new IllegalArgumentException("no verb '" + name + "'");
         };
     }

@@ -120,8 +120,9 @@ final class GroupCalls {
         OptionalLong expected =
                 request.hasExpectedCount() ? OptionalLong.of(request.getExpectedCount()) : OptionalLong.empty();
         Outcome outcome = expected.orElse(matching.size()) == matching.size()
-                ? deadline.await(
-                        groups.append(Operators.current(), Command.DeleteMatching.seenIn(view, selector, expected)))
+                ? deadline.await(groups.append(
+                        Operators.current(),
+                        Command.DeleteMatching.seenAt(view.position().sequence(), selector, expected)))
                 : new Outcome.UnexpectedCount(matching.size());
         if (outcome instanceof Outcome.UnexpectedCount unexpected) {
             throw new RefusedException(

@@ -1,6 +1,5 @@
 package dev.quorumgate.app.lifecycle;
 
-import dev.quorumgate.app.NodeAssembly;
 import dev.quorumgate.app.logging.Logging;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -15,9 +14,14 @@ public final class ShutdownHook {
 
     private record Request(ExitCode code, String reason) {}
 
-    /** Stops {@code node} before the process ends, for whatever reason. */
-    public void stops(NodeAssembly node) {
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node), "stop"));
+    /**
+     * Stops the node before the process ends, for whatever reason.
+     *
+     * @param close the usual stop
+     * @param closeAtOnce the stop for a disk that is nearly full
+     */
+    public void stops(Runnable close, Runnable closeAtOnce) {
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(close, closeAtOnce), "stop"));
     }
 
     /** Starts to stop the process and returns at once. Further calls do nothing. */
@@ -39,16 +43,16 @@ public final class ShutdownHook {
         }
     }
 
-    private void stop(NodeAssembly node) {
+    private void stop(Runnable close, Runnable closeAtOnce) {
         Request request = asked.get();
         if (request == null) {
             logger.info("received SIGINT/SIGTERM; exiting gracefully...");
-            node.close();
+            close.run();
         } else if (request.code == ExitCode.STOPPED) {
             logger.warn("received termination request via web service, exiting gracefully...");
-            node.close();
+            close.run();
         } else {
-            node.closeAtOnce();
+            closeAtOnce.run();
             Logging.endWith(logger, "stopped: " + request.reason);
         }
         // Exits with 0 after a signal, as the Pushgateway does. The JVM would use a code for the signal.

@@ -4,6 +4,8 @@ import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.raft.apply.GroupStateMachine;
 import dev.quorumgate.cluster.raft.base.NodeFaults;
 import dev.quorumgate.cluster.raft.base.RaftSettings;
+import dev.quorumgate.cluster.raft.members.LeadershipTransfer;
+import dev.quorumgate.cluster.raft.members.RatisMembership;
 import dev.quorumgate.cluster.raft.members.RemovalWatch;
 import dev.quorumgate.cluster.raft.ratis.Division;
 import dev.quorumgate.cluster.raft.snapshot.SnapshotRequests;
@@ -34,6 +36,8 @@ final class Housekeeping implements AutoCloseable {
     private final SnapshotRequests snapshots;
     private final RaftSettings settings;
     private final RemovalWatch removal;
+    private final RatisMembership membership;
+    private final LeadershipTransfer leadership;
     private final StalledAppenderWatch senders;
     private final OwnerThread thread = new OwnerThread("raft-housekeeping");
 
@@ -49,13 +53,16 @@ final class Housekeeping implements AutoCloseable {
             SnapshotRequests snapshots,
             RaftSettings settings,
             RemovalWatch removal,
-            StalledAppenderWatch senders) {
+            RatisMembership membership,
+            LeadershipTransfer leadership) {
         this.division = division;
         this.stateMachine = stateMachine;
         this.snapshots = snapshots;
         this.settings = settings;
         this.removal = removal;
-        this.senders = senders;
+        this.membership = membership;
+        this.leadership = leadership;
+        this.senders = new StalledAppenderWatch(division);
         thread.every(1000, this::round);
     }
 
@@ -88,7 +95,10 @@ final class Housekeeping implements AutoCloseable {
             return;
         }
         logChanges();
-        senders.look();
+        boolean isChanging = membership.isUnderWay();
+        if (senders.needsNewLeader(isChanging, membership.beingAdded())) {
+            leadership.beginNewTerm(isChanging);
+        }
         removal.look();
         snapshots.maintain();
         if (++rounds % ROUNDS_PER_WRITE == 0) {
@@ -119,7 +129,7 @@ final class Housekeeping implements AutoCloseable {
     }
 
     private void logChanges() {
-        RaftStatus now = division.status(stateMachine.applied());
+        RaftStatus now = division.status(stateMachine.applied().get());
         if (now.leader().isPresent()) {
             leaderlessSince = null;
         } else if (leaderlessSince == null) {

@@ -126,7 +126,7 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
         return running.isDone()
                 ? Optional.of(running.join()
                         .division()
-                        .status(running.join().stateMachine().applied()))
+                        .status(running.join().stateMachine().applied().get()))
                 : Optional.empty();
     }
 

@@ -7,6 +7,7 @@ import dev.quorumgate.cluster.raft.base.RaftSettings;
 import dev.quorumgate.cluster.raft.base.WriteAdmission;
 import dev.quorumgate.cluster.raft.logfile.AppliedMark;
 import dev.quorumgate.cluster.raft.logfile.LogCheck;
+import dev.quorumgate.cluster.raft.logfile.OfflineRaft;
 import dev.quorumgate.cluster.raft.logfile.StoredConfiguration;
 import dev.quorumgate.cluster.raft.ratis.RatisPeers;
 import dev.quorumgate.cluster.raft.ratis.RatisProperties;
@@ -108,7 +109,13 @@ final class RatisStart {
         int largest = LogCheck.run(
                 settings.storage(), clusterId.toString(), settings.self().id());
         StoredConfiguration.restore(settings.storage(), clusterId.toString(), settings.self());
-        LostVote.repair(settings, clusterId.toString());
+        Path group = DataFolders.raft(settings.storage()).resolve(clusterId.toString());
+        if (LostVote.isIn(group)) {
+            LostVote.repair(
+                    settings,
+                    group,
+                    OfflineRaft.in(settings.storage(), clusterId.toString()).lastTerm());
+        }
         RatisStart start = new RatisStart(clusterId, settings, others, largest);
         if (start.mayVote()) {
             return start.once(RatisProperties.of(settings, start.entryBytesMax), clock, faults);

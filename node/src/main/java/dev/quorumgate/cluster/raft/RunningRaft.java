@@ -19,7 +19,6 @@ import dev.quorumgate.cluster.raft.read.ReadIndexRounds;
 import dev.quorumgate.cluster.raft.snapshot.PinnedSnapshot;
 import dev.quorumgate.cluster.raft.snapshot.SnapshotRequests;
 import dev.quorumgate.cluster.raft.workaround.ConnectionWatch;
-import dev.quorumgate.cluster.raft.workaround.StalledAppenderWatch;
 import dev.quorumgate.cluster.raft.write.EntryAppender;
 import dev.quorumgate.cluster.raft.write.LeaderPath;
 import dev.quorumgate.cluster.raft.write.LocalProposer;
@@ -95,11 +94,12 @@ final class RunningRaft implements Closeable {
         this.leadership = new LeadershipTransfer(server, division);
         this.membership = new RatisMembership(server, division, link, markers);
         this.waitingNodes = new WaitingNodes(clusterId.toString(), division::members, System::nanoTime);
-        StalledAppenderWatch senders = new StalledAppenderWatch(division, membership, leadership);
+
         this.snapshots =
                 new SnapshotRequests(division, stateMachine.snapshotWriter(), stateMachine.checkpoints(), settings);
         stateMachine.afterEachEntry(snapshots::entryApplied);
-        this.housekeeping = new Housekeeping(division, stateMachine, snapshots, settings, removal, senders);
+        this.housekeeping =
+                new Housekeeping(division, stateMachine, snapshots, settings, removal, membership, leadership);
         ConnectionWatch watch = new ConnectionWatch(
                 () -> division.othersWithSilence(settings.electionTimeout()),
                 member -> link.canConnect(member.raftAddress(), CONNECT_TIMEOUT),

@@ -4,7 +4,9 @@ import dev.quorumgate.cluster.model.Configuration;
 import dev.quorumgate.cluster.model.LogPosition;
 import dev.quorumgate.cluster.raft.logfile.OfflineLog;
 import dev.quorumgate.cluster.raft.logfile.OfflineRaft;
+import dev.quorumgate.cluster.raft.ratis.SnapshotFolder;
 import dev.quorumgate.common.text.FileFailure;
+import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.storage.rocks.CorruptStoreException;
@@ -67,23 +69,23 @@ final class Replay implements Closeable, OfflineLog.Entries {
 
     private static Replay opened(OfflineRaft raft, String clusterId, Configuration applied, List<String> damage)
             throws IOException {
-        for (OfflineRaft.Snapshot snapshot : raft.snapshots()) {
+        for (SnapshotFolder snapshot : raft.snapshots()) {
             Optional<GroupStore> store = Optional.empty();
             try {
-                store = Optional.of(open(raft.live(), Optional.of(snapshot.folder()), clusterId));
+                store = Optional.of(open(raft.live(), Optional.of(snapshot.path()), clusterId));
                 Groups groups = store.get().load().groups();
                 requireIndex(snapshot, groups);
                 return new Replay(raft.live(), store.get(), groups, snapshot.at(), applied, damage);
             } catch (CorruptStoreException e) {
                 store.ifPresent(GroupStore::close);
-                damage.add("snapshot '" + snapshot.folder() + "' is unusable: " + e.getMessage());
+                damage.add("snapshot '" + snapshot.path() + "' is unusable: " + e.getMessage());
             } catch (NewerFormatException e) {
                 store.ifPresent(GroupStore::close);
                 throw e; // an older snapshot would only be a guess about the data of a newer version
             } catch (IOException e) {
                 store.ifPresent(GroupStore::close);
                 throw new IOException(
-                        "cannot read snapshot '" + snapshot.folder() + "': " + FileFailure.words(e)
+                        "cannot read snapshot '" + snapshot.path() + "': " + FileFailure.words(e)
                                 + "; its content is unknown. Solve that problem, or use a copy of the folder; if the"
                                 + " snapshot can never be read again, move it away",
                         e);
@@ -94,7 +96,7 @@ final class Replay implements Closeable, OfflineLog.Entries {
     }
 
     /** RocksDB treats a folder without its main files as a new and empty store. */
-    private static void requireIndex(OfflineRaft.Snapshot snapshot, Groups groups) throws CorruptStoreException {
+    private static void requireIndex(SnapshotFolder snapshot, Groups groups) throws CorruptStoreException {
         if (groups.position().appliedIndex() != snapshot.at().index()) {
             throw new CorruptStoreException(
                     "it holds index " + groups.position().appliedIndex());
@@ -133,7 +135,7 @@ final class Replay implements Closeable, OfflineLog.Entries {
 
     @Override
     public void batch(LogPosition at, Batch batch) {
-        groups = groups.apply(batch).next();
+        groups = CommandExecutor.apply(groups, batch).next();
         last = at;
     }
 

@@ -2,7 +2,7 @@ package dev.quorumgate.cluster.recovery;
 
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.Members;
-import dev.quorumgate.cluster.raft.snapshot.SnapshotSeed;
+import dev.quorumgate.cluster.raft.logfile.SnapshotSeed;
 import dev.quorumgate.storage.backup.BackupManifest;
 import dev.quorumgate.storage.backup.BackupReader;
 import dev.quorumgate.storage.folder.DataFolder;

@@ -1,4 +1,5 @@
 package dev.quorumgate.gateway.push;
+import dev.quorumgate.state.apply.CommandExecutor;
 
 import dev.quorumgate.cluster.log.GroupsReader;
 import dev.quorumgate.common.concurrent.Futures;
@@ -62,7 +63,7 @@ public final class PushService {
                 push,
                 body,
                 command -> reader.linearizable()
-                        .thenApplyAsync(view -> view.tried(command).outcomes().get(0), client.executor()));
+                        .thenApplyAsync(view -> CommandExecutor.tried(view, command).outcomes().get(0), client.executor()));
     }
 
     private CompletableFuture<PushResult> push(

@@ -4,6 +4,7 @@ import dev.quorumgate.common.text.CodePointOrder;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.apply.Transition;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
@@ -39,7 +40,7 @@ public final class PushReport {
 
     /** Returns the results that pushes to this view would have. The view does not change. */
     public static JsonDocument tried(Groups view, List<Command.Push> pushes, NameRules names) {
-        Transition step = view.tried(new Command.PushGroups(pushes));
+        Transition step = CommandExecutor.tried(view, new Command.PushGroups(pushes));
         Outcome outcome = step.outcomes().get(0);
         return JsonDocument.of(json -> {
             json.writeStartObject();

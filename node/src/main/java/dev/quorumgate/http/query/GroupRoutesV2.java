@@ -128,7 +128,7 @@ public final class GroupRoutesV2 {
     private CompletableFuture<Outcome> deleteSelected(Context ctx, Search search, OptionalLong expected) {
         return reads.find(ctx, "delete", groups -> {
                     found(groups, search, expected);
-                    return Command.DeleteMatching.seenIn(groups, search.selector(), expected);
+                    return Command.DeleteMatching.seenAt(groups.position().sequence(), search.selector(), expected);
                 })
                 .thenCompose(command -> log.append(Requests.client(ctx), command));
     }

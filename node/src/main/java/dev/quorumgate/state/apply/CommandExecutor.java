@@ -6,16 +6,21 @@ import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.view.Backlog;
 import dev.quorumgate.state.view.EntryWork;
+import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.state.view.History;
 import dev.quorumgate.state.view.Refusal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 
 /**
- * Applies commands to a {@link GroupsDelta}, one by one. They have the effects that {@code docs/pushgateway.md}, "Pushes and deletions",
- * describes, except for the defects that {@code docs/internals/state-machine.md} names.
+ * The state machine: {@link #apply} is a pure function from a view and a log entry to the next view. It hands each command
+ * to the executor of its kind, and a push to {@link PushExecutor}. They collect their changes in a {@link GroupsDelta}.
+ *
+ * <p>Commands have the effects that {@code docs/pushgateway.md} describes under "Pushes and deletions", except for the
+ * defects that {@code docs/internals/state-machine.md} names.
  */
 public final class CommandExecutor implements Command.Cases<Outcome> {
     private static final long COMMAND_STEPS = 20;
@@ -26,6 +31,7 @@ public final class CommandExecutor implements Command.Cases<Outcome> {
     private final DeletionExecutor deletions;
     private final RestoreExecutor restores;
     private final RulesExecutor rules;
+    /** The number of applied commands, including earlier ones. Each push of a group of pushes counts. */
     private long sequence;
 
     /** These belong to the client of the current command. */
@@ -33,11 +39,7 @@ public final class CommandExecutor implements Command.Cases<Outcome> {
 
     private Optional<UUID> idempotencyKey = Optional.empty();
 
-    /**
-     * @param sequence number of commands that were applied before
-     * @param timeNanos time of all following commands, in Unix nanoseconds
-     */
-    public CommandExecutor(GroupsDelta delta, HistoryDelta history, long sequence, long timeNanos) {
+    private CommandExecutor(GroupsDelta delta, HistoryDelta history, long sequence, long timeNanos) {
         this.delta = delta;
         this.history = history;
         this.sequence = sequence;
@@ -47,12 +49,44 @@ public final class CommandExecutor implements Command.Cases<Outcome> {
         this.rules = new RulesExecutor(delta, timeNanos);
     }
 
-    /** Returns the number of applied commands, including earlier ones. Each push of a group of pushes counts. */
-    public long sequence() {
-        return sequence;
+    /**
+     * Returns the view after {@code batch}. The result depends on nothing else. A refused command is an outcome, not an
+     * exception.
+     *
+     * @throws IllegalArgumentException if the entry is already part of the view, which is a mistake of the caller
+     */
+    public static Transition apply(Groups view, Batch batch) {
+        Groups.Position position = view.position();
+        if (batch.index() <= position.appliedIndex()) {
+            throw new IllegalArgumentException(
+                    "log entry " + batch.index() + " is already applied, at " + position.appliedIndex());
+        }
+        long timeNanos = Math.max(position.timeNanos(), batch.proposedAtNanos());
+        GroupsDelta delta = new GroupsDelta(
+                view,
+                batch.untypedFits(),
+                batch.format() >= Batch.BOUNDED_FORMAT || view.backlog().isKept());
+        HistoryDelta history = new HistoryDelta(view, delta, batch, timeNanos);
+        CommandExecutor executor = new CommandExecutor(delta, history, position.sequence(), timeNanos);
+        List<Outcome> outcomes = executor.applyAll(batch);
+        Groups next = delta.view(batch.index(), executor.sequence, timeNanos, history.finish());
+        return new Transition(next, outcomes, delta.work().steps());
     }
 
-    public List<Outcome> applyAll(Batch batch) {
+    /** Returns the effect that a command would have on a view. */
+    public static Transition tried(Groups view, Command command) {
+        // Its work is bounded if that of real entries is.
+        return apply(
+                view,
+                new Batch(
+                        view.position().appliedIndex() + 1,
+                        view.position().timeNanos(),
+                        List.of(command),
+                        Batch.HISTORY_FORMAT,
+                        OptionalLong.of(Long.MAX_VALUE)));
+    }
+
+    private List<Outcome> applyAll(Batch batch) {
         if (batch.origins().isEmpty()) {
             return applyEach(batch.commands());
         }

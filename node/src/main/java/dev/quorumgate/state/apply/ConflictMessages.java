@@ -90,8 +90,8 @@ final class ConflictMessages {
     }
 
     private String collision(SharedFamily named) {
-        for (SharedFamily other : NameClashes.of(named, byName)) {
-            if (NameClashes.precedes(other, named)) {
+        for (SharedFamily other : StoredClashes.of(named, byName)) {
+            if (StoredClashes.precedes(other, named)) {
                 MetricType type = named.type();
                 return NameClashes.describe(named.name(), type, other.name(), other.type()) + " in group "
                         + other.exposed().get(0).byKey().firstKey();

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * The next view while it is being built. It has references to immutable trees, which each write replaces, and updates all derived data: the
  * hash, the counts and the index of names. For one thread.
  */
-public final class GroupsDelta {
+final class GroupsDelta {
     private static final long GROUP_STEPS = 20;
     private static final long NEW_GROUP_STEPS = 35;
     private static final long FAMILY_STEPS = 4;
@@ -67,7 +67,7 @@ public final class GroupsDelta {
      * @param untypedFits see {@link Batch#untypedFits}
      * @param isBounded whether the work is limited, which needs a {@link Backlog}
      */
-    public GroupsDelta(Groups base, boolean untypedFits, boolean isBounded) {
+    GroupsDelta(Groups base, boolean untypedFits, boolean isBounded) {
         this.work = new EntryWork(isBounded);
         this.matching = new CountedMatching(work);
         this.backlog = isBounded && !base.backlog().isKept() ? Backlog.EMPTY : base.backlog();
@@ -82,7 +82,7 @@ public final class GroupsDelta {
         this.names = new NameIndexDelta(this, base.byName(), untypedFits);
     }
 
-    public EntryWork work() {
+    EntryWork work() {
         return work;
     }
 
@@ -173,7 +173,7 @@ public final class GroupsDelta {
         return slot;
     }
 
-    public Groups view(long appliedIndex, long sequence, long timeNanos, History history) {
+    Groups view(long appliedIndex, long sequence, long timeNanos, History history) {
         long hash = stateHash + names.hashChange() + history.hash() + rules.hash() + backlog.hash();
         return new Groups(
                 new Groups.Position(appliedIndex, sequence, timeNanos, hash),

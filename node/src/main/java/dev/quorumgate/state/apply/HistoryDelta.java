@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The next {@link History} while a batch is applied. For one thread. */
-public final class HistoryDelta {
+final class HistoryDelta {
     /** The work of an entry for groups and keys that have become too old. Later entries drop the rest, which counts as gone meanwhile. */
     private static final long AGED_STEPS_MAX = EntryWork.SLICE_STEPS / 8;
 
@@ -48,7 +48,7 @@ public final class HistoryDelta {
 
     private long bytesOfLaterDeletions;
 
-    public HistoryDelta(Groups before, GroupsDelta groups, Batch batch, long timeNanos) {
+    HistoryDelta(Groups before, GroupsDelta groups, Batch batch, long timeNanos) {
         this.before = before;
         this.history = before.history();
         this.groups = groups;
@@ -179,7 +179,7 @@ public final class HistoryDelta {
     }
 
     /** Returns the history after the batch. */
-    public History finish() {
+    History finish() {
         for (String job : shrunkJobs) {
             if (!Groups.hasJob(groups.byKey(), job)
                     && !Groups.hasJob(history.trash().byKey(), job)) {

@@ -7,7 +7,6 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.state.command.Batch;
-import dev.quorumgate.state.command.NameClashes;
 import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.state.view.SharedFamily;
@@ -276,16 +275,16 @@ final class NameIndexDelta {
 
     private int earlierCollisions(SharedFamily named) {
         int earlier = 0;
-        for (SharedFamily other : NameClashes.of(named, byName)) {
-            earlier += NameClashes.precedes(other, named) ? 1 : 0;
+        for (SharedFamily other : StoredClashes.of(named, byName)) {
+            earlier += StoredClashes.precedes(other, named) ? 1 : 0;
         }
         return earlier;
     }
 
     /** Updates the later names that collide with {@code named}: it is added (+1) or removed (-1). */
     private void collide(SharedFamily named, int change) {
-        for (SharedFamily other : NameClashes.of(named, byName)) {
-            if (NameClashes.precedes(named, other)) {
+        for (SharedFamily other : StoredClashes.of(named, byName)) {
+            if (StoredClashes.precedes(named, other)) {
                 byName = byName.with(other.name(), other.withEarlierCollisions(other.earlierCollisions() + change));
             }
         }

@@ -1,9 +1,6 @@
 package dev.quorumgate.state.command;
 
 import dev.quorumgate.state.rules.Rules;
-import dev.quorumgate.state.view.Backlog;
-import dev.quorumgate.state.view.EntryWork;
-import dev.quorumgate.state.view.History;
 import java.util.List;
 import java.util.OptionalLong;
 
@@ -27,13 +24,13 @@ public record Batch(
     /** The first format in which untyped families fit counters and gauges of the same name. */
     public static final int UNTYPED_FITS_FORMAT = 4;
 
-    /** The first format that keeps a {@link History}. */
+    /** The first format that keeps a {@code History}. */
     public static final int HISTORY_FORMAT = 5;
 
     /** The first format with {@link Rules}. */
     public static final int RULES_FORMAT = 6;
 
-    /** The first format that bounds the work of an entry; see {@link EntryWork} and {@link Backlog}. */
+    /** The first format that bounds the work of an entry; see {@code EntryWork} and {@code Backlog}. */
     public static final int BOUNDED_FORMAT = 7;
 
     /**

@@ -7,18 +7,13 @@ import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.Selection;
-import dev.quorumgate.state.view.Backlog;
-import dev.quorumgate.state.view.ExpiryClock;
-import dev.quorumgate.state.view.Groups;
-import dev.quorumgate.state.view.RecentPushers;
-import dev.quorumgate.state.view.Trash;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 
 /**
- * One replicated write. It has every input of {@link Groups#apply} except the time, which is in the batch. So the result is the
+ * One replicated write. It has every input of {@code CommandExecutor.apply} except the time, which is in the batch. So the result is the
  * same on every node, whatever its flags are.
  */
 public sealed interface Command {
@@ -91,7 +86,7 @@ public sealed interface Command {
      * @param families sorted by name, with unique names; a family without metrics removes the stored one of that name
      * @param checked whether to refuse the push if it contradicts other groups
      * @param limits the push is refused if more than this would be stored, checked or not
-     * @param source address of the client, {@code host:port}, for the failure record and {@link RecentPushers}
+     * @param source address of the client, {@code host:port}, for the failure record and {@code RecentPushers}
      * @param imported empty unless the push is an import
      */
     record Push(
@@ -162,7 +157,7 @@ public sealed interface Command {
     }
 
     /**
-     * Deletes the groups that the selector matches. If they are many, the deletion continues in the {@link Backlog}.
+     * Deletes the groups that the selector matches. If they are many, the deletion continues in the {@code Backlog}.
      *
      * @param expectedCount if another number of groups matches, nothing is deleted
      * @param stepsMax for a deletion without a backlog: if the patterns need more steps of a {@link Selection}, nothing is deleted
@@ -174,13 +169,13 @@ public sealed interface Command {
         /** No limit on the steps. */
         public static final long UNLIMITED_STEPS = Long.MAX_VALUE;
 
-        /** Creates the deletion after its selector was tried in a linearizable view, and the expected number of groups matched. */
-        public static DeleteMatching seenIn(Groups view, GroupSelector selector, OptionalLong expectedCount) {
-            return new DeleteMatching(
-                    selector,
-                    expectedCount,
-                    Selection.STEPS_MAX,
-                    OptionalLong.of(view.position().sequence()));
+        /**
+         * Creates the deletion after its selector was tried in a linearizable view, and the expected number of groups matched.
+         *
+         * @param sequence the position of that view
+         */
+        public static DeleteMatching seenAt(long sequence, GroupSelector selector, OptionalLong expectedCount) {
+            return new DeleteMatching(selector, expectedCount, Selection.STEPS_MAX, OptionalLong.of(sequence));
         }
 
         @Override
@@ -223,7 +218,7 @@ public sealed interface Command {
         }
     }
 
-    /** Brings groups back from the {@link Trash}. It skips those that were pushed again, and those that would be refused as a {@link Push}. */
+    /** Brings groups back from the {@code Trash}. It skips those that were pushed again, and those that would be refused as a {@link Push}. */
     record Restore(List<GroupingKey> keys, boolean checked, StoreLimits limits) implements ForKeys {
         public Restore {
             keys = List.copyOf(keys);
@@ -254,7 +249,7 @@ public sealed interface Command {
     }
 
     /**
-     * Advances the {@link ExpiryClock}, and expires those of these groups that are due then.
+     * Advances the {@code ExpiryClock}, and expires those of these groups that are due then.
      *
      * @param clockNanos the reading that the leader saw; at another one the clock stays, so that no time counts twice
      */
@@ -275,7 +270,7 @@ public sealed interface Command {
     }
 
     /**
-     * Does the next step of some work in the {@link Backlog}. If that work is complete, the outcome is its result.
+     * Does the next step of some work in the {@code Backlog}. If that work is complete, the outcome is its result.
      *
      * @param id that of a deletion or of a change of the rules, or {@link #TRASH}
      */

@@ -1,13 +1,12 @@
 package dev.quorumgate.state.command;
 
 import dev.quorumgate.common.text.CodePointOrder;
-import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.metrics.model.MetricType;
-import dev.quorumgate.state.view.SharedFamily;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds families that would expose lines with the same name. A summary or histogram {@code x} is also exposed as {@code x_sum},
@@ -23,42 +22,26 @@ public final class NameClashes {
     private NameClashes() {}
 
     /** A family that collides with another one. */
-    record Colliding(String name, MetricType type) {}
+    public record Colliding(String name, MetricType type) {}
 
-    /** Returns the families in {@code types} that collide with one of this name and type, sorted by name. */
-    static List<Colliding> of(String name, MetricType type, Map<String, MetricType> types) {
+    /**
+     * Returns the families that collide with one of this name and type, sorted by name.
+     *
+     * @param types the type of the family with a name; null if there is none
+     */
+    public static List<Colliding> of(String name, MetricType type, Function<String, @Nullable MetricType> types) {
         if (!type.hasSumAndCount() && !hasSuffix(name)) {
             return List.of();
         }
         List<Colliding> colliding = new ArrayList<>();
         for (Related other : related(name, type)) {
-            MetricType otherType = types.get(other.name);
+            MetricType otherType = types.apply(other.name);
             if (otherType != null && other.collidesWith(otherType)) {
                 colliding.add(new Colliding(other.name, otherType));
             }
         }
         colliding.sort(Comparator.comparing(Colliding::name, CodePointOrder.INSTANCE));
         return colliding;
-    }
-
-    /** Returns the families whose exposed type collides with that of {@code named}, sorted by name. */
-    public static List<SharedFamily> of(SharedFamily named, SortedTree<String, SharedFamily> byName) {
-        List<SharedFamily> colliding = new ArrayList<>();
-        for (Related other : related(named.name(), named.type())) {
-            SharedFamily family = byName.get(other.name);
-            if (family != null && other.collidesWith(family.type())) {
-                colliding.add(family);
-            }
-        }
-        colliding.sort(Comparator.comparing(SharedFamily::name, CodePointOrder.INSTANCE));
-        return colliding;
-    }
-
-    /** Returns whether {@code first} hides {@code second} if they collide. */
-    public static boolean precedes(SharedFamily first, SharedFamily second) {
-        long since = first.exposedSince();
-        long otherSince = second.exposedSince();
-        return since != otherSince ? since < otherSince : CodePointOrder.compare(first.name(), second.name()) < 0;
     }
 
     /** Returns the text of the Pushgateway for a collision of {@code name}. */

@@ -1,6 +1,5 @@
 package dev.quorumgate.state.command;
 
-import dev.quorumgate.state.view.Backlog;
 import java.util.Optional;
 
 /** The replicated decision about one command. */
@@ -82,7 +81,7 @@ public sealed interface Outcome {
     /** The batch was sent again so late that it is unknown whether it was applied before. It was not applied now. */
     record Forgotten() implements Outcome {}
 
-    /** The command had no effect, because its entry or the {@link Backlog} had no room for its work. Its node sends it again. */
+    /** The command had no effect, because its entry or the {@code Backlog} had no room for its work. Its node sends it again. */
     record Deferred() implements Outcome {}
 
     /**

@@ -186,7 +186,7 @@ public final class PushCommands {
 
     private void checkNames(MetricFamily family, Map<String, MetricType> types) {
         String name = family.name();
-        for (NameClashes.Colliding other : NameClashes.of(name, family.type(), types)) {
+        for (NameClashes.Colliding other : NameClashes.of(name, family.type(), types::get)) {
             // Each collision is visible from both sides. It is reported from the side that the Pushgateway meets
             // second.
             if (CodePointOrder.compare(other.name(), name) < 0) {
@@ -206,7 +206,7 @@ public final class PushCommands {
                     + family.type().name() + " but should have " + own.get().name()
                     + ": the gateway exposes a metric of this name itself");
         }
-        for (NameClashes.Colliding other : NameClashes.of(name, family.type(), ReservedFamilies.types())) {
+        for (NameClashes.Colliding other : NameClashes.of(name, family.type(), ReservedFamilies.types()::get)) {
             mistakes.add(() -> NameClashes.describe(name, family.type(), other.name(), other.type())
                     + ": the gateway exposes it itself");
         }

@@ -3,7 +3,6 @@ package dev.quorumgate.state.select;
 import dev.quorumgate.common.tree.Leaf;
 import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.metrics.model.GroupingKey;
-import dev.quorumgate.state.view.Group;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -50,9 +49,9 @@ public final class Selection {
     }
 
     /** Returns the selected groups, in the order of their keys. */
-    public List<Group> from(SortedTree<GroupingKey, Group> byKey) throws TooMuchToMatchException {
-        List<Group> chosen = new ArrayList<>();
-        for (Leaf<GroupingKey, Group> leaf : byKey) {
+    public <G> List<G> from(SortedTree<GroupingKey, G> byKey) throws TooMuchToMatchException {
+        List<G> chosen = new ArrayList<>();
+        for (Leaf<GroupingKey, G> leaf : byKey) {
             for (int i = 0; i < leaf.size(); i++) {
                 if (chooses(leaf.key(i))) {
                     chosen.add(leaf.value(i));

@@ -5,20 +5,11 @@ import dev.quorumgate.common.tree.Leaf;
 import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
-import dev.quorumgate.state.apply.CommandExecutor;
-import dev.quorumgate.state.apply.GroupsDelta;
-import dev.quorumgate.state.apply.HistoryDelta;
-import dev.quorumgate.state.apply.Transition;
-import dev.quorumgate.state.command.Batch;
-import dev.quorumgate.state.command.Command;
-import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.TimeFamilies;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Right;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /**
  * All groups as of one log entry: the view. It is immutable and shares structure with the views before and after it. Readers may
@@ -194,38 +185,6 @@ public final class Groups {
             digest = Hash64.mix(digest, held.hash(key));
         }
         return digest;
-    }
-
-    /**
-     * Returns the view after {@code batch}. The result depends on nothing else. A refused command is an outcome, not an
-     * exception.
-     *
-     * @throws IllegalArgumentException if the entry is already part of this view, which is a mistake of the caller
-     */
-    public Transition apply(Batch batch) {
-        if (batch.index() <= position.appliedIndex) {
-            throw new IllegalArgumentException(
-                    "log entry " + batch.index() + " is already applied, at " + position.appliedIndex);
-        }
-        long timeNanos = Math.max(position.timeNanos, batch.proposedAtNanos());
-        GroupsDelta delta =
-                new GroupsDelta(this, batch.untypedFits(), batch.format() >= Batch.BOUNDED_FORMAT || backlog.isKept());
-        HistoryDelta past = new HistoryDelta(this, delta, batch, timeNanos);
-        CommandExecutor executor = new CommandExecutor(delta, past, position.sequence, timeNanos);
-        List<Outcome> outcomes = executor.applyAll(batch);
-        Groups next = delta.view(batch.index(), executor.sequence(), timeNanos, past.finish());
-        return new Transition(next, outcomes, delta.work().steps());
-    }
-
-    /** Returns the effect that a command would have now. This view does not change. */
-    public Transition tried(Command command) {
-        // Its work is bounded if that of real entries is.
-        return apply(new Batch(
-                position.appliedIndex + 1,
-                position.timeNanos,
-                List.of(command),
-                Batch.HISTORY_FORMAT,
-                OptionalLong.of(Long.MAX_VALUE)));
     }
 
     /** Returns the view for the time in which a node loads another one. It is empty and before the first log entry, but keeps the access rules. */

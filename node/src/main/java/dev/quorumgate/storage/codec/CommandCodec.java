@@ -18,8 +18,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 
 /** Encodes and decodes log entries. The meaning of an entry never changes; see {@code log_entry.proto}. */
 public final class CommandCodec {
@@ -174,21 +172,15 @@ public final class CommandCodec {
         return stamp.build().toByteArray();
     }
 
-    /**
-     * Decodes an entry.
-     *
-     * @throws IOException if it is damaged or has a newer format; the message says what to do
-     */
-    public static Batch decode(LogEntryProto entry) throws IOException {
-        StateMachineLogEntryProto data = entry.getStateMachineLogEntry();
-        return decode(entry.getIndex(), ByteBuffer.wrap(data.getLogData().toByteArray()), Optional.of(idOf(data)));
-    }
-
     public static Batch decode(long index, ByteBuffer bytes) throws IOException {
         return decode(index, bytes, Optional.empty());
     }
 
-    /** Decodes an entry. Its {@code id} is the origin if the entry lists none. */
+    /**
+     * Decodes an entry. Its {@code id} is the origin if the entry lists none.
+     *
+     * @throws IOException if it is damaged or has a newer format; the message says what to do
+     */
     public static Batch decode(long index, ByteBuffer bytes, Optional<Proposal.Id> id) throws IOException {
         LogEntry entry = parse("log entry " + index, bytes);
         List<Command> commands = commands("log entry " + index, entry);
@@ -199,10 +191,6 @@ public final class CommandCodec {
                 entry.getFormatVersion(),
                 entry.hasTrashBytesMax() ? OptionalLong.of(entry.getTrashBytesMax()) : OptionalLong.empty(),
                 origins(entry, id));
-    }
-
-    private static Proposal.Id idOf(StateMachineLogEntryProto entry) {
-        return new Proposal.Id(ByteString.copyFrom(entry.getClientId().toByteArray()), entry.getCallId());
     }
 
     private static List<Batch.Origin> origins(LogEntry entry, Optional<Proposal.Id> id) {

@@ -1,7 +1,8 @@
 package dev.quorumgate.storage.codec;
 
 import com.google.protobuf.ByteString;
-import org.apache.ratis.protocol.ClientId;
+import java.nio.ByteBuffer;
+import java.util.UUID;
 
 /** A batch to be appended to the log. Immutable; the array must not change. */
 public final class Proposal {
@@ -22,9 +23,13 @@ public final class Proposal {
         this.entry = entry;
     }
 
-    /** Returns a random client id, in the form that Ratis requires. */
+    /** Returns a random client id. Ratis requires the 16 bytes of a UUID. */
     public static ByteString newClientId() {
-        return ByteString.copyFrom(ClientId.randomId().toByteString().asReadOnlyByteBuffer());
+        UUID id = UUID.randomUUID();
+        return ByteString.copyFrom(ByteBuffer.allocate(16)
+                .putLong(id.getMostSignificantBits())
+                .putLong(id.getLeastSignificantBits())
+                .array());
     }
 
     public Id id() {

@@ -6,6 +6,7 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.PushedFamily;
 import dev.quorumgate.metrics.parse.PushBody;
 import dev.quorumgate.proto.client.MetricFamily;
+import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.apply.RandomLog;
 import dev.quorumgate.state.apply.RandomRuleLog;
 import dev.quorumgate.state.apply.TestPushes;
@@ -75,7 +76,7 @@ final class FormatsHistory {
                 new Batch(last.index() + 1, last.proposedAtNanos(), sums, Batch.RULES_FORMAT, last.trashBytesMax()));
         Groups view = Groups.EMPTY;
         for (Batch batch : batches) {
-            view = view.apply(batch).next();
+            view = CommandExecutor.apply(view, batch).next();
         }
         batches.addAll(new RandomRuleLog(14, view).batches(400));
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.proto.log.Command;
 import dev.quorumgate.proto.log.LogEntry;
+import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.apply.Transition;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.view.Groups;
@@ -63,7 +64,7 @@ class PreviousFormatsTest {
 
         Groups groups = Groups.EMPTY;
         for (Batch batch : batches(version)) {
-            Transition step = groups.apply(batch);
+            Transition step = CommandExecutor.apply(groups, batch);
             states.add(state(step));
             groups = step.next();
         }
@@ -88,8 +89,8 @@ class PreviousFormatsTest {
             for (String state : recorded) {
                 LogEntry entry = LogEntry.parseDelimitedFrom(in);
                 long index = Long.parseLong(state.substring(0, state.indexOf(' ')));
-                Transition step = groups.apply(
-                        CommandCodec.decode(index, entry.toByteString().asReadOnlyByteBuffer()));
+                Transition step = CommandExecutor.apply(
+                        groups, CommandCodec.decode(index, entry.toByteString().asReadOnlyByteBuffer()));
                 states.add(state(step));
                 groups = step.next();
             }
@@ -103,7 +104,7 @@ class PreviousFormatsTest {
     void opensARecordedStore(Path version) throws IOException {
         Groups groups = Groups.EMPTY;
         for (Batch batch : batches(version)) {
-            groups = groups.apply(batch).next();
+            groups = CommandExecutor.apply(groups, batch).next();
         }
         WorkingCopy.make(Optional.of(version.resolve(STORE)), temp.resolve("live"));
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import dev.quorumgate.proto.log.LogEntry;
+import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.apply.Transition;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.view.Groups;
@@ -47,7 +48,7 @@ class RecordFormats {
                                 .setCallId(origin.callId())
                                 .setCommands(origin.commands()));
                 entry.build().writeDelimitedTo(entries);
-                Transition step = groups.apply(batch);
+                Transition step = CommandExecutor.apply(groups, batch);
                 groups = step.next();
                 states.append(PreviousFormatsTest.state(step)).append('\n');
             }

@@ -1,5 +1,6 @@
 package dev.quorumgate.cluster.recovery;
 
+import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.apply.RandomLog;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.view.Groups;
@@ -27,7 +28,7 @@ final class Backups {
     static Groups stored(int seed) {
         Groups groups = Groups.EMPTY;
         for (Batch batch : log(seed)) {
-            groups = groups.apply(batch).next();
+            groups = CommandExecutor.apply(groups, batch).next();
         }
         return groups;
     }
@@ -66,7 +67,7 @@ final class Backups {
         try (GroupStore store = GroupStore.open(scratch.resolve("live"), CLUSTER)) {
             Groups groups = store.load().groups();
             for (Batch batch : log(seed)) {
-                groups = groups.apply(batch).next();
+                groups = CommandExecutor.apply(groups, batch).next();
             }
             store.checkpoint(groups, TERM, checkpoint);
         }

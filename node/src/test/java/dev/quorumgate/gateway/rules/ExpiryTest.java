@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorumgate.cluster.log.StoreFullException;
 import dev.quorumgate.gateway.jobs.Schedules;
 import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.apply.TestRules;
 import dev.quorumgate.state.apply.Transition;
@@ -165,10 +166,12 @@ class ExpiryTest {
     }
 
     private Outcome apply(Command command) {
-        Transition step = view.apply(new Batch(
-                view.position().appliedIndex() + 1,
-                ChronoUnit.NANOS.between(Instant.EPOCH, wallClock),
-                List.of(command)));
+        Transition step = CommandExecutor.apply(
+                view,
+                new Batch(
+                        view.position().appliedIndex() + 1,
+                        ChronoUnit.NANOS.between(Instant.EPOCH, wallClock),
+                        List.of(command)));
         view = step.next();
         return step.outcomes().get(0);
     }

@@ -6,6 +6,7 @@ import com.github.luben.zstd.ZstdInputStream;
 import dev.quorumgate.metrics.model.PushedFamily;
 import dev.quorumgate.metrics.model.PushedMetric;
 import dev.quorumgate.metrics.write.ExpositionFormat;
+import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.apply.TestReplica;
 import dev.quorumgate.state.command.Command;
@@ -216,7 +217,7 @@ class ScrapeCacheTest {
     }
 
     private static Groups with(Groups view, Command command) {
-        return view.tried(command).next();
+        return CommandExecutor.tried(view, command).next();
     }
 
     private static Command push(int job, int series, int value) {

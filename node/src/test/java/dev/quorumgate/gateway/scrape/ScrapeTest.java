@@ -20,6 +20,7 @@ import dev.quorumgate.proto.client.Metric;
 import dev.quorumgate.proto.client.Quantile;
 import dev.quorumgate.proto.client.Summary;
 import dev.quorumgate.proto.client.Untyped;
+import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
@@ -308,7 +309,8 @@ class ScrapeTest {
     }
 
     private void apply(Command command) {
-        groups = groups.apply(new Batch(groups.position().appliedIndex() + 1, 1_000_000_000, List.of(command)))
+        groups = CommandExecutor.apply(
+                        groups, new Batch(groups.position().appliedIndex() + 1, 1_000_000_000, List.of(command)))
                 .next();
     }
 

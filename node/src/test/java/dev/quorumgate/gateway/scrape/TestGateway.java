@@ -7,6 +7,7 @@ import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.model.PushedFamily;
 import dev.quorumgate.metrics.parse.PushBody;
 import dev.quorumgate.metrics.write.ExpositionFormat;
+import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
@@ -69,7 +70,8 @@ final class TestGateway {
     }
 
     private void apply(Command command) {
-        var step = groups.apply(new Batch(groups.position().appliedIndex() + 1, 1_000_000_000, List.of(command)));
+        var step = CommandExecutor.apply(
+                groups, new Batch(groups.position().appliedIndex() + 1, 1_000_000_000, List.of(command)));
         if (!(step.outcomes().get(0) instanceof Outcome.Accepted)) {
             throw new AssertionError(step.outcomes().get(0).toString());
         }

@@ -3,6 +3,7 @@ package dev.quorumgate.http.scrape;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.http.server.ReadMemory;
+import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.apply.TestRules;
 import dev.quorumgate.state.command.Command;
@@ -15,27 +16,29 @@ import org.junit.jupiter.api.Test;
 class ReadMemoryTest {
     private static final int VALUE_BYTES = 100_000;
 
-    private final Groups old = Groups.EMPTY.tried(push("a")).next();
+    private final Groups old = CommandExecutor.tried(Groups.EMPTY, push("a")).next();
     private final AtomicBoolean isReleased = new AtomicBoolean();
     private final List<ReadMemory.HeldView> held = List.of(new ReadMemory.HeldView(old, () -> isReleased.set(true)));
 
     @Test
     void aViewThatIsKeptCounts() {
-        assertThat(new ReadMemory(64 << 20).giveWay(old.tried(push("b")).next(), held))
+        assertThat(new ReadMemory(64 << 20)
+                        .giveWay(CommandExecutor.tried(old, push("b")).next(), held))
                 .isGreaterThan(VALUE_BYTES);
         assertThat(isReleased).isFalse();
     }
 
     @Test
     void aViewThatIsReleasedDoesNotCount() {
-        assertThat(new ReadMemory(1 << 20).giveWay(old.tried(push("b")).next(), held))
+        assertThat(new ReadMemory(1 << 20)
+                        .giveWay(CommandExecutor.tried(old, push("b")).next(), held))
                 .isZero();
         assertThat(isReleased).isTrue();
     }
 
     @Test
     void groupsInTheTrashAreNotTheFaultOfAReader() {
-        Groups deleted = old.tried(new Command.Wipe()).next();
+        Groups deleted = CommandExecutor.tried(old, new Command.Wipe()).next();
 
         assertThat(new ReadMemory(1 << 20).giveWay(deleted, held)).isLessThan(VALUE_BYTES);
         assertThat(isReleased).isFalse();

@@ -110,14 +110,17 @@ class BacklogTest {
     void aDeletionOfAThousandGroupsTakesEffectAtOnce() {
         GroupSelector some = Selectors.of(List.of(Selectors.matcher("run", LabelMatcher.Operator.MATCHES, "r10.*")));
 
-        assertThat(replica.entry(List.of(Command.DeleteMatching.seenIn(replica.view(), some, OptionalLong.of(1000)))))
+        assertThat(replica.entry(List.of(Command.DeleteMatching.seenAt(
+                        replica.view().position().sequence(), some, OptionalLong.of(1000)))))
                 .containsExactly(new Outcome.Accepted(1000, Optional.empty()));
     }
 
     @Test
     void aDeletionRemovesOnlyTheGroupsThatWereCounted() {
-        Command counted = Command.DeleteMatching.seenIn(replica.view(), CI, OptionalLong.of(GROUPS));
-        Command outdated = Command.DeleteMatching.seenIn(replica.view(), CI, OptionalLong.of(GROUPS + 1));
+        Command counted =
+                Command.DeleteMatching.seenAt(replica.view().position().sequence(), CI, OptionalLong.of(GROUPS));
+        Command outdated =
+                Command.DeleteMatching.seenAt(replica.view().position().sequence(), CI, OptionalLong.of(GROUPS + 1));
         replica.run(put(keyOf(GROUPS)));
 
         assertThat(replica.run(outdated)).isEqualTo(new Outcome.UnexpectedCount(GROUPS));
@@ -241,7 +244,8 @@ class BacklogTest {
 
     private Command deletion(String kind) {
         return switch (kind) {
-            case "matchers" -> Command.DeleteMatching.seenIn(replica.view(), CI, OptionalLong.empty());
+            case "matchers" ->
+                Command.DeleteMatching.seenAt(replica.view().position().sequence(), CI, OptionalLong.empty());
             case "keys" -> new Command.DeleteGroups(allKeys());
             default -> new Command.Wipe();
         };

@@ -213,7 +213,7 @@ class BoundedWorkTest {
         assertThat(outcomes.get(100)).isEqualTo(Outcome.ACCEPTED);
         assertThat(replica.view().digest(SUM))
                 .as("a deferred push has no effect")
-                .isEqualTo(before.tried(commands.get(0)).next().digest(SUM));
+                .isEqualTo(CommandExecutor.tried(before, commands.get(0)).next().digest(SUM));
     }
 
     @Test

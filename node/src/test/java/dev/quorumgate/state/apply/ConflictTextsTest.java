@@ -83,20 +83,22 @@ class ConflictTextsTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("conflicts")
     void conflictsNameTheOtherGroup(String name, Command before, Command refused, String text) {
-        Groups groups = Groups.EMPTY.apply(new Batch(1, 5, List.of(before))).next();
+        Groups groups = CommandExecutor.apply(Groups.EMPTY, new Batch(1, 5, List.of(before)))
+                .next();
 
-        Transition step = groups.apply(new Batch(2, 7, List.of(refused)));
+        Transition step = CommandExecutor.apply(groups, new Batch(2, 7, List.of(refused)));
 
         assertThat(step.outcomes()).containsExactly(new Outcome.Rejected(Outcome.Cause.INCONSISTENT, text, 0));
     }
 
     @Test
     void areStoredWithTheGroup() {
-        Groups groups = Groups.EMPTY
-                .apply(new Batch(1, 5, List.of(put(OTHER, family("m", MetricType.GAUGE, metric(1))))))
+        Groups groups = CommandExecutor.apply(
+                        Groups.EMPTY, new Batch(1, 5, List.of(put(OTHER, family("m", MetricType.GAUGE, metric(1))))))
                 .next();
 
-        Groups next = groups.apply(new Batch(2, 7, List.of(post(key("a"), family("m", MetricType.COUNTER, metric(1))))))
+        Groups next = CommandExecutor.apply(
+                        groups, new Batch(2, 7, List.of(post(key("a"), family("m", MetricType.COUNTER, metric(1))))))
                 .next();
 
         Group group = Objects.requireNonNull(next.byKey().get(key("a")));
@@ -112,7 +114,7 @@ class ConflictTextsTest {
             pushes.add((Command.Push) put(key("job" + pushes.size()), family("m", type, metric(1))));
         }
 
-        Transition step = Groups.EMPTY.apply(new Batch(1, 5, List.of(new Command.PushGroups(pushes))));
+        Transition step = CommandExecutor.apply(Groups.EMPTY, new Batch(1, 5, List.of(new Command.PushGroups(pushes))));
 
         assertThat(step.outcomes())
                 .containsExactly(new Outcome.Rejected(

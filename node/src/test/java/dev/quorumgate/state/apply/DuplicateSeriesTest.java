@@ -29,9 +29,9 @@ class DuplicateSeriesTest {
                 .mapToObj(i -> (Command.Push) push("large" + i, 20))
                 .toList();
 
-        Transition all = groups.apply(old(1, List.of(new Command.PushGroups(pushes))));
-        Transition few = groups.apply(old(1, List.of(new Command.PushGroups(pushes.subList(0, 10)))));
-        Transition today = groups.apply(batch(groups, new Command.PushGroups(pushes)));
+        Transition all = CommandExecutor.apply(groups, old(1, List.of(new Command.PushGroups(pushes))));
+        Transition few = CommandExecutor.apply(groups, old(1, List.of(new Command.PushGroups(pushes.subList(0, 10)))));
+        Transition today = CommandExecutor.apply(groups, batch(groups, new Command.PushGroups(pushes)));
 
         assertThat(all.outcomes())
                 .singleElement()
@@ -47,14 +47,17 @@ class DuplicateSeriesTest {
     @Test
     void searchesByFamilyWhereThatIsCheaper() {
         Groups groups = withAGroupForEachSetOfLabelNames();
-        Transition large = groups.apply(batch(groups, push("large", 2000)));
+        Transition large = CommandExecutor.apply(groups, batch(groups, push("large", 2000)));
         Groups withLarge = large.next();
 
-        Transition same = withLarge.apply(batch(
+        Transition same = CommandExecutor.apply(
                 withLarge,
-                TestPushes.put(
-                        TestPushes.key("large"),
-                        TestPushes.family("f", MetricType.GAUGE, metric(0, "kind", "of its own"), metric(-1)))));
+                batch(
+                        withLarge,
+                        TestPushes.put(
+                                TestPushes.key("large"),
+                                TestPushes.family(
+                                        "f", MetricType.GAUGE, metric(0, "kind", "of its own"), metric(-1)))));
 
         assertThat(large.outcomes()).containsExactly(Outcome.ACCEPTED);
         assertThat(same.outcomes())
@@ -69,13 +72,17 @@ class DuplicateSeriesTest {
     void findsGroupsByAnyOfManySeries() {
         Groups groups = withAGroupForEachSetOfLabelNames();
         GroupingKey held = TestPushes.key("large", "l3", "v", "l7", "v");
-        groups = groups.apply(batch(
+        groups = CommandExecutor.apply(
                         groups,
-                        TestPushes.post(
-                                held, TestPushes.family("f", MetricType.GAUGE, metric(1999, "kind", "of its own")))))
+                        batch(
+                                groups,
+                                TestPushes.post(
+                                        held,
+                                        TestPushes.family("f", MetricType.GAUGE, metric(1999, "kind", "of its own")))))
                 .next();
 
-        assertThat(groups.apply(batch(groups, push("large", 2000))).outcomes())
+        assertThat(CommandExecutor.apply(groups, batch(groups, push("large", 2000)))
+                        .outcomes())
                 .singleElement()
                 .isInstanceOfSatisfying(
                         Outcome.Rejected.class,
@@ -87,13 +94,12 @@ class DuplicateSeriesTest {
     void aPushRemovesAFamilyWithManySeries() {
         GroupingKey key = TestPushes.key("a", "kind", "of its own");
         Command other = TestPushes.put(TestPushes.key("b"), TestPushes.family("f", MetricType.GAUGE, metric(0)));
-        Groups groups = Groups.EMPTY
-                .apply(new Batch(0, 1, List.of(push("a", 40), other)))
+        Groups groups = CommandExecutor.apply(Groups.EMPTY, new Batch(0, 1, List.of(push("a", 40), other)))
                 .next();
 
         for (Command removal :
                 List.of(TestPushes.put(key), TestPushes.post(key, TestPushes.family("f", MetricType.GAUGE)))) {
-            Transition step = groups.apply(batch(groups, removal));
+            Transition step = CommandExecutor.apply(groups, batch(groups, removal));
 
             assertThat(step.outcomes()).containsExactly(Outcome.ACCEPTED);
             assertThat(step.next().family(key, "f")).isEmpty();
@@ -120,7 +126,7 @@ class DuplicateSeriesTest {
                                     .mapToObj(i -> TestPushes.metric(1, "own", "x" + i))
                                     .toArray(PushedMetric[]::new))));
         }
-        return Groups.EMPTY.apply(old(0, pushes)).next();
+        return CommandExecutor.apply(Groups.EMPTY, old(0, pushes)).next();
     }
 
     private static Batch old(long index, List<Command> commands) {

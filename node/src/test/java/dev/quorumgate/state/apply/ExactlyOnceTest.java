@@ -23,8 +23,7 @@ class ExactlyOnceTest {
     private static final GroupingKey KEY = TestPushes.key("a");
     private static final Command ADD = TestRules.put(KEY, "# TYPE c counter\nc 1\n");
 
-    private Groups view = Groups.EMPTY
-            .tried(TestRules.set("rules: [{match: '{}', aggregate: true}]"))
+    private Groups view = CommandExecutor.tried(Groups.EMPTY, TestRules.set("rules: [{match: '{}', aggregate: true}]"))
             .next();
 
     @Test
@@ -65,8 +64,12 @@ class ExactlyOnceTest {
         long day = IdempotencyKeys.RETENTION.toNanos();
         List<Double> totals = new ArrayList<>();
         for (long time : new long[] {1, day, day + 2}) {
-            view = view.apply(new Batch(
-                            time, time, List.of(new Command.Request(ADD, List.of(), Optional.of(new UUID(1, 2))))))
+            view = CommandExecutor.apply(
+                            view,
+                            new Batch(
+                                    time,
+                                    time,
+                                    List.of(new Command.Request(ADD, List.of(), Optional.of(new UUID(1, 2))))))
                     .next();
             totals.add(total());
         }
@@ -87,13 +90,15 @@ class ExactlyOnceTest {
     }
 
     private List<Outcome> send(String sender, long call, Command... commands) {
-        Transition step = view.apply(new Batch(
-                view.position().appliedIndex() + 1,
-                1,
-                List.of(commands),
-                Batch.RULES_FORMAT,
-                OptionalLong.empty(),
-                List.of(new Batch.Origin(sender, call, commands.length))));
+        Transition step = CommandExecutor.apply(
+                view,
+                new Batch(
+                        view.position().appliedIndex() + 1,
+                        1,
+                        List.of(commands),
+                        Batch.RULES_FORMAT,
+                        OptionalLong.empty(),
+                        List.of(new Batch.Origin(sender, call, commands.length))));
         view = step.next();
         return step.outcomes();
     }

@@ -41,7 +41,7 @@ class GroupsHistoryTest {
         Groups groups = Groups.EMPTY;
 
         for (Batch batch : new RandomLog(seed, 0).batches(BATCHES)) {
-            Transition step = groups.apply(batch);
+            Transition step = CommandExecutor.apply(groups, batch);
             groups = step.next();
 
             assertThat(step.outcomes().stream().map(NaiveGateway::describe))
@@ -59,7 +59,7 @@ class GroupsHistoryTest {
 
         RandomLog random = new RandomLog(seed, 50);
         for (Batch batch : seed % 3 == 0 ? random.batchesWithHistory(BATCHES) : random.batches(BATCHES)) {
-            groups = groups.apply(batch).next();
+            groups = CommandExecutor.apply(groups, batch).next();
 
             List<String> series = Views.exposedSeries(groups);
             assertThat(series).doesNotHaveDuplicates();
@@ -82,8 +82,8 @@ class GroupsHistoryTest {
                 restarted = Views.restored(restarted);
                 assertThat(Views.dump(restarted)).isEqualTo(Views.dump(straight));
             }
-            straight = straight.apply(log.get(i)).next();
-            restarted = restarted.apply(log.get(i)).next();
+            straight = CommandExecutor.apply(straight, log.get(i)).next();
+            restarted = CommandExecutor.apply(restarted, log.get(i)).next();
         }
 
         assertThat(Views.dump(restarted)).isEqualTo(Views.dump(straight));
@@ -98,13 +98,15 @@ class GroupsHistoryTest {
 
         // Half of these logs have large families.
         for (Batch batch : new RandomLog(seed % 2 == 0 ? seed : 20 * seed + 19, 40).batchesWithHistory(BATCHES / 2)) {
-            Transition expected = unbounded.apply(batch);
-            Transition step = bounded.apply(new Batch(
-                    batch.index(),
-                    batch.proposedAtNanos(),
-                    batch.commands(),
-                    Batch.BOUNDED_FORMAT,
-                    batch.trashBytesMax()));
+            Transition expected = CommandExecutor.apply(unbounded, batch);
+            Transition step = CommandExecutor.apply(
+                    bounded,
+                    new Batch(
+                            batch.index(),
+                            batch.proposedAtNanos(),
+                            batch.commands(),
+                            Batch.BOUNDED_FORMAT,
+                            batch.trashBytesMax()));
             unbounded = expected.next();
             bounded = step.next();
 

@@ -57,7 +57,8 @@ class ImportedPushTest {
     }
 
     private Outcome apply(long nanos, Command command) {
-        Transition step = groups.apply(new Batch(groups.position().appliedIndex() + 1, nanos, List.of(command)));
+        Transition step =
+                CommandExecutor.apply(groups, new Batch(groups.position().appliedIndex() + 1, nanos, List.of(command)));
         groups = step.next();
         return step.outcomes().get(0);
     }

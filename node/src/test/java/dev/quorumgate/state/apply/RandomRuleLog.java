@@ -46,7 +46,7 @@ public final class RandomRuleLog {
                     Batch.RULES_FORMAT,
                     OptionalLong.of(1 << 20),
                     List.of(new Batch.Origin("0" + random.nextInt(3), index, 1)));
-            view = view.apply(batch).next();
+            view = CommandExecutor.apply(view, batch).next();
             batches.add(batch);
         }
         return batches;

@@ -111,7 +111,8 @@ class RandomShapesTest {
         GroupSelector selector =
                 Selectors.of(List.of(Selectors.matcher("job", LabelMatcher.Operator.MATCHES, job + ".*")));
 
-        replica.run(Command.DeleteMatching.seenIn(replica.view(), selector, OptionalLong.empty()));
+        replica.run(
+                Command.DeleteMatching.seenAt(replica.view().position().sequence(), selector, OptionalLong.empty()));
 
         assertThat(replica.view().hasJob(job)).isFalse();
     }
@@ -163,7 +164,7 @@ class RandomShapesTest {
         Groups view = Groups.EMPTY;
         boolean isLoaded = false;
         for (Batch batch : replica.log()) {
-            view = view.apply(batch).next();
+            view = CommandExecutor.apply(view, batch).next();
             if (!isLoaded && !view.backlog().isEmpty()) {
                 try (GroupStore store = GroupStore.open(folder.resolve("live"), "shapes")) {
                     store.load();

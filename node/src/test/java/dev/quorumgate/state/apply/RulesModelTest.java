@@ -32,7 +32,7 @@ class RulesModelTest {
         Groups view = Groups.EMPTY;
         for (Batch batch : new RandomRuleLog(seed, view).batches(150)) {
             String expected = naive.apply(batch, view.rules().clock().nowNanos());
-            Transition step = view.apply(batch);
+            Transition step = CommandExecutor.apply(view, batch);
             view = batch.index() == seed ? Views.restored(step.next()) : step.next();
             assertThat(
                             step.outcomes().get(0) instanceof Outcome.Rejected rejected

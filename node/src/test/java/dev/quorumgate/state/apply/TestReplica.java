@@ -125,7 +125,7 @@ public final class TestReplica {
                 Batch.BOUNDED_FORMAT,
                 OptionalLong.of(trashBytesMax));
         long before = THREADS.getCurrentThreadAllocatedBytes();
-        Transition step = view.apply(batch);
+        Transition step = CommandExecutor.apply(view, batch);
         long allocated = THREADS.getCurrentThreadAllocatedBytes() - before;
         assertThat(step.steps()).as("steps of entry %d", batch.index()).isLessThanOrEqualTo(STEPS_MAX);
         assertThat(allocated)

@@ -205,12 +205,14 @@ class TrashTest {
         Outcome last = Outcome.ACCEPTED;
         for (Command command : commands) {
             time = time.plusSeconds(1);
-            Transition step = groups.apply(new Batch(
-                    groups.position().appliedIndex() + 1,
-                    time.toNanos(),
-                    List.of(command),
-                    Batch.HISTORY_FORMAT,
-                    OptionalLong.of(room)));
+            Transition step = CommandExecutor.apply(
+                    groups,
+                    new Batch(
+                            groups.position().appliedIndex() + 1,
+                            time.toNanos(),
+                            List.of(command),
+                            Batch.HISTORY_FORMAT,
+                            OptionalLong.of(room)));
             groups = step.next();
             last = step.outcomes().get(0);
         }

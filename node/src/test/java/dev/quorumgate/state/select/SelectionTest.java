@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.apply.Transition;
 import dev.quorumgate.state.command.Batch;
@@ -77,20 +78,25 @@ class SelectionTest {
 
     @Test
     void deletesNothingWhenTheMatchersExceedTheirLimit() {
-        Groups groups = Groups.EMPTY
-                .apply(new Batch(1, 1, List.of(TestPushes.put(key("az")))))
+        Groups groups = CommandExecutor.apply(Groups.EMPTY, new Batch(1, 1, List.of(TestPushes.put(key("az")))))
                 .next();
         GroupSelector selector = Selectors.of(List.of(SLOW));
         long needed = SLOW.programSize() * 3L;
 
-        Transition refused = groups.apply(new Batch(
-                2,
-                2,
-                List.of(new Command.DeleteMatching(selector, OptionalLong.empty(), needed - 1, OptionalLong.empty()))));
-        Transition done = groups.apply(new Batch(
-                2,
-                2,
-                List.of(new Command.DeleteMatching(selector, OptionalLong.empty(), needed, OptionalLong.empty()))));
+        Transition refused = CommandExecutor.apply(
+                groups,
+                new Batch(
+                        2,
+                        2,
+                        List.of(new Command.DeleteMatching(
+                                selector, OptionalLong.empty(), needed - 1, OptionalLong.empty()))));
+        Transition done = CommandExecutor.apply(
+                groups,
+                new Batch(
+                        2,
+                        2,
+                        List.of(new Command.DeleteMatching(
+                                selector, OptionalLong.empty(), needed, OptionalLong.empty()))));
 
         assertThat(refused.outcomes()).singleElement().satisfies(outcome -> {
             Outcome.Rejected rejected = (Outcome.Rejected) outcome;

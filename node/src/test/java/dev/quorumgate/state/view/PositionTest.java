@@ -2,6 +2,7 @@ package dev.quorumgate.state.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
@@ -25,8 +26,7 @@ class PositionTest {
 
     private static Groups.Position afterDeletions(int count, long nanos) {
         Command nothing = new Command.Delete(TestPushes.key("a"));
-        return Groups.EMPTY
-                .apply(new Batch(0, nanos, Collections.nCopies(count, nothing)))
+        return CommandExecutor.apply(Groups.EMPTY, new Batch(0, nanos, Collections.nCopies(count, nothing)))
                 .next()
                 .position();
     }

@@ -2,6 +2,7 @@ package dev.quorumgate.state.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.apply.TestRules;
 import dev.quorumgate.state.rules.Permissions;
@@ -12,10 +13,10 @@ import org.junit.jupiter.api.Test;
 class UnloadedViewTest {
     @Test
     void aNodeThatLoadsASnapshotKeepsItsAccessRulesAndNoGroups() {
-        Groups view = Groups.EMPTY
-                .tried(TestRules.set("access: [{user: ann, may: [admin]}]"))
-                .next()
-                .tried(TestRules.put(TestPushes.key("a"), "m 1\n"))
+        Groups view = CommandExecutor.tried(
+                        CommandExecutor.tried(Groups.EMPTY, TestRules.set("access: [{user: ann, may: [admin]}]"))
+                                .next(),
+                        TestRules.put(TestPushes.key("a"), "m 1\n"))
                 .next();
 
         Groups unloaded = view.unloaded();

@@ -10,6 +10,7 @@ import dev.quorumgate.proto.log.Family;
 import dev.quorumgate.proto.log.LogEntry;
 import dev.quorumgate.proto.log.Outcomes;
 import dev.quorumgate.proto.log.Push;
+import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.apply.RandomLog;
 import dev.quorumgate.state.apply.RandomRuleLog;
 import dev.quorumgate.state.apply.TestPushes;
@@ -75,7 +76,7 @@ class CommandCodecTest {
     void readsFormat1EntriesWithTheirOriginalMeaning() throws IOException {
         byte[] entry = HexFormat.of().parseHex(ENTRY_OF_FORMAT_1);
 
-        Transition step = Groups.EMPTY.apply(CommandCodec.decode(5, ByteBuffer.wrap(entry)));
+        Transition step = CommandExecutor.apply(Groups.EMPTY, CommandCodec.decode(5, ByteBuffer.wrap(entry)));
 
         // The hash that the version before had after it.
         assertThat(step.next().position())
@@ -161,8 +162,8 @@ class CommandCodecTest {
     @Test
     void readsTheStepsOfLargeCommands() throws IOException {
         List<dev.quorumgate.state.command.Command> steps = List.of(
-                dev.quorumgate.state.command.Command.DeleteMatching.seenIn(
-                        Groups.EMPTY, GroupSelector.ALL, OptionalLong.of(3)),
+                dev.quorumgate.state.command.Command.DeleteMatching.seenAt(
+                        Groups.EMPTY.position().sequence(), GroupSelector.ALL, OptionalLong.of(3)),
                 new dev.quorumgate.state.command.Command.DeleteGroups(
                         List.of(TestPushes.key("a")), OptionalLong.of(4), true),
                 new dev.quorumgate.state.command.Command.Resume(4));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorumgate.proto.store.MetaRecord;
+import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.apply.RandomLog;
 import dev.quorumgate.state.apply.RandomRuleLog;
 import dev.quorumgate.state.apply.TestPushes;
@@ -61,7 +62,7 @@ class GroupStoreTest {
         try (GroupStore store = GroupStore.open(folder.resolve("live"), CLUSTER)) {
             Groups groups = store.load().groups();
             for (int i = 0; i < log.size(); i++) {
-                groups = groups.apply(log.get(i)).next();
+                groups = CommandExecutor.apply(groups, log.get(i)).next();
                 if (random.nextInt(5) == 0) {
                     store.write(groups);
                 }
@@ -119,13 +120,14 @@ class GroupStoreTest {
         try (GroupStore store = GroupStore.open(folder.resolve("live"), CLUSTER)) {
             Groups groups = store.load().groups();
             for (Batch batch : log) {
-                groups = groups.apply(batch).next();
+                groups = CommandExecutor.apply(groups, batch).next();
             }
             store.write(groups);
             long index = groups.position().appliedIndex();
-            groups = groups.apply(new Batch(index + 1, 0, List.of(new Command.Wipe())))
-                    .next()
-                    .apply(new Batch(index + 2, 0, List.of(TestPushes.put(TestPushes.key("after")))))
+            groups = CommandExecutor.apply(
+                            CommandExecutor.apply(groups, new Batch(index + 1, 0, List.of(new Command.Wipe())))
+                                    .next(),
+                            new Batch(index + 2, 0, List.of(TestPushes.put(TestPushes.key("after")))))
                     .next();
             store.checkpoint(groups, 1, folder.resolve("checkpoint"));
 
@@ -153,9 +155,9 @@ class GroupStoreTest {
     void storesTheIndexOfEntriesWithoutCommands() throws IOException {
         Groups groups;
         try (GroupStore store = GroupStore.open(folder.resolve("live"), CLUSTER)) {
-            groups = store.load()
-                    .groups()
-                    .apply(new RandomLog(1, 0).batches(1).get(0))
+            groups = CommandExecutor.apply(
+                            store.load().groups(),
+                            new RandomLog(1, 0).batches(1).get(0))
                     .next()
                     .at(1000);
             store.checkpoint(groups, 2, folder.resolve("checkpoint"));
@@ -249,7 +251,7 @@ class GroupStoreTest {
         try (GroupStore store = GroupStore.open(live, CLUSTER)) {
             Groups groups = store.load().groups();
             for (Batch batch : log) {
-                groups = groups.apply(batch).next();
+                groups = CommandExecutor.apply(groups, batch).next();
             }
             store.checkpoint(groups, 1, checkpoint);
             return groups;

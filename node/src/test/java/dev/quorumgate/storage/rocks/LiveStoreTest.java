@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.view.Groups;
@@ -18,9 +19,10 @@ import org.junit.jupiter.api.io.TempDir;
 class LiveStoreTest {
     @Test
     void takesSnapshotsAgainAfterAWriteAndTheRebuildHaveFailed(@TempDir Path folder) throws IOException {
-        Groups view = Groups.EMPTY
-                .tried(new Command.RecordFailure(
-                        GroupingKey.of(Map.of("job", "a")), "reason", StoreLimits.UNLIMITED, ""))
+        Groups view = CommandExecutor.tried(
+                        Groups.EMPTY,
+                        new Command.RecordFailure(
+                                GroupingKey.of(Map.of("job", "a")), "reason", StoreLimits.UNLIMITED, ""))
                 .next();
         Path data = Files.createDirectory(folder.resolve("data"));
         Path snapshot = folder.resolve("snapshot");

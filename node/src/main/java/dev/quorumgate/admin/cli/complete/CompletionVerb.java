@@ -1,10 +1,11 @@
 package dev.quorumgate.admin.cli.complete;
 
-import dev.quorumgate.admin.cli.Cli;
 import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.admin.cli.base.Verb;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -37,12 +38,19 @@ public final class CompletionVerb extends Verb {
     @Parameters(paramLabel = "SHELL", completionCandidates = Shells.class, description = "bash, zsh or fish.")
     private Shell shell = Shell.BASH;
 
+    private final Supplier<CommandLine> commands;
+
+    /** @param commands builds all commands of the program */
+    public CompletionVerb(Supplier<CommandLine> commands) {
+        this.commands = commands;
+    }
+
     @Override
     protected ExitCode run() {
         out().print(
                         switch (shell) {
-                            case BASH, ZSH -> BashScript.of(Cli.tree());
-                            case FISH -> FishScript.of(Cli.tree());
+                            case BASH, ZSH -> BashScript.of(commands.get());
+                            case FISH -> FishScript.of(commands.get());
                         });
         out().flush();
         return ExitCode.DONE;

@@ -4,6 +4,7 @@ import dev.quorumgate.cluster.raft.base.NodeFaults;
 import dev.quorumgate.cluster.raft.base.RaftSettings;
 import dev.quorumgate.cluster.raft.base.WriteAdmission;
 import dev.quorumgate.cluster.raft.logfile.AppliedMark;
+import dev.quorumgate.cluster.raft.ratis.RatisEntries;
 import dev.quorumgate.cluster.raft.snapshot.AppliedState;
 import dev.quorumgate.cluster.raft.snapshot.Checkpoints;
 import dev.quorumgate.cluster.raft.snapshot.SnapshotPins;
@@ -12,6 +13,7 @@ import dev.quorumgate.cluster.raft.snapshot.SnapshotWriter;
 import dev.quorumgate.cluster.raft.workaround.DroppedEntries;
 import dev.quorumgate.cluster.raft.workaround.VoteFile;
 import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.apply.Transition;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.view.Groups;
@@ -226,9 +228,9 @@ public final class GroupStateMachine extends BaseStateMachine {
         long begun = System.nanoTime();
         try {
             ByteString data = entry.getStateMachineLogEntry().getLogData();
-            Batch batch = CommandCodec.decode(entry);
+            Batch batch = RatisEntries.decode(entry);
             appliedFormat.accumulateAndGet(batch.format(), Math::max);
-            Transition step = view().apply(batch);
+            Transition step = CommandExecutor.apply(view(), batch);
             // First, so that requests that wait for the index find it.
             state = new AppliedState(step.next(), entry.getTerm(), state.logBytes() + data.size());
             if (batch.commands().isEmpty()) {

@@ -1,6 +1,6 @@
 package dev.quorumgate.cluster.raft.logfile;
 
-import dev.quorumgate.cluster.raft.snapshot.Checkpoints;
+import dev.quorumgate.cluster.raft.ratis.SnapshotFolder;
 import dev.quorumgate.storage.folder.DurableFile;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * applied} has the index of the last applied entry. It is written without waiting for the disk: after a power failure it may
  * be too low, but never too high. <li>{@code log-may-be-empty} means that the log may have no entries, because none has been
  * applied since the file was written. From the first applied entry on, Ratis always keeps at least the last entries, except
- * right after a snapshot from the leader ({@link Checkpoints#isReceived}). </ul>
+ * right after a snapshot from the leader ({@link SnapshotFolder#isReceived}). </ul>
  */
 public final class AppliedMark implements AutoCloseable {
     private static final Logger logger = LoggerFactory.getLogger(AppliedMark.class);

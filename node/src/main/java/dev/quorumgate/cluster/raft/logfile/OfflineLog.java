@@ -3,9 +3,9 @@ package dev.quorumgate.cluster.raft.logfile;
 import dev.quorumgate.cluster.model.Configuration;
 import dev.quorumgate.cluster.model.LogPosition;
 import dev.quorumgate.cluster.raft.ratis.LogSegmentFile;
+import dev.quorumgate.cluster.raft.ratis.RatisEntries;
 import dev.quorumgate.common.text.FileFailure;
 import dev.quorumgate.state.command.Batch;
-import dev.quorumgate.storage.codec.CommandCodec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -106,7 +106,7 @@ public final class OfflineLog {
 
     private static void pass(LogPosition at, LogEntryProto entry, Entries entries) throws IOException {
         switch (entry.getLogEntryBodyCase()) {
-            case STATEMACHINELOGENTRY -> entries.batch(at, CommandCodec.decode(entry));
+            case STATEMACHINELOGENTRY -> entries.batch(at, RatisEntries.decode(entry));
             case CONFIGURATIONENTRY -> entries.configuration(at, OfflineRaft.configuration(entry));
             case METADATAENTRY, LOGENTRYBODY_NOT_SET -> entries.other(at);
         }

@@ -4,8 +4,7 @@ import dev.quorumgate.cluster.model.Configuration;
 import dev.quorumgate.cluster.model.LogPosition;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.raft.ratis.RatisPeers;
-import dev.quorumgate.cluster.raft.snapshot.Checkpoints;
-import dev.quorumgate.cluster.raft.snapshot.SnapshotSeed;
+import dev.quorumgate.cluster.raft.ratis.SnapshotFolder;
 import dev.quorumgate.cluster.raft.workaround.VoteFile;
 import dev.quorumgate.storage.folder.DataFolders;
 import dev.quorumgate.storage.folder.NodeId;
@@ -30,9 +29,6 @@ public final class OfflineRaft {
         this.group = group;
         this.live = live;
     }
-
-    /** A snapshot and the last log entry that it contains. */
-    public record Snapshot(Path folder, LogPosition at) {}
 
     /** The part of a data folder that belongs to a cluster; it may not exist. */
     public static OfflineRaft in(Path storage, String clusterId) {
@@ -60,9 +56,9 @@ public final class OfflineRaft {
     }
 
     /** All snapshots, the newest first. */
-    public List<Snapshot> snapshots() throws IOException {
+    public List<SnapshotFolder> snapshots() throws IOException {
         Path all = group.resolve(SnapshotSeed.SNAPSHOTS);
-        return Files.isDirectory(all) ? Checkpoints.in(all) : List.of();
+        return Files.isDirectory(all) ? SnapshotFolder.in(all) : List.of();
     }
 
     /** The members at the last applied entry; the log may have newer ones. */
@@ -84,7 +80,7 @@ public final class OfflineRaft {
     }
 
     private LogPosition newestSnapshot() throws IOException {
-        return snapshots().stream().map(Snapshot::at).findFirst().orElse(LogPosition.START);
+        return snapshots().stream().map(SnapshotFolder::at).findFirst().orElse(LogPosition.START);
     }
 
     /**

@@ -1,7 +1,6 @@
 package dev.quorumgate.cluster.raft.logfile;
 
-import dev.quorumgate.cluster.raft.snapshot.Checkpoints;
-import dev.quorumgate.cluster.raft.snapshot.SnapshotSeed;
+import dev.quorumgate.cluster.raft.ratis.SnapshotFolder;
 import dev.quorumgate.cluster.raft.workaround.LostVote;
 import dev.quorumgate.storage.folder.DataFolders;
 import java.io.IOException;
@@ -64,13 +63,12 @@ public final class RaftFolder {
         if (content.hasLog()) {
             return Optional.empty(); // whether it continues after the snapshot is checked once Ratis has read it
         }
-        List<OfflineRaft.Snapshot> snapshots = content.snapshots();
+        List<SnapshotFolder> snapshots = content.snapshots();
         if (snapshots.isEmpty() && hasConfiguration() && !isReceivingItsFirstSnapshot()) {
             return Optional.of(log + " and the snapshots");
         }
         boolean mayBeEmpty = applied.allowsEmptyLog()
-                || (!snapshots.isEmpty()
-                        && Checkpoints.isReceived(snapshots.get(0).folder()));
+                || (!snapshots.isEmpty() && snapshots.get(0).isReceived());
         return isMarked && !mayBeEmpty ? Optional.of(log + " with the log") : Optional.empty();
     }
 

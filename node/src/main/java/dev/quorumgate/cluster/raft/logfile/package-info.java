@@ -1,4 +1,4 @@
-/** Reads and checks the files of Ratis while it does not run. */
+/** Reads, checks and prepares the files of Ratis while it does not run. */
 @NullMarked
 package dev.quorumgate.cluster.raft.logfile;
 

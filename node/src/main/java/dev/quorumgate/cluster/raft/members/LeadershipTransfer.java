@@ -36,6 +36,7 @@ public final class LeadershipTransfer implements AutoCloseable {
     private static final Logger logger = LoggerFactory.getLogger(LeadershipTransfer.class);
 
     private static final Duration AT_STOP = Duration.ofSeconds(2);
+    private static final Duration NEW_TERM_TIMEOUT = Duration.ofSeconds(5);
 
     /** Ratis refuses every write until the other node leads or this time is over. */
     private static final Duration WITHOUT_WRITES_MAX = Duration.ofSeconds(3);
@@ -56,8 +57,23 @@ public final class LeadershipTransfer implements AutoCloseable {
         this.division = division;
     }
 
+    /**
+     * Begins a new term, under another leader if that is possible. A failure is logged.
+     *
+     * @param isChanging whether a membership change is in progress, during which Ratis refuses a transfer to a given member
+     */
+    public void beginNewTerm(boolean isChanging) {
+        boolean mustStepDown = isChanging || division.voters().size() == 1;
+        Futures.whenDone(
+                mustStepDown ? stepDown(NEW_TERM_TIMEOUT) : transferToNext(NEW_TERM_TIMEOUT), (leader, failure) -> {
+                    if (failure != null) {
+                        logger.warn("cannot transfer leadership: {}", failure.getMessage());
+                    }
+                });
+    }
+
     /** Transfers leadership to the voter that has most of the log; completes as {@link #transfer}. */
-    public CompletableFuture<Member> transferToNext(Duration patience) {
+    private CompletableFuture<Member> transferToNext(Duration patience) {
         return candidates().stream()
                 .findFirst()
                 .map(next -> transfer(next, patience))

@@ -3,10 +3,8 @@ package dev.quorumgate.cluster.raft.ratis;
 import dev.quorumgate.cluster.model.Configuration;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.RaftStatus;
-import dev.quorumgate.cluster.raft.apply.AppliedIndex;
-import dev.quorumgate.cluster.raft.read.ReadIndexRounds;
-import dev.quorumgate.cluster.raft.snapshot.Checkpoints;
-import dev.quorumgate.cluster.raft.write.EntryAppender;
+import dev.quorumgate.cluster.raft.base.LeaderLog;
+import dev.quorumgate.cluster.raft.base.Leadership;
 import dev.quorumgate.proto.admin.NodeReport.Follower;
 import dev.quorumgate.proto.peer.IsMemberReply;
 import dev.quorumgate.storage.codec.Proposal;
@@ -37,11 +35,12 @@ import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.LifeCycle;
 
 /** The Raft group of this node in Ratis. Calls may overlap. */
-public final class Division implements ReadIndexRounds.Leadership, EntryAppender.Log {
+public final class Division implements Leadership, LeaderLog {
     private volatile LogSyncTimes syncTimes = LogSyncTimes.NONE;
     private final RaftServer server;
     private final RaftGroupId groupId;
@@ -172,14 +171,15 @@ public final class Division implements ReadIndexRounds.Leadership, EntryAppender
         return division.getRaftLog().purge(index);
     }
 
-    public RaftStatus status(AppliedIndex applied) {
+    public RaftStatus status(long appliedIndex) {
+        SnapshotInfo snapshot = division.getStateMachine().getLatestSnapshot();
         return new RaftStatus(
                 role(),
                 leader().map(Member::name),
                 term(),
                 commitIndex(),
-                applied.get(),
-                Checkpoints.indexOf(division.getStateMachine().getLatestSnapshot()),
+                appliedIndex,
+                snapshot == null ? -1 : snapshot.getIndex(),
                 members());
     }
 

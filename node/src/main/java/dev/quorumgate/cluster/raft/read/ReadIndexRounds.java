@@ -2,6 +2,7 @@ package dev.quorumgate.cluster.raft.read;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.raft.base.Leadership;
 import dev.quorumgate.cluster.raft.base.PeerLink;
 import dev.quorumgate.cluster.raft.base.ReadIndexResult;
 import dev.quorumgate.common.concurrent.Futures;
@@ -28,23 +29,6 @@ public final class ReadIndexRounds {
     private final Leadership leadership;
     private final PeerLink link;
     private final Duration timeout;
-
-    /** The leadership of this node, as it knows it. */
-    public interface Leadership {
-        NodeId self();
-
-        /** Whether it leads and has applied an entry of its own term. */
-        boolean isReadyLeader();
-
-        long term();
-
-        long commitIndex();
-
-        List<Member> voters();
-
-        /** During a membership change, the voters before it, of whom a majority is needed as well; otherwise empty. */
-        List<Member> previousVoters();
-    }
 
     private final Object lock = new Object();
 

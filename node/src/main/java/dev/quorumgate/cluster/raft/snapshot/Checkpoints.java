@@ -1,8 +1,7 @@
 package dev.quorumgate.cluster.raft.snapshot;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.quorumgate.cluster.model.LogPosition;
-import dev.quorumgate.cluster.raft.logfile.OfflineRaft;
+import dev.quorumgate.cluster.raft.ratis.SnapshotFolder;
 import dev.quorumgate.cluster.raft.workaround.ConfigurationCopy;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.storage.folder.DurableFile;
@@ -20,8 +19,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -35,15 +32,13 @@ import org.apache.ratis.statemachine.impl.FileListSnapshotInfo;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The snapshots on disk. Each is a folder {@code snapshot.<term>_<index>} with a checkpoint of the store. No other files may
+ * The snapshots on disk. Each is a {@link SnapshotFolder} with a checkpoint of the store. No other files may
  * be beside them, because Ratis replaces the folder of all snapshots when it installs one.
  *
  * <p>{@link SnapshotWriter} writes the snapshots. The newest one is cached in memory, because many threads ask for it. The
  * lock keeps it in place while it is copied.
  */
 public final class Checkpoints implements StateMachineStorage {
-    private static final Pattern NAME = Pattern.compile("snapshot\\.(\\d+)_(\\d+)");
-    private static final String DIGEST_SUFFIX = ".md5";
 
     /** Two, so that a transfer in progress keeps its files while the next one is taken. */
     private static final int KEPT = 2;
@@ -98,21 +93,21 @@ public final class Checkpoints implements StateMachineStorage {
     /** Reads the disk again after Ratis has installed a snapshot. */
     public synchronized void reload() throws IOException {
         newestSize = Optional.empty();
-        List<Path> all = all();
+        List<SnapshotFolder> all = SnapshotFolder.in(folder());
         if (all.isEmpty()) {
             newest = null;
             newestMillis = OptionalLong.empty();
         } else {
-            makeNewest(all.get(all.size() - 1));
+            makeNewest(all.get(0));
         }
-        previousIndex = all.size() < 2
-                ? RaftLog.INVALID_LOG_INDEX
-                : termIndex(all.get(all.size() - 2)).getIndex();
+        previousIndex =
+                all.size() < 2 ? RaftLog.INVALID_LOG_INDEX : all.get(1).at().index();
     }
 
-    private void makeNewest(Path snapshot) throws IOException {
+    private void makeNewest(SnapshotFolder snapshot) throws IOException {
         newest = info(snapshot);
-        newestMillis = OptionalLong.of(Files.getLastModifiedTime(snapshot).toMillis());
+        newestMillis =
+                OptionalLong.of(Files.getLastModifiedTime(snapshot.path()).toMillis());
     }
 
     /** When this node wrote the newest snapshot, as Unix time. */
@@ -160,18 +155,16 @@ public final class Checkpoints implements StateMachineStorage {
 
     /** The log index of the newest snapshot; -1 if there is none. */
     public long newestIndex() {
-        return indexOf(newest);
-    }
-
-    /** The log index of a snapshot; -1 for none. */
-    public static long indexOf(@Nullable SnapshotInfo snapshot) {
-        return snapshot == null ? RaftLog.INVALID_LOG_INDEX : snapshot.getIndex();
+        SnapshotInfo info = newest;
+        return info == null ? RaftLog.INVALID_LOG_INDEX : info.getIndex();
     }
 
     /** The folder of the newest snapshot. */
     Optional<Path> newestFolder() {
         SnapshotInfo info = newest;
-        return info == null ? Optional.empty() : Optional.of(folderOf(info.getTermIndex()));
+        return info == null
+                ? Optional.empty()
+                : Optional.of(folderOf(info.getTermIndex()).path());
     }
 
     /**
@@ -183,9 +176,9 @@ public final class Checkpoints implements StateMachineStorage {
         Path unfinished = unfinished();
         WorkingCopy.delete(unfinished);
         writer.writeTo(unfinished);
-        Path finished = folderOf(at);
+        SnapshotFolder finished = folderOf(at);
         synchronized (this) {
-            Files.move(unfinished, finished, StandardCopyOption.ATOMIC_MOVE);
+            Files.move(unfinished, finished.path(), StandardCopyOption.ATOMIC_MOVE);
             DurableFile.sync(folder());
             long before = newestIndex();
             makeNewest(finished);
@@ -254,11 +247,11 @@ public final class Checkpoints implements StateMachineStorage {
 
     /** Deletes all but the newest snapshots and those that are being sent. */
     synchronized void deleteOld() throws IOException {
-        List<Path> all = all();
+        List<SnapshotFolder> all = SnapshotFolder.in(folder());
         lastSentNanos.keySet().removeIf(snapshot -> !isBeingSent(snapshot));
-        for (Path old : all.subList(0, Math.max(0, all.size() - KEPT))) {
-            if (!isBeingSent(termIndex(old))) {
-                WorkingCopy.delete(old);
+        for (SnapshotFolder old : all.subList(Math.min(KEPT, all.size()), all.size())) {
+            if (!isBeingSent(old.termIndex())) {
+                WorkingCopy.delete(old.path());
             }
         }
     }
@@ -285,69 +278,20 @@ public final class Checkpoints implements StateMachineStorage {
         return folder().resolve("checkpoint.unfinished");
     }
 
-    private Path folderOf(TermIndex at) {
-        return folderOf(folder(), at.getTerm(), at.getIndex());
+    private SnapshotFolder folderOf(TermIndex at) {
+        return SnapshotFolder.of(folder(), at.getTerm(), at.getIndex());
     }
 
-    /** The folder of a snapshot. */
-    static Path folderOf(Path all, long term, long index) {
-        return all.resolve("snapshot." + term + "_" + index);
-    }
-
-    /** All snapshots, the oldest first. */
-    private List<Path> all() throws IOException {
-        try (Stream<Path> files = Files.list(folder())) {
-            return files.filter(
-                            path -> NAME.matcher(path.getFileName().toString()).matches())
-                    .sorted(Comparator.comparing(Checkpoints::termIndex))
-                    .toList();
-        }
-    }
-
-    /** Whether a snapshot came from the leader: Ratis leaves a digest next to each file that it receives. */
-    public static boolean isReceived(Path snapshot) throws IOException {
-        try (Stream<Path> files = Files.list(snapshot)) {
-            return files.anyMatch(file -> file.toString().endsWith(DIGEST_SUFFIX));
-        }
-    }
-
-    /** The snapshots in this folder, the newest first. */
-    public static List<OfflineRaft.Snapshot> in(Path all) throws IOException {
-        try (Stream<Path> files = Files.list(all)) {
-            return files.filter(
-                            path -> NAME.matcher(path.getFileName().toString()).matches())
-                    .sorted(Comparator.comparing(Checkpoints::termIndex).reversed())
-                    .map(path -> new OfflineRaft.Snapshot(path, place(termIndex(path))))
-                    .toList();
-        }
-    }
-
-    private static LogPosition place(TermIndex at) {
-        return new LogPosition(at.getTerm(), at.getIndex());
-    }
-
-    private static TermIndex termIndex(Path snapshot) {
-        Matcher name = NAME.matcher(snapshot.getFileName().toString());
-        if (!name.matches()) {
-            throw new IllegalArgumentException("not a snapshot: " + snapshot);
-        }
-        return TermIndex.valueOf(Long.parseLong(name.group(1)), Long.parseLong(name.group(2)));
-    }
-
-    private SnapshotInfo info(Path snapshot) throws IOException {
-        try (Stream<Path> files = Files.list(snapshot)) {
-            List<FileInfo> infos = files.filter(path -> !path.toString().endsWith(DIGEST_SUFFIX))
-                    .sorted()
-                    .map(path -> new FileInfo(path, null))
-                    .toList();
-            return new FileListSnapshotInfo(infos, termIndex(snapshot)) {
-                /** Ratis asks for the files before each part that it sends, and otherwise only to report an error. */
-                @Override
-                public List<FileInfo> getFiles() {
-                    lastSentNanos.put(getTermIndex(), System.nanoTime());
-                    return super.getFiles();
-                }
-            };
-        }
+    private SnapshotInfo info(SnapshotFolder snapshot) throws IOException {
+        List<FileInfo> files =
+                snapshot.files().stream().map(path -> new FileInfo(path, null)).toList();
+        return new FileListSnapshotInfo(files, snapshot.termIndex()) {
+            /** Ratis asks for the files before each part that it sends, and otherwise only to report an error. */
+            @Override
+            public List<FileInfo> getFiles() {
+                lastSentNanos.put(getTermIndex(), System.nanoTime());
+                return super.getFiles();
+            }
+        };
     }
 }

@@ -1,7 +1,6 @@
 package dev.quorumgate.cluster.raft.workaround;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.quorumgate.cluster.raft.logfile.StoredConfiguration;
 import dev.quorumgate.common.text.FileFailure;
 import dev.quorumgate.storage.folder.DataFolders;
 import dev.quorumgate.storage.folder.DurableFile;
@@ -14,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a copy of {@code raft-meta.conf}, which has the members once their log entry is deleted. If Ratis 3.3.0 cannot write
- * that file, it leaves it empty or outdated, and continues. {@link StoredConfiguration} restores the file from this copy.
+ * that file, it leaves it empty or outdated, and continues. {@code StoredConfiguration} restores the file from this copy.
  *
  * <p>The copy may fail as well. That is harmless while the log has the entry, so each snapshot needs {@link #save} first.
  */

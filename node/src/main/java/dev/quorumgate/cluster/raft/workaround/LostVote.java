@@ -2,7 +2,6 @@ package dev.quorumgate.cluster.raft.workaround;
 
 import dev.quorumgate.cluster.model.Rejoining;
 import dev.quorumgate.cluster.raft.base.RaftSettings;
-import dev.quorumgate.cluster.raft.logfile.OfflineRaft;
 import dev.quorumgate.cluster.raft.ratis.RatisPeers;
 import dev.quorumgate.storage.folder.DataFolders;
 import java.io.IOException;
@@ -33,20 +32,17 @@ public final class LostVote {
     }
 
     /**
-     * Writes a later term if the file was emptied.
+     * Writes a later term to a file that was emptied.
      *
+     * @param lastTerm the term of the last entry in the log or in a snapshot
      * @throws IOException if the node is not a member yet; a leader ignores the term of such a node, and could never add it
      */
-    public static void repair(RaftSettings settings, String clusterId) throws IOException {
-        Path group = DataFolders.raft(settings.storage()).resolve(clusterId);
-        if (!isIn(group)) {
-            return;
-        }
+    public static void repair(RaftSettings settings, Path group, long lastTerm) throws IOException {
         if (settings.joinState() != RaftSettings.JoinState.MEMBER) {
             throw new IOException("file '" + file(group) + "' with the term and the vote is empty; "
                     + Rejoining.steps(settings.self().name()) + ", or 'member add' if it has never been a member");
         }
-        long term = OfflineRaft.in(settings.storage(), clusterId).lastTerm() + SKIPPED_TERMS;
+        long term = lastTerm + SKIPPED_TERMS;
         VoteFile.write(
                 file(group),
                 RaftStorageMetadata.valueOf(

@@ -1,13 +1,10 @@
 package dev.quorumgate.cluster.raft.workaround;
 
 import dev.quorumgate.cluster.model.Member;
-import dev.quorumgate.cluster.raft.members.LeadershipTransfer;
-import dev.quorumgate.cluster.raft.members.RatisMembership;
 import dev.quorumgate.cluster.raft.ratis.Division;
-import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.storage.folder.NodeId;
-import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,47 +25,39 @@ public final class StalledAppenderWatch {
     private static final Logger logger = LoggerFactory.getLogger(StalledAppenderWatch.class);
 
     private static final int LOOKS = 5;
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
 
     private final Division division;
-    private final RatisMembership membership;
-    private final LeadershipTransfer leadership;
     private int missed;
 
-    public StalledAppenderWatch(Division division, RatisMembership membership, LeadershipTransfer leadership) {
+    public StalledAppenderWatch(Division division) {
         this.division = division;
-        this.membership = membership;
-        this.leadership = leadership;
     }
 
-    /** Called about once a second. */
-    public void look() {
+    /**
+     * Returns whether another leader is needed. Called about once a second.
+     *
+     * @param isChanging whether a membership change is in progress
+     * @param beingAdded the new member of that change
+     */
+    public boolean needsNewLeader(boolean isChanging, Optional<NodeId> beingAdded) {
         if (!division.isReadyLeader()) {
             missed = 0;
-            return;
+            return false;
         }
-        boolean isChanging = membership.isUnderWay();
         List<NodeId> sentTo = division.followers().stream()
                 .map(follower -> NodeId.of(follower.getPeerId()))
                 .toList();
         Stream<NodeId> expected = isChanging
-                ? membership.beingAdded().stream()
+                ? beingAdded.stream()
                 : division.members().all().stream().map(Member::id);
         List<NodeId> neglected = expected.filter(id -> !id.equals(division.self()) && !sentTo.contains(id))
                 .toList();
         missed = neglected.isEmpty() ? 0 : missed + 1;
-        if (missed >= LOOKS) {
-            missed = 0;
-            logger.warn("replication to {} has stalled; transferring leadership", neglected);
-            // During a membership change, Ratis refuses to transfer leadership to a given member.
-            boolean mustStepDown = isChanging || division.voters().size() == 1;
-            Futures.whenDone(
-                    mustStepDown ? leadership.stepDown(PATIENCE) : leadership.transferToNext(PATIENCE),
-                    (leader, failure) -> {
-                        if (failure != null) {
-                            logger.warn("cannot transfer leadership: {}", failure.getMessage());
-                        }
-                    });
+        if (missed < LOOKS) {
+            return false;
         }
+        missed = 0;
+        logger.warn("replication to {} has stalled; transferring leadership", neglected);
+        return true;
     }
 }

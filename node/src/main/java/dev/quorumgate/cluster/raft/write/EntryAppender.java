@@ -2,6 +2,7 @@ package dev.quorumgate.cluster.raft.write;
 
 import com.google.protobuf.ByteString;
 import dev.quorumgate.cluster.raft.apply.RecentResults;
+import dev.quorumgate.cluster.raft.base.LeaderLog;
 import dev.quorumgate.cluster.raft.base.ProposeResult;
 import dev.quorumgate.cluster.raft.base.RaftSettings;
 import dev.quorumgate.common.concurrent.Futures;
@@ -45,7 +46,7 @@ public final class EntryAppender implements AutoCloseable {
     private static final ProposeResult NOT_LEADING = new ProposeResult.NotAppended("the leader has changed");
     private static final ProposeResult FORGOTTEN = new ProposeResult.Unknown("the leader no longer has the result");
 
-    private final Log log;
+    private final LeaderLog log;
     private final RecentResults results;
     private final BooleanSupplier sharing;
     private final ByteString clientId = Proposal.newClientId();
@@ -65,21 +66,10 @@ public final class EntryAppender implements AutoCloseable {
     private long lastCallId;
     private int inFlight;
 
-    /** The Raft log of this node. */
-    public interface Log {
-        long term();
-
-        /** Whether this node leads and has applied all entries of earlier terms. */
-        boolean isReadyLeader();
-
-        /** May block. Completes with the index of the entry when it was applied, or with the exception of Ratis. */
-        CompletableFuture<Long> append(Proposal entry);
-    }
-
     private record Attempt(Proposal batch, Moment arrived, CompletableFuture<ProposeResult> result) {}
 
     /** @param sharing whether all members can read entries with several batches */
-    public EntryAppender(Log log, RecentResults results, BooleanSupplier sharing) {
+    public EntryAppender(LeaderLog log, RecentResults results, BooleanSupplier sharing) {
         this.log = log;
         this.results = results;
         this.sharing = sharing;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.Members;
-import dev.quorumgate.cluster.raft.snapshot.SnapshotSeed;
 import dev.quorumgate.storage.rocks.WorkingCopy;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -8,7 +8,6 @@ import dev.quorumgate.cluster.model.Members;
 import dev.quorumgate.cluster.raft.LiveFiles;
 import dev.quorumgate.cluster.raft.TestNode;
 import dev.quorumgate.cluster.raft.ratis.LogSegmentFile;
-import dev.quorumgate.cluster.raft.snapshot.SnapshotSeed;
 import dev.quorumgate.storage.rocks.WorkingCopy;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.raft.NoPeers;
+import dev.quorumgate.cluster.raft.base.Leadership;
 import dev.quorumgate.cluster.raft.base.ReadIndexResult;
 import dev.quorumgate.storage.folder.NodeId;
 import java.time.Duration;
@@ -131,7 +132,7 @@ class ReadIndexRoundsTest {
         assertThat(link.questions).isEmpty();
     }
 
-    private static final class FakeLeadership implements ReadIndexRounds.Leadership {
+    private static final class FakeLeadership implements Leadership {
         boolean ready = true;
         long term = 5;
         long commitIndex = 100;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorumgate.cluster.raft.apply.RecentResults;
+import dev.quorumgate.cluster.raft.base.LeaderLog;
 import dev.quorumgate.cluster.raft.base.ProposeResult;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
@@ -34,7 +35,7 @@ class EntryAppenderTest {
 
     private record Entry(Proposal proposal, CompletableFuture<Long> applied) {}
 
-    private final class FakeLog implements EntryAppender.Log {
+    private final class FakeLog implements LeaderLog {
         @Override
         public long term() {
             return term;

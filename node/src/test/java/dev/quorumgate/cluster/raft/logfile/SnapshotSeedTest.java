@@ -1,4 +1,4 @@
-package dev.quorumgate.cluster.raft.snapshot;
+package dev.quorumgate.cluster.raft.logfile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -11,6 +11,7 @@ import dev.quorumgate.cluster.raft.Neighbours;
 import dev.quorumgate.cluster.raft.RaftNode;
 import dev.quorumgate.cluster.raft.base.RaftSettings;
 import dev.quorumgate.metrics.model.MetricType;
+import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.apply.RandomLog;
 import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.command.Batch;
@@ -115,7 +116,7 @@ class SnapshotSeedTest {
         try (GroupStore store = GroupStore.open(scratch, CLUSTER.toString())) {
             Groups groups = store.load().groups();
             for (Batch batch : log) {
-                groups = groups.apply(batch).next();
+                groups = CommandExecutor.apply(groups, batch).next();
             }
             Groups last = groups;
             SnapshotSeed.write(

@@ -1,10 +1,9 @@
-package dev.quorumgate.cluster.raft.snapshot;
+package dev.quorumgate.cluster.raft.logfile;
 
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.Members;
-import dev.quorumgate.cluster.raft.logfile.AppliedMark;
-import dev.quorumgate.cluster.raft.logfile.StoredConfiguration;
 import dev.quorumgate.cluster.raft.ratis.RatisPeers;
+import dev.quorumgate.cluster.raft.ratis.SnapshotFolder;
 import dev.quorumgate.storage.folder.DataFolders;
 import dev.quorumgate.storage.folder.DurableFile;
 import dev.quorumgate.storage.rocks.WorkingCopy;
@@ -53,14 +52,14 @@ public final class SnapshotSeed {
         format(group, term);
         new AppliedMark(group).allowEmptyLog();
         writeConfiguration(DataFolders.current(group).resolve(StoredConfiguration.NAME), members, term, index);
-        Path target = Checkpoints.folderOf(group.resolve(SNAPSHOTS), term, index);
+        Path target = SnapshotFolder.of(group.resolve(SNAPSHOTS), term, index).path();
         snapshot.writeTo(target);
         DurableFile.syncAll(DataFolders.raft(storage));
         DurableFile.sync(storage); // not everything in there: the root of a volume has files of others
     }
 
     /** Writes the term and the vote of a node that has not voted yet, durably. */
-    public static void writeEmpty(Path storage, UUID clusterId) throws IOException {
+    static void writeEmpty(Path storage, UUID clusterId) throws IOException {
         Path group = DataFolders.raft(storage).resolve(clusterId.toString());
         Files.createDirectories(group);
         format(group, 0);
@@ -86,7 +85,7 @@ public final class SnapshotSeed {
         Files.deleteIfExists(group.resolve(LOCK));
     }
 
-    public static void writeConfiguration(Path file, Members members, long term, long index) throws IOException {
+    static void writeConfiguration(Path file, Members members, long term, long index) throws IOException {
         RaftConfigurationProto.Builder voters = RaftConfigurationProto.newBuilder();
         for (Member member : members.all()) {
             voters.addPeers(RatisPeers.ratis(member).getRaftPeerProto());
