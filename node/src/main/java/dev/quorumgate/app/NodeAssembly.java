@@ -2,7 +2,6 @@ package dev.quorumgate.app;
 
 import dev.quorumgate.admin.service.AdminEndpoint;
 import dev.quorumgate.admin.service.GroupAccess;
-import dev.quorumgate.app.bootstrap.ClaimedLog;
 import dev.quorumgate.app.bootstrap.ClaimedReader;
 import dev.quorumgate.app.bootstrap.ClusterBootstrap;
 import dev.quorumgate.app.bootstrap.DataFolderCheck;
@@ -21,6 +20,7 @@ import dev.quorumgate.app.wiring.NodeBackups;
 import dev.quorumgate.app.wiring.NodeReporter;
 import dev.quorumgate.app.wiring.NodeTls;
 import dev.quorumgate.cluster.alarms.DiskWatch;
+import dev.quorumgate.cluster.log.CommandLog;
 import dev.quorumgate.cluster.log.GroupsReader;
 import dev.quorumgate.cluster.model.Configuration;
 import dev.quorumgate.cluster.model.Member;
@@ -54,10 +54,12 @@ import dev.quorumgate.http.NodeServices;
 import dev.quorumgate.http.server.HttpServer;
 import dev.quorumgate.http.server.ServerLimits;
 import dev.quorumgate.http.webconfig.WebConfigFile;
+import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.storage.folder.DataFolder;
 import dev.quorumgate.storage.folder.NodeIdentity;
 import dev.quorumgate.storage.folder.StartLine;
+import dev.quorumgate.storage.rocks.GroupStore;
 import io.grpc.ServerServiceDefinition;
 import java.io.Closeable;
 import java.io.IOException;
@@ -145,14 +147,13 @@ final class NodeAssembly implements Closeable {
                 own,
                 client,
                 handshake,
-                new JoinLoop.Software(build.version(), RaftNode.LOG_FORMAT_MAX, RaftNode.STORE_FORMAT_MAX));
+                new JoinLoop.Software(build.version(), LogFormat.NEWEST, GroupStore.FORMAT_VERSION));
         RaftNode node = parts.opened("replication", raftNode(bootstrap, client, tls.map(NodeTls::members)));
         supervisor.closeAtEnd(node::closeStore);
         parts.opened("alarms", alarms).watch(bootstrap.self().id(), node, client, supervisor.readiness(), supervisor);
         alarms.watchFiles(() -> tls.flatMap(NodeTls::problem).or(webConfig::problem));
-        ClaimedLog commands = ClaimedLog.of(node, bootstrap.self(), identity);
-        alarms.watchClaims(commands.claim());
-        supervisor.readiness().askAlso(commands.claim()::refusal);
+        CommandLog commands = node.commandLog();
+        supervisor.readiness().askAlso(node.claim()::refusal);
         NodeAdmin admin = parts.opened("node admin", nodeAdmin(own, bootstrap, node, client));
         NodeMetrics metrics = metrics(identity, node);
         RuleMetrics ruleMetrics = metrics.showRules(node::latest);
@@ -180,10 +181,7 @@ final class NodeAssembly implements Closeable {
         webUrl = webUrl(http, bootstrap.self());
         parts.opened("leadership", node::transferLeadershipAtStop);
 
-        if (commands.mayBeClaimed(config, identity)) {
-            showWaiting("the first start waits for members that may know this node");
-            commands.awaitClaim();
-        }
+        bootstrap.awaitClaim(node.claim(), config.shownFlags(), this::showWaiting);
         bootstrap.begin(
                 node,
                 clusterId -> {
@@ -249,6 +247,7 @@ final class NodeAssembly implements Closeable {
                 bootstrap.self(),
                 bootstrap.founders(),
                 bootstrap.joinState(),
+                bootstrap.beganEmpty(),
                 listenHost.isEmpty() ? "0.0.0.0" : listenHost,
                 cluster.listenAddress().port(),
                 tls,
@@ -264,7 +263,8 @@ final class NodeAssembly implements Closeable {
                 client,
                 Clock.systemUTC(),
                 bootstrap.markingRemoval(supervisor),
-                alarms.space(),
+                alarms.admission(),
+                unloaded -> alarms.readMemory().giveWay(unloaded, List.of()),
                 () -> supervisor.readiness().unreadyBecause().orElse("this node is starting"));
     }
 
@@ -287,7 +287,7 @@ final class NodeAssembly implements Closeable {
             RpcChannels channels,
             PushService pushes,
             RaftNode node,
-            ClaimedLog commands,
+            CommandLog commands,
             WebConfigFile webConfig) {
         NodeBackups backups =
                 new NodeBackups(admin.self().name(), build.version(), node, Clock.systemUTC(), alarms::damaged);
@@ -297,7 +297,7 @@ final class NodeAssembly implements Closeable {
                 node,
                 channels,
                 new GroupAccess(
-                        new ClaimedReader(node, commands.claim()),
+                        new ClaimedReader(node, node.claim()),
                         commands,
                         pushes,
                         user -> webConfig.state().config().canLogIn(user)),
@@ -340,8 +340,8 @@ final class NodeAssembly implements Closeable {
     }
 
     private NodeServices services(
-            DataFolder.Identity identity, RaftNode node, ClaimedLog commands, NodeMetrics metrics, NodeAdmin admin) {
-        GroupsReader reader = new ClaimedReader(node, commands.claim());
+            DataFolder.Identity identity, RaftNode node, CommandLog commands, NodeMetrics metrics, NodeAdmin admin) {
+        GroupsReader reader = new ClaimedReader(node, node.claim());
         CommandAppender appender = new CommandAppender(commands);
         return new NodeServices(
                 identity.node(),

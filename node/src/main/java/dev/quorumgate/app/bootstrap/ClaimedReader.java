@@ -1,8 +1,8 @@
 package dev.quorumgate.app.bootstrap;
 
-import dev.quorumgate.cluster.alarms.Claim;
 import dev.quorumgate.cluster.log.GroupsReader;
 import dev.quorumgate.cluster.log.ReadUnavailableException;
+import dev.quorumgate.cluster.model.Claim;
 import dev.quorumgate.state.view.Groups;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package dev.quorumgate.app.bootstrap;
 
+import dev.quorumgate.cluster.model.Claim;
 import dev.quorumgate.cluster.model.Configuration;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.Members;
@@ -12,12 +13,15 @@ import dev.quorumgate.cluster.raft.base.NodeFaults;
 import dev.quorumgate.cluster.raft.base.RaftSettings;
 import dev.quorumgate.cluster.raft.logfile.RaftFolder;
 import dev.quorumgate.cluster.raft.logfile.StoredConfiguration;
+import dev.quorumgate.config.ListenAddress;
 import dev.quorumgate.config.MemberListParser;
 import dev.quorumgate.config.NodeConfig;
+import dev.quorumgate.config.ShownFlags;
 import dev.quorumgate.storage.folder.DataFolder;
 import dev.quorumgate.storage.folder.NodeId;
 import dev.quorumgate.storage.folder.NodeIdentity;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -31,6 +35,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class ClusterBootstrap {
     private static final Logger logger = LoggerFactory.getLogger(ClusterBootstrap.class);
+
+    /** The other members ask every second, and must connect first. */
+    private static final Duration FIRST_CLAIM = Duration.ofSeconds(2);
 
     private final NodeConfig.Cluster flags;
     private final NodeIdentity own;
@@ -70,6 +77,29 @@ public final class ClusterBootstrap {
         return identity.previousId().isPresent() ? RaftSettings.JoinState.MOVING : RaftSettings.JoinState.JOINING;
     }
 
+    /** Whether this node created its cluster alone. A restored node does not count: it has data, and continues without the old members. */
+    public boolean beganEmpty() {
+        return own.get().origin() == DataFolder.Identity.Origin.FOUNDED
+                && own.get().beganAlone();
+    }
+
+    /**
+     * If the data folder may replace a lost one, and other members may know this node, waits for their requests before the node
+     * starts its own cluster. Pushes are held meanwhile.
+     */
+    public void awaitClaim(Claim claim, ShownFlags shown, Consumer<String> progress)
+            throws IOException, InterruptedException {
+        boolean isKnownToOthers =
+                !shown.all().getOrDefault("cluster.advertise-address", "").isEmpty()
+                        || !new ListenAddress(flags.self().host(), 0).isLoopback();
+        if (beganEmpty()
+                && isKnownToOthers
+                && !RaftFolder.of(own.folder(), own.clusterId()).showsUse()) {
+            progress.accept("the first start waits for members that may know this node");
+            claim.await(FIRST_CLAIM);
+        }
+    }
+
     /** Marks the data folder when this node was removed, and passes all faults on. */
     public NodeFaults markingRemoval(NodeFaults faults) {
         return (fault, detail) -> {
@@ -102,8 +132,8 @@ public final class ClusterBootstrap {
         if (!flags.join().isEmpty()) {
             logger.info("--cluster.join is without effect: the data folder belongs to cluster {}", own.clusterId());
             if (beganAlone()) {
-                joining.refuseIfForeign(); // it may have created its own cluster although it was meant to join another
-                // one
+                // It may have created its own cluster although it was meant to join another one.
+                joining.refuseIfForeign();
             }
         }
         Configuration members =

@@ -3,7 +3,6 @@ package dev.quorumgate.app.wiring;
 import dev.quorumgate.app.lifecycle.Closer;
 import dev.quorumgate.app.lifecycle.ShutdownHook;
 import dev.quorumgate.cluster.alarms.AlarmBoard;
-import dev.quorumgate.cluster.alarms.Claim;
 import dev.quorumgate.cluster.alarms.DiskWatch;
 import dev.quorumgate.cluster.alarms.HeapWatch;
 import dev.quorumgate.cluster.alarms.LeaderRound;
@@ -12,13 +11,13 @@ import dev.quorumgate.cluster.alarms.Leaderless;
 import dev.quorumgate.cluster.alarms.PushAdmission;
 import dev.quorumgate.cluster.alarms.SyncWatch;
 import dev.quorumgate.cluster.model.Alarm;
+import dev.quorumgate.cluster.model.Claim;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.peer.PeerClient;
 import dev.quorumgate.cluster.peer.PeerNotifications;
 import dev.quorumgate.cluster.raft.RaftNode;
 import dev.quorumgate.cluster.raft.base.NodeFaults;
-import dev.quorumgate.cluster.raft.base.WriteAdmission;
 import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.common.concurrent.OwnerThread;
 import dev.quorumgate.config.NodeConfig;
@@ -49,7 +48,7 @@ public final class NodeAlarms implements PeerNotifications, Closeable {
     private final Clock clock;
     private final ShutdownHook termination;
     private final AlarmBoard board;
-    private final PushAdmission admission = new PushAdmission();
+    private final PushAdmission admission;
     private final Leaderless leaderless = new Leaderless();
     private final Closer watches = new Closer();
     private final ReadMemory readMemory = new ReadMemory(Runtime.getRuntime().maxMemory());
@@ -69,6 +68,8 @@ public final class NodeAlarms implements PeerNotifications, Closeable {
         this.termination = termination;
         // A leader decides at once: a second of further pushes could fill the rest of its heap or disk.
         this.board = new AlarmBoard(clock, this::askMembers);
+        this.admission = new PushAdmission(
+                Math.min(config.trashBytes(), Runtime.getRuntime().maxMemory() / TRASH_PART_OF_HEAP), this::askMembers);
     }
 
     public ReadMemory readMemory() {
@@ -100,43 +101,6 @@ public final class NodeAlarms implements PeerNotifications, Closeable {
         return admission;
     }
 
-    /** The checks that the leader makes before it appends an entry to the log. */
-    public WriteAdmission space() {
-        long trashBytes = Math.min(config.trashBytes(), Runtime.getRuntime().maxMemory() / TRASH_PART_OF_HEAP);
-        return new WriteAdmission() {
-            @Override
-            public Optional<String> refusesPushesBecause() {
-                return admission.refusesPushesBecause();
-            }
-
-            @Override
-            public boolean knowsEntryLimits() {
-                return admission.knowsEntryLimits();
-            }
-
-            @Override
-            public int commonFormat() {
-                return admission.commonFormat();
-            }
-
-            /** People delete groups to make room, so the trash is given up when pushes need it. */
-            @Override
-            public long trashBytesMax() {
-                return refusesPushesBecause().isPresent() ? 0 : trashBytes;
-            }
-
-            @Override
-            public void askOthers() {
-                round.ifPresent(LeaderRound::lookNow);
-            }
-
-            @Override
-            public Optional<String> refusesEntryBecause(int bytes) {
-                return admission.refusesEntryBecause(bytes);
-            }
-        };
-    }
-
     /** Why this node refuses pushes that it could store; empty if it does not, or if another node leads. */
     Optional<String> refusesPushesBecause() {
         return admission.refusesPushesBecause().or(() -> claim.flatMap(Claim::refusal));
@@ -151,15 +115,15 @@ public final class NodeAlarms implements PeerNotifications, Closeable {
     public void watch(NodeId self, RaftNode node, PeerClient peers, Readiness readiness, NodeFaults faults)
             throws IOException {
         this.self = self.name();
+        claim = Optional.of(node.claim());
         DiskWatch watch = watches.opened(
                 "disk watch",
                 DiskWatch.start(
                         self.name(), config.storage(), config.storageReserveBytes(), board, ownerOf(node, faults)));
         disk = Optional.of(watch);
-        HeapWatch.Reads reads = reads(node);
-        node.afterUnloading(reads::giveWay);
+
         heap = Optional.of(watches.opened(
-                "heap watch", HeapWatch.start(() -> node.latest().seriesCount(), reads, self.name(), board)));
+                "heap watch", HeapWatch.start(() -> node.latest().seriesCount(), reads(node), self.name(), board)));
         syncs = Optional.of(watches.opened("sync watch", SyncWatch.start(node::figures, self.name(), board)));
         LeaderWatch leaderWatch = new LeaderWatch(self, board, config.raft().electionTimeout(), System::nanoTime);
         leaders = Optional.of(leaderWatch);
@@ -196,11 +160,6 @@ public final class NodeAlarms implements PeerNotifications, Closeable {
                                                 self,
                                                 "the node could not start again: " + found),
                                         () -> board.clear(Alarm.Kind.BAD_CONFIG, self)));
-    }
-
-    /** Sends requests from other clusters to {@code found}. */
-    public void watchClaims(Claim found) {
-        claim = Optional.of(found);
     }
 
     /** Asks the other members now instead of within a second. */

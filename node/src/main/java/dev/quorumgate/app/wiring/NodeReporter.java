@@ -12,8 +12,10 @@ import dev.quorumgate.gateway.telemetry.Readiness;
 import dev.quorumgate.gateway.telemetry.RefusalLog;
 import dev.quorumgate.proto.admin.MemberAddress;
 import dev.quorumgate.proto.admin.Role;
+import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.storage.folder.NodeId;
+import dev.quorumgate.storage.rocks.GroupStore;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -98,8 +100,8 @@ public final class NodeReporter {
                 .setUnreadyBecause(readiness.unreadyBecause().orElse(""))
                 .setUptimeSeconds(Duration.between(startedAt, now).toSeconds())
                 .setClockNanos(TimeUnit.SECONDS.toNanos(now.getEpochSecond()) + now.getNano())
-                .setLogFormatMax(RaftNode.LOG_FORMAT_MAX)
-                .setStoreFormatMax(RaftNode.STORE_FORMAT_MAX)
+                .setLogFormatMax(LogFormat.NEWEST)
+                .setStoreFormatMax(GroupStore.FORMAT_VERSION)
                 .setEntryBytesMax(node.entryBytesMax())
                 .addAllFollowers(figures.map(ReplicationFigures::followers).orElse(List.of()))
                 .addAllWaiting(

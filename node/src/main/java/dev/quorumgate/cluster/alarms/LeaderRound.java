@@ -1,6 +1,7 @@
 package dev.quorumgate.cluster.alarms;
 
 import dev.quorumgate.cluster.model.Alarm;
+import dev.quorumgate.cluster.model.Claim;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.common.concurrent.Futures;

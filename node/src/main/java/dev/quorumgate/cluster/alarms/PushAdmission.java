@@ -1,15 +1,19 @@
 package dev.quorumgate.cluster.alarms;
 
+import dev.quorumgate.cluster.raft.base.WriteAdmission;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Whether pushes are refused for lack of space. The leader decides that, and followers hear it from the leader. Calls may
- * overlap.
+ * What the members can store, as the {@link LeaderRound} has found it: whether pushes are refused for lack of space, and the
+ * limits for entries. The leader decides that, and followers hear from it whether pushes are refused. Calls may overlap.
  */
-public final class PushAdmission {
+public final class PushAdmission implements WriteAdmission {
     /** The leader repeats its decision every second. After this time without one, it is unknown. */
     private static final long VALID_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private final long trashBytes;
+    private final Runnable askOthers;
 
     private volatile Optional<String> own = Optional.empty();
     private volatile Decision received = new Decision(false, -1, System.nanoTime());
@@ -22,9 +26,27 @@ public final class PushAdmission {
     private record Decision(boolean refused, long term, long atNanos) {}
 
     /**
-     * Why this leader refuses an entry of this size. Members may have different limits for pushes, and an entry that a
-     * member cannot store would prevent it from storing any later one.
+     * @param trashBytes the room for deleted groups while pushes are stored
+     * @param askOthers runs a round now
      */
+    public PushAdmission(long trashBytes, Runnable askOthers) {
+        this.trashBytes = trashBytes;
+        this.askOthers = askOthers;
+    }
+
+    /** People delete groups to make room, so the trash is given up when pushes need it. */
+    @Override
+    public long trashBytesMax() {
+        return own.isPresent() ? 0 : trashBytes;
+    }
+
+    @Override
+    public void askOthers() {
+        askOthers.run();
+    }
+
+    /** Members may have different limits for pushes, and an entry that a member cannot store would prevent it from storing any later one. */
+    @Override
     public Optional<String> refusesEntryBecause(int bytes) {
         return entryLimit
                 .filter(limit -> bytes > limit.bytes)
@@ -32,12 +54,12 @@ public final class PushAdmission {
                         + limit.bytes + "; push less at a time, or give all nodes the same --push.max-body-size");
     }
 
-    /** Whether this leader knows the limits of the others. */
+    @Override
     public boolean knowsEntryLimits() {
         return entryLimit.isPresent();
     }
 
-    /** The highest format of log entries that all voters can read; 0 if this node does not lead, or does not know. */
+    @Override
     public int commonFormat() {
         return entryLimit.map(EntryLimit::format).orElse(0);
     }
@@ -51,7 +73,7 @@ public final class PushAdmission {
         entryLimit = Optional.empty();
     }
 
-    /** Why this leader refuses pushes; empty if it does not, or if this node does not lead. */
+    @Override
     public Optional<String> refusesPushesBecause() {
         return own;
     }

@@ -3,6 +3,7 @@ package dev.quorumgate.cluster.raft;
 import dev.quorumgate.cluster.log.CommandLog;
 import dev.quorumgate.cluster.log.GroupsReader;
 import dev.quorumgate.cluster.log.ReadUnavailableException;
+import dev.quorumgate.cluster.model.Claim;
 import dev.quorumgate.cluster.model.Configuration;
 import dev.quorumgate.cluster.model.GroupDigest;
 import dev.quorumgate.cluster.model.Member;
@@ -23,7 +24,8 @@ import dev.quorumgate.cluster.raft.base.WriteAdmission;
 import dev.quorumgate.cluster.raft.read.LeaderSearch;
 import dev.quorumgate.cluster.raft.snapshot.PinnedSnapshot;
 import dev.quorumgate.cluster.raft.write.Batcher;
-import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.cluster.raft.write.LeaderPath;
+import dev.quorumgate.common.concurrent.Moment;
 import dev.quorumgate.proto.peer.IsMemberReply;
 import dev.quorumgate.proto.peer.JoinReply;
 import dev.quorumgate.proto.peer.JoinRequest;
@@ -31,7 +33,6 @@ import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.storage.codec.CommandCodec;
 import dev.quorumgate.storage.codec.Proposal;
 import dev.quorumgate.storage.folder.NodeId;
-import dev.quorumgate.storage.rocks.GroupStore;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Clock;
@@ -49,30 +50,29 @@ import java.util.function.Supplier;
 
 /**
  * The Raft part of a node: replicates commands, provides linearizable views and answers other members. Calls may overlap and may come
- * before {@link #start}. Commands and reads then wait, as they do during an election.
+ * before {@link #start}. Commands and reads then wait, as they do during an election. Its only state is
+ * whether Raft has been started.
  */
 public final class RaftNode implements GroupsReader, PeerRequests, Membership, Closeable {
-    /** The highest format of log entries that this program reads. */
-    public static final int LOG_FORMAT_MAX = CommandCodec.FORMAT_VERSION;
-
-    /** The highest format of the store that this program reads. */
-    public static final int STORE_FORMAT_MAX = GroupStore.FORMAT_VERSION;
 
     private final RaftSettings settings;
     private final PeerLink link;
     private final Clock clock;
     private final NodeFaults faults;
-    private final WriteAdmission space;
+    private final WriteAdmission admission;
+    private final Consumer<Groups> afterUnloading;
     private final Supplier<String> whyNotStarted;
+    private final Claim claim;
+    private final LeaderPath leaderPath;
     private final Batcher batcher;
-
-    private final CompletableFuture<RunningRaft> running = new CompletableFuture<>();
+    private final CompletableFuture<RunningRaft> started = new CompletableFuture<>();
 
     /**
      * A node that has not been started.
      *
      * @param clock timestamps for log entries while this node leads
-     * @param space checks each batch while this node leads
+     * @param admission what the members can store, for the time in which this node leads
+     * @param afterUnloading frees what readers hold of the old view, before a snapshot from the leader is loaded
      * @param whyNotStarted the reason for requests that fail because the node was not started in time
      */
     public RaftNode(
@@ -80,15 +80,23 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
             PeerLink link,
             Clock clock,
             NodeFaults faults,
-            WriteAdmission space,
+            WriteAdmission admission,
+            Consumer<Groups> afterUnloading,
             Supplier<String> whyNotStarted) {
         this.settings = settings;
         this.link = link;
         this.clock = clock;
         this.faults = faults;
-        this.space = space;
+        this.admission = admission;
+        this.afterUnloading = afterUnloading;
         this.whyNotStarted = whyNotStarted;
-        this.batcher = new Batcher(settings.commandBytesMax(), settings.pushTimeout(), new WhenStarted());
+        this.claim = new Claim(
+                settings.self(),
+                () -> settings.beganEmpty() && configuration().all().size() <= 1,
+                System::nanoTime);
+        this.leaderPath = new LeaderPath(link, whyNotStarted);
+        this.batcher = new Batcher(
+                settings.commandBytesMax(), settings.pushTimeout(), Moment::now, claim::refusal, leaderPath);
     }
 
     /**
@@ -97,7 +105,35 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
      * @throws IOException if the port is in use, or the data folder is damaged or cannot be read; the message says which
      */
     public void start(UUID clusterId) throws IOException {
-        running.complete(RunningRaft.start(clusterId, settings, link, clock, faults, space));
+        RunningRaft raft = RunningRaft.start(clusterId, settings, link, clock, faults, admission, afterUnloading);
+        leaderPath.open(raft.division, raft.appender, raft.housekeeping::leaderless);
+        started.complete(raft);
+    }
+
+    /** Empty before the start. */
+    private Optional<RunningRaft> running() {
+        return Optional.ofNullable(started.getNow(null));
+    }
+
+    /** Makes a call, which fails with {@code failure} before the start. */
+    private <T> CompletableFuture<T> ifRunning(
+            Function<RunningRaft, CompletableFuture<T>> call, Function<String, Exception> failure) {
+        return running().map(call).orElseGet(() -> CompletableFuture.failedFuture(failure.apply(whyNotStarted.get())));
+    }
+
+    /** Waits for the start, and fails with {@code failure} after the timeout. */
+    private CompletableFuture<RunningRaft> whenRunning(Duration timeout, Function<String, Exception> failure) {
+        return started.isDone()
+                ? started
+                : started.copy()
+                        .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                        .exceptionallyCompose(cause -> CompletableFuture.failedFuture(
+                                cause instanceof TimeoutException ? failure.apply(whyNotStarted.get()) : cause));
+    }
+
+    /** Whether another cluster has this node as a member. The {@link #commandLog} refuses commands meanwhile. */
+    public Claim claim() {
+        return claim;
     }
 
     /** The log that takes pushes. */
@@ -107,32 +143,29 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
 
     @Override
     public CompletableFuture<Groups> linearizable() {
-        return started(settings.scrapeTimeout(), ReadUnavailableException::new)
-                .thenCompose(raft -> raft.barrier().linearizable());
+        return whenRunning(settings.scrapeTimeout(), ReadUnavailableException::new)
+                .thenCompose(raft -> raft.barrier.linearizable());
     }
 
     @Override
     public Optional<Duration> sinceConfirmed() {
-        return running.isDone() ? running.join().barrier().sinceConfirmed() : Optional.empty();
+        return running().flatMap(raft -> raft.barrier.sinceConfirmed());
     }
 
     @Override
     public Groups latest() {
-        return running.isDone() ? running.join().barrier().latest() : Groups.EMPTY;
+        return running().map(raft -> raft.barrier.latest()).orElse(Groups.EMPTY);
     }
 
     /** The state of Raft; empty before the start. */
     public Optional<RaftStatus> status() {
-        return running.isDone()
-                ? Optional.of(running.join()
-                        .division()
-                        .status(running.join().stateMachine().applied().get()))
-                : Optional.empty();
+        return running()
+                .map(raft -> raft.division.status(raft.stateMachine.applied().get()));
     }
 
     /** The statistics of Raft, for metrics; empty before the start. */
     public Optional<ReplicationFigures> figures() {
-        return running.isDone() ? Optional.of(running.join().figures()) : Optional.empty();
+        return running().map(RunningRaft::figures);
     }
 
     @Override
@@ -142,7 +175,7 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
 
     /** The leader according to this node, which may be the node itself. */
     public Optional<Member> leader() {
-        return running.isDone() ? running.join().division().leaderIfRunning() : Optional.empty();
+        return running().flatMap(raft -> raft.division.leaderIfRunning());
     }
 
     /** As {@link dev.quorumgate.cluster.model.ClusterAdmin#confirmedLeader}. */
@@ -153,18 +186,9 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
                     new NodeException("this node waits to be added to a cluster and knows no leader; ask a member"));
         }
         long begun = System.nanoTime();
-        return started(patience, reason -> new NoQuorumException(reason, 0, List.of()))
-                .thenCompose(raft -> raft.search().find(patience.minusNanos(System.nanoTime() - begun)))
+        return whenRunning(patience, reason -> new NoQuorumException(reason, 0, List.of()))
+                .thenCompose(raft -> raft.search.find(patience.minusNanos(System.nanoTime() - begun)))
                 .thenApply(LeaderSearch.Leader::member);
-    }
-
-    private CompletableFuture<RunningRaft> started(Duration patience, Function<String, Exception> failure) {
-        return running.isDone()
-                ? running
-                : running.copy()
-                        .orTimeout(patience.toMillis(), TimeUnit.MILLISECONDS)
-                        .exceptionallyCompose(cause -> CompletableFuture.failedFuture(
-                                cause instanceof TimeoutException ? failure.apply(whyNotStarted.get()) : cause));
     }
 
     /** Whether this node leads. Asks a majority to confirm it. */
@@ -174,7 +198,7 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
 
     @Override
     public CompletableFuture<ProposeResult> propose(Proposal proposal, Duration handOnWithin) {
-        Optional<Member> leader = running.isDone() ? running.join().division().leaderIfRunning() : Optional.empty();
+        Optional<Member> leader = leader();
         if (!handOnWithin.isZero() && leader.isPresent() && !leader.get().id().equals(id())) {
             return link.propose(leader.get(), proposal, false, handOnWithin);
         }
@@ -198,21 +222,22 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
 
     /** Proposes a batch that this node has made or checked. */
     CompletableFuture<ProposeResult> proposeHere(Proposal proposal) {
-        return running.isDone()
-                ? running.join().proposer().propose(proposal)
-                : CompletableFuture.completedFuture(new ProposeResult.NotAppended(whyNotStarted.get()));
+        return running()
+                .map(raft -> raft.appender.append(proposal))
+                .orElseGet(() -> CompletableFuture.completedFuture(new ProposeResult.NotAppended(whyNotStarted.get())));
     }
 
     @Override
     public CompletableFuture<ReadIndexResult> readIndex() {
-        return running.isDone()
-                ? running.join().rounds().confirm()
-                : CompletableFuture.completedFuture(new ReadIndexResult.Unconfirmed(whyNotStarted.get(), List.of()));
+        return running()
+                .map(raft -> raft.rounds.confirm())
+                .orElseGet(() -> CompletableFuture.completedFuture(
+                        new ReadIndexResult.Unconfirmed(whyNotStarted.get(), List.of())));
     }
 
     @Override
     public Optional<Long> currentTerm() {
-        return running.isDone() ? running.join().division().termIfRunning() : Optional.empty();
+        return running().flatMap(raft -> raft.division.termIfRunning());
     }
 
     /**
@@ -222,35 +247,22 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
      * @throws IOException if there is no snapshot, or the disk refuses access; the message says why
      */
     public PinnedSnapshot pinSnapshot(Duration patience, boolean allowStale) throws IOException, InterruptedException {
-        if (!running.isDone()) {
-            throw new IOException(whyNotStarted.get());
-        }
-        return running.join().pinSnapshot(patience, allowStale);
+        return running().orElseThrow(() -> new IOException(whyNotStarted.get())).pinSnapshot(patience, allowStale);
     }
 
     @Override
     public CompletableFuture<Long> mark() {
-        return running.isDone()
-                ? running.join().markers().append()
-                : CompletableFuture.failedFuture(new NotLeaderException(whyNotStarted.get()));
+        return ifRunning(raft -> raft.markers.append(), NotLeaderException::new);
     }
 
     /** The view at the last mark; empty if there was none recently. */
     public Optional<Groups> marked() {
-        return running.isDone() ? running.join().stateMachine().marked().get() : Optional.empty();
-    }
-
-    /** Sets an action that frees what readers hold of the old view, before a snapshot from the leader is loaded. */
-    public void afterUnloading(Runnable action) {
-        Futures.whenDone(
-                running, (raft, failure) -> running.join().stateMachine().afterUnloading(action));
+        return running().flatMap(raft -> raft.stateMachine.marked().get());
     }
 
     /** Drops the view at the last mark, to free its memory. */
     public void forgetMarked() {
-        if (running.isDone()) {
-            running.join().stateMachine().marked().forget();
-        }
+        running().ifPresent(raft -> raft.stateMachine.marked().forget());
     }
 
     @Override
@@ -260,25 +272,21 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
 
     /** Whether this node applies a log index before the timeout; completes on any thread. */
     public CompletableFuture<Boolean> reached(long index, Duration patience) {
-        return running.isDone()
-                ? running.join().barrier().reached(index, patience)
-                : CompletableFuture.completedFuture(false);
+        return running()
+                .map(raft -> raft.barrier.reached(index, patience))
+                .orElseGet(() -> CompletableFuture.completedFuture(false));
     }
 
     /** Takes a snapshot, unless the newest one is as new as the state. Returns the log index of the newest one. */
     public CompletableFuture<Long> takeSnapshot(Duration patience) {
-        return running.isDone()
-                ? running.join().snapshots().take(patience)
-                : CompletableFuture.failedFuture(new NodeException(whyNotStarted.get()));
+        return ifRunning(raft -> raft.snapshots.take(patience), NodeException::new);
     }
 
     /**
      * Takes a snapshot and deletes the log before it, even if a member still needs that log. Returns the last deleted index.
      */
     public CompletableFuture<Long> shortenLog(Duration patience) {
-        return running.isDone()
-                ? running.join().snapshots().shortenLog(patience)
-                : CompletableFuture.failedFuture(new NodeException(whyNotStarted.get()));
+        return ifRunning(raft -> raft.snapshots.shortenLog(patience), NodeException::new);
     }
 
     /** The size of the largest log entry that this node can store. */
@@ -288,19 +296,19 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
 
     /** The size of the log since the newest snapshot. */
     public long logBytes() {
-        return running.isDone() ? running.join().stateMachine().snapshotWriter().logBytesSinceSnapshot() : 0;
+        return running()
+                .map(raft -> raft.stateMachine.snapshotWriter().logBytesSinceSnapshot())
+                .orElse(0L);
     }
 
     /** If this node leads, makes another voter the leader, so that the cluster does not have to wait for an election timeout. */
     public void transferLeadershipAtStop() {
-        if (running.isDone()) {
-            running.join().leadership().transferAtStop();
-        }
+        running().ifPresent(raft -> raft.leadership.transferAtStop());
     }
 
     /** Whether this node was added to the cluster and has received the log up to that. */
     public boolean isMember() {
-        return running.isDone() && running.join().isMember();
+        return running().filter(RunningRaft::isMember).isPresent();
     }
 
     /** Whether this node waits to be added to a cluster. */
@@ -310,7 +318,7 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
 
     /** The members that this node knows. */
     public Configuration configuration() {
-        Configuration known = running.isDone() ? running.join().division().members() : Configuration.NONE;
+        Configuration known = running().map(raft -> raft.division.members()).orElse(Configuration.NONE);
         // A node that waits to be added runs Ratis in a group of its own.
         boolean isWaiting = known.index() < 0 && settings.joinState() == RaftSettings.JoinState.JOINING;
         return isWaiting ? Configuration.NONE : known;
@@ -318,109 +326,55 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
 
     @Override
     public List<WaitingNode> waiting() {
-        return leads() ? running.join().waitingNodes().all() : List.of();
+        return running()
+                .filter(raft -> leads())
+                .map(raft -> raft.waitingNodes.all())
+                .orElse(List.of());
     }
 
     @Override
     public CompletableFuture<Long> change(
             Configuration from, Configuration to, String why, Consumer<ChangeProgress> progress) {
-        return running.isDone()
-                ? running.join().membership().change(from, to, why, progress)
-                : CompletableFuture.failedFuture(new NotLeaderException(whyNotStarted.get()));
+        return ifRunning(raft -> raft.membership.change(from, to, why, progress), NotLeaderException::new);
     }
 
     /** Like {@link dev.quorumgate.cluster.model.ClusterAdmin#transferLeadership}. */
     public CompletableFuture<Member> transferLeadership(NodeId to, Duration patience) {
-        return running.isDone()
-                ? running.join().leadership().transfer(to, patience)
-                : CompletableFuture.failedFuture(new NotLeaderException(whyNotStarted.get()));
+        return ifRunning(raft -> raft.leadership.transfer(to, patience), NotLeaderException::new);
     }
 
     /** Like {@link dev.quorumgate.cluster.model.ClusterAdmin#stepDown}. */
     public CompletableFuture<Member> stepDown(Duration patience) {
-        return running.isDone()
-                ? running.join().leadership().stepDown(patience)
-                : CompletableFuture.failedFuture(new NotLeaderException(whyNotStarted.get()));
+        return ifRunning(raft -> raft.leadership.stepDown(patience), NotLeaderException::new);
     }
 
     @Override
     public CompletableFuture<JoinReply> join(JoinRequest request) {
-        if (!running.isDone()) {
-            return CompletableFuture.failedFuture(new NotLeaderException(whyNotStarted.get()));
-        }
-        RunningRaft raft = running.join();
-        Optional<Member> leader = raft.division().leaderIfRunning();
-        if (raft.division().isReadyLeader()) {
-            return CompletableFuture.completedFuture(raft.waitingNodes().join(request));
-        }
-        return leader.isEmpty()
-                        || request.getForwarded()
-                        || leader.get().id().equals(raft.division().self())
-                ? CompletableFuture.failedFuture(new NotLeaderException("this node does not lead"))
-                : link.join(leader.get(), request.toBuilder().setForwarded(true).build(), RaftSettings.TRY_TIMEOUT);
+        return ifRunning(raft -> raft.join(request), NotLeaderException::new);
     }
 
     @Override
     public void notifyRemoved(NodeId removed, long configurationIndex, String by) {
-        if (running.isDone() && removed.equals(running.join().division().self())) {
-            running.join().removal().check(by);
-        }
+        running().filter(raft -> removed.equals(raft.division.self())).ifPresent(raft -> raft.removal.check(by));
     }
 
     @Override
     public Optional<IsMemberReply> isMember(NodeId id) {
-        return running.isDone() ? running.join().division().isMember(id) : Optional.empty();
+        return running().flatMap(raft -> raft.division.isMember(id));
     }
 
     /** Closes the store while other threads may still use it; for a process that is about to end because of a failure. */
     public void closeStore() {
-        if (running.isDone()) {
-            running.join().closeStore();
-        }
+        running().ifPresent(RunningRaft::closeStore);
     }
 
     /** Fails the waiting requests and stops. */
     @Override
     public void close() throws IOException {
         batcher.close();
-        if (running.isDone()) {
-            running.join().close();
-        }
-    }
-
-    /** Sends commands to the leader, once the node was started. */
-    private final class WhenStarted implements Batcher.Sender {
-        @Override
-        public CompletableFuture<ProposeResult> send(Proposal proposal, Duration timeout) {
-            return running.isDone()
-                    ? running.join().leaderPath().send(proposal, timeout)
-                    : CompletableFuture.completedFuture(new ProposeResult.NotAppended(whyNotStarted.get()));
-        }
-
-        @Override
-        public void withdraw(CompletableFuture<ProposeResult> attempt) {
-            if (running.isDone()) {
-                running.join().leaderPath().withdraw(attempt);
-            }
-        }
-
-        @Override
-        public void endOverdue(CompletableFuture<ProposeResult> attempt) {
-            if (running.isDone()) {
-                running.join().leaderPath().endOverdue(attempt);
-            }
-        }
-
-        @Override
-        public void look() {
-            if (running.isDone()) {
-                running.join().leaderPath().look();
-            }
-        }
-
-        @Override
-        public Duration leaderless() {
-            return running.isDone() ? running.join().leaderless() : Duration.ZERO;
+        Optional<RunningRaft> raft = running();
+        if (raft.isPresent()) {
+            raft.get().close();
         }
     }
 }

@@ -2,9 +2,7 @@ package dev.quorumgate.cluster.raft;
 
 import dev.quorumgate.cluster.model.Configuration;
 import dev.quorumgate.cluster.raft.apply.GroupStateMachine;
-import dev.quorumgate.cluster.raft.base.NodeFaults;
 import dev.quorumgate.cluster.raft.base.RaftSettings;
-import dev.quorumgate.cluster.raft.base.WriteAdmission;
 import dev.quorumgate.cluster.raft.logfile.AppliedMark;
 import dev.quorumgate.cluster.raft.logfile.LogCheck;
 import dev.quorumgate.cluster.raft.logfile.OfflineRaft;
@@ -21,9 +19,9 @@ import dev.quorumgate.storage.rocks.WorkingCopy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.apache.ratis.conf.RaftProperties;
@@ -50,10 +48,11 @@ final class RatisStart {
     private final RaftSettings settings;
     private final int entryBytesMax;
 
-    private final WriteAdmission others;
+    private final Supplier<GroupStateMachine> stateMachines;
 
-    private RatisStart(UUID clusterId, RaftSettings settings, WriteAdmission others, int largestEntryBytes) {
-        this.others = others;
+    private RatisStart(
+            UUID clusterId, RaftSettings settings, Supplier<GroupStateMachine> stateMachines, int largestEntryBytes) {
+        this.stateMachines = stateMachines;
         this.clusterId = clusterId;
         this.settings = settings;
         // The log may have entries from a time with a higher limit. Ratis counts the length and the checksum as well.
@@ -102,9 +101,10 @@ final class RatisStart {
     }
 
     /**
+     * @param stateMachines creates one for each server, because a node that joins may have to start more than one
      * @throws IOException if the port is in use, or the data folder is damaged or refuses access; the message says which
      */
-    static Started start(UUID clusterId, RaftSettings settings, Clock clock, NodeFaults faults, WriteAdmission others)
+    static Started start(UUID clusterId, RaftSettings settings, Supplier<GroupStateMachine> stateMachines)
             throws IOException {
         int largest = LogCheck.run(
                 settings.storage(), clusterId.toString(), settings.self().id());
@@ -116,11 +116,11 @@ final class RatisStart {
                     group,
                     OfflineRaft.in(settings.storage(), clusterId.toString()).lastTerm());
         }
-        RatisStart start = new RatisStart(clusterId, settings, others, largest);
+        RatisStart start = new RatisStart(clusterId, settings, stateMachines, largest);
         if (start.mayVote()) {
-            return start.once(RatisProperties.of(settings, start.entryBytesMax), clock, faults);
+            return start.once(RatisProperties.of(settings, start.entryBytesMax));
         }
-        Started started = start.once(RatisProperties.ofListener(settings, start.entryBytesMax), clock, faults);
+        Started started = start.once(RatisProperties.ofListener(settings, start.entryBytesMax));
         if (start.hasNoVote(started.server())) {
             return started;
         }
@@ -132,14 +132,13 @@ final class RatisStart {
             // entry that adds it, which the log does not have.
             logger.info("discarding data that this node received before it became a member");
             start.deleteLog();
-            return start.once(RatisProperties.ofListener(settings, start.entryBytesMax), clock, faults);
+            return start.once(RatisProperties.ofListener(settings, start.entryBytesMax));
         }
-        return start.once(
-                RatisProperties.of(settings, start.entryBytesMax), clock, faults); // the end of the log gives it a vote
+        return start.once(RatisProperties.of(settings, start.entryBytesMax)); // the end of the log gives it a vote
     }
 
-    private Started once(RaftProperties properties, Clock clock, NodeFaults faults) throws IOException {
-        GroupStateMachine stateMachine = new GroupStateMachine(clusterId, settings, clock, faults, others);
+    private Started once(RaftProperties properties) throws IOException {
+        GroupStateMachine stateMachine = stateMachines.get();
         OwnLog log = new OwnLog(groupId(), stateMachine);
         RatisPort port = new RatisPort(
                 settings.self().id(), settings.tls().map(RatisTls::new), log, stateMachine::waitsForItsVote);

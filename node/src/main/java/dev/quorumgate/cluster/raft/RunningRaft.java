@@ -1,6 +1,9 @@
 package dev.quorumgate.cluster.raft;
 
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.NotLeaderException;
 import dev.quorumgate.cluster.model.ReplicationFigures;
+import dev.quorumgate.cluster.raft.apply.CommonFormat;
 import dev.quorumgate.cluster.raft.apply.GroupStateMachine;
 import dev.quorumgate.cluster.raft.base.NodeFaults;
 import dev.quorumgate.cluster.raft.base.PeerLink;
@@ -18,23 +21,25 @@ import dev.quorumgate.cluster.raft.read.ReadBarrier;
 import dev.quorumgate.cluster.raft.read.ReadIndexRounds;
 import dev.quorumgate.cluster.raft.snapshot.PinnedSnapshot;
 import dev.quorumgate.cluster.raft.snapshot.SnapshotRequests;
+import dev.quorumgate.cluster.raft.workaround.CommitIndexRequests;
 import dev.quorumgate.cluster.raft.workaround.ConnectionWatch;
 import dev.quorumgate.cluster.raft.write.EntryAppender;
-import dev.quorumgate.cluster.raft.write.LeaderPath;
-import dev.quorumgate.cluster.raft.write.LocalProposer;
+import dev.quorumgate.cluster.raft.write.LeaderChecks;
 import dev.quorumgate.cluster.raft.write.Markers;
 import dev.quorumgate.common.concurrent.OwnerThread;
+import dev.quorumgate.proto.peer.JoinReply;
+import dev.quorumgate.proto.peer.JoinRequest;
+import dev.quorumgate.state.view.Groups;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import org.apache.ratis.protocol.ClientId;
-import org.apache.ratis.protocol.Message;
-import org.apache.ratis.protocol.RaftClientRequest;
+import java.util.function.Consumer;
 import org.apache.ratis.protocol.RaftGroupId;
-import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,23 +57,21 @@ final class RunningRaft implements Closeable {
 
     private static final Logger logger = LoggerFactory.getLogger(RunningRaft.class);
 
-    private final ClientId clientId = ClientId.randomId();
+    final GroupStateMachine stateMachine;
+    final Division division;
+    final EntryAppender appender;
+    final Markers markers;
+    final ReadIndexRounds rounds;
+    final LeaderSearch search;
+    final ReadBarrier barrier;
+    final LeadershipTransfer leadership;
+    final RatisMembership membership;
+    final WaitingNodes waitingNodes;
+    final RemovalWatch removal;
+    final SnapshotRequests snapshots;
+    final Housekeeping housekeeping;
     private final RaftServer server;
-    private final GroupStateMachine stateMachine;
-    private final Division division;
-    private final EntryAppender appender;
-    private final LocalProposer proposer;
-    private final LeaderPath leaderPath;
-    private final Markers markers;
-    private final ReadIndexRounds rounds;
-    private final LeaderSearch search;
-    private final ReadBarrier barrier;
-    private final LeadershipTransfer leadership;
-    private final RatisMembership membership;
-    private final WaitingNodes waitingNodes;
-    private final RemovalWatch removal;
-    private final SnapshotRequests snapshots;
-    private final Housekeeping housekeeping;
+    private final PeerLink link;
     private final OwnerThread connections = new OwnerThread("connection-watch");
 
     private RunningRaft(
@@ -76,21 +79,26 @@ final class RunningRaft implements Closeable {
             UUID clusterId,
             RaftSettings settings,
             PeerLink link,
-            WriteAdmission space,
+            WriteAdmission admission,
             RemovalWatch removal)
             throws IOException {
+        this.link = link;
         this.removal = removal;
         this.server = started.server();
         this.stateMachine = started.stateMachine();
         this.division = new Division(server, RaftGroupId.valueOf(clusterId));
-        this.appender = new EntryAppender(division, stateMachine.results(), stateMachine::areSharedEntriesRead);
-        this.proposer = new LocalProposer(division, stateMachine, space, settings.entryBytesMax(), appender);
-        this.leaderPath = new LeaderPath(division, link, proposer);
+        CommonFormat format = stateMachine.commonFormat();
+        LeaderChecks checks = new LeaderChecks(division, format, admission, settings.entryBytesMax());
+        this.appender = new EntryAppender(division, checks::refusal, stateMachine.results(), format::sharesEntries);
         this.markers = new Markers(division);
         this.rounds = new ReadIndexRounds(division, link, TERM_TIMEOUT);
         this.search = new LeaderSearch(division, rounds, link);
         this.barrier = new ReadBarrier(
-                search, stateMachine.applied(), stateMachine::view, this::askForCommitIndex, settings.scrapeTimeout());
+                search,
+                stateMachine.applied(),
+                stateMachine::view,
+                new CommitIndexRequests(division)::ask,
+                settings.scrapeTimeout());
         this.leadership = new LeadershipTransfer(server, division);
         this.membership = new RatisMembership(server, division, link, markers);
         this.waitingNodes = new WaitingNodes(clusterId.toString(), division::members, System::nanoTime);
@@ -113,53 +121,25 @@ final class RunningRaft implements Closeable {
 
     /** Starts to take part in a cluster. */
     static RunningRaft start(
-            UUID clusterId, RaftSettings settings, PeerLink link, Clock clock, NodeFaults faults, WriteAdmission space)
+            UUID clusterId,
+            RaftSettings settings,
+            PeerLink link,
+            Clock clock,
+            NodeFaults faults,
+            WriteAdmission admission,
+            Consumer<Groups> afterUnloading)
             throws IOException {
         RemovalWatch removal = new RemovalWatch(clusterId.toString(), settings, link, faults);
-        RatisStart.Started started = RatisStart.start(clusterId, settings, clock, removal, space);
+        RatisStart.Started started = RatisStart.start(
+                clusterId,
+                settings,
+                () -> new GroupStateMachine(clusterId, settings, clock, removal, admission, afterUnloading));
         try {
-            return new RunningRaft(started, clusterId, settings, link, space, removal);
+            return new RunningRaft(started, clusterId, settings, link, admission, removal);
         } catch (IOException | RuntimeException e) {
             started.close();
             throw e;
         }
-    }
-
-    Division division() {
-        return division;
-    }
-
-    Markers markers() {
-        return markers;
-    }
-
-    GroupStateMachine stateMachine() {
-        return stateMachine;
-    }
-
-    LocalProposer proposer() {
-        return proposer;
-    }
-
-    LeaderPath leaderPath() {
-        return leaderPath;
-    }
-
-    /** How long this node has known no leader; zero if it knows one. */
-    Duration leaderless() {
-        return housekeeping.leaderless();
-    }
-
-    ReadIndexRounds rounds() {
-        return rounds;
-    }
-
-    LeaderSearch search() {
-        return search;
-    }
-
-    ReadBarrier barrier() {
-        return barrier;
     }
 
     ReplicationFigures figures() {
@@ -194,31 +174,22 @@ final class RunningRaft implements Closeable {
         return stateMachine.pins().pin();
     }
 
-    SnapshotRequests snapshots() {
-        return snapshots;
-    }
-
-    LeadershipTransfer leadership() {
-        return leadership;
-    }
-
-    RatisMembership membership() {
-        return membership;
-    }
-
-    WaitingNodes waitingNodes() {
-        return waitingNodes;
-    }
-
-    RemovalWatch removal() {
-        return removal;
-    }
-
     /** Whether the configuration in the log includes this node, and this node has applied everything up to it. */
     boolean isMember() {
         return division.isRunning()
                 && division.isMember()
                 && stateMachine.applied().get() >= division.members().index();
+    }
+
+    /** Answers a node that wants to be added, or forwards its request to the leader. */
+    CompletableFuture<JoinReply> join(JoinRequest request) {
+        Optional<Member> leader = division.leaderIfRunning();
+        if (division.isReadyLeader()) {
+            return CompletableFuture.completedFuture(waitingNodes.join(request));
+        }
+        return leader.isEmpty() || request.getForwarded() || leader.get().id().equals(division.self())
+                ? CompletableFuture.failedFuture(new NotLeaderException("this node does not lead"))
+                : link.join(leader.get(), request.toBuilder().setForwarded(true).build(), RaftSettings.TRY_TIMEOUT);
     }
 
     void closeStore() {
@@ -237,26 +208,5 @@ final class RunningRaft implements Closeable {
         barrier.close();
         search.close();
         server.close();
-    }
-
-    /**
-     * The leader answers this request with a heartbeat, which carries the commit index. The answer itself is not used. The
-     * heartbeat does not help either, until the entry is on this node's disk.
-     *
-     * @param index that this node waits for
-     */
-    private void askForCommitIndex(long index) {
-        if (division.flushedIndex() < index || division.commitIndex() >= index) {
-            return;
-        }
-        division.submit(RaftClientRequest.newBuilder()
-                        .setClientId(clientId)
-                        .setServerId(division.id())
-                        .setGroupId(division.groupId())
-                        .setCallId(CallId.getAndIncrement())
-                        .setMessage(Message.EMPTY)
-                        .setType(RaftClientRequest.readRequestType(false, false, true))
-                        .build())
-                .exceptionally(failure -> null);
     }
 }

@@ -1,5 +1,4 @@
 package dev.quorumgate.gateway.push;
-import dev.quorumgate.state.apply.CommandExecutor;
 
 import dev.quorumgate.cluster.log.GroupsReader;
 import dev.quorumgate.common.concurrent.Futures;
@@ -14,6 +13,7 @@ import dev.quorumgate.metrics.format.MalformedPushException;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.PushedFamily;
 import dev.quorumgate.metrics.parse.PushBody;
+import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.LimitExceededException;
 import dev.quorumgate.state.command.Outcome;
@@ -63,7 +63,11 @@ public final class PushService {
                 push,
                 body,
                 command -> reader.linearizable()
-                        .thenApplyAsync(view -> CommandExecutor.tried(view, command).outcomes().get(0), client.executor()));
+                        .thenApplyAsync(
+                                view -> CommandExecutor.tried(view, command)
+                                        .outcomes()
+                                        .get(0),
+                                client.executor()));
     }
 
     private CompletableFuture<PushResult> push(

@@ -2,6 +2,7 @@ package dev.quorumgate.state.apply;
 
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.view.Backlog;
@@ -64,8 +65,8 @@ public final class CommandExecutor implements Command.Cases<Outcome> {
         long timeNanos = Math.max(position.timeNanos(), batch.proposedAtNanos());
         GroupsDelta delta = new GroupsDelta(
                 view,
-                batch.untypedFits(),
-                batch.format() >= Batch.BOUNDED_FORMAT || view.backlog().isKept());
+                LogFormat.untypedFits(batch.format()),
+                batch.format() >= LogFormat.BOUNDED_WORK || view.backlog().isKept());
         HistoryDelta history = new HistoryDelta(view, delta, batch, timeNanos);
         CommandExecutor executor = new CommandExecutor(delta, history, position.sequence(), timeNanos);
         List<Outcome> outcomes = executor.applyAll(batch);
@@ -82,7 +83,7 @@ public final class CommandExecutor implements Command.Cases<Outcome> {
                         view.position().appliedIndex() + 1,
                         view.position().timeNanos(),
                         List.of(command),
-                        Batch.HISTORY_FORMAT,
+                        LogFormat.HISTORY,
                         OptionalLong.of(Long.MAX_VALUE)));
     }
 

@@ -3,6 +3,7 @@ package dev.quorumgate.state.apply;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.view.AppliedBatches;
 import dev.quorumgate.state.view.DeletedGroup;
@@ -55,7 +56,7 @@ final class HistoryDelta {
         this.work = groups.work();
         this.timeNanos = timeNanos;
         // Once there is a history, all members keep one, whatever format a later entry has.
-        this.isEnabled = batch.format() >= Batch.HISTORY_FORMAT || !history.isEmpty();
+        this.isEnabled = batch.format() >= LogFormat.HISTORY || !history.isEmpty();
         this.trashBytesMax = batch.trashBytesMax().orElse(history.trash().bytes());
         // Only a deletion applies the size. Otherwise any entry during a short alarm would empty the trash.
         trimTrash(Long.MAX_VALUE, AGED_STEPS_MAX);

@@ -6,7 +6,7 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
-import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.TimeFamilies;
 import dev.quorumgate.state.view.ContainedSets;
 import dev.quorumgate.state.view.Group;
@@ -25,7 +25,7 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The search for the pushes and restores in entries before {@link Batch#BOUNDED_FORMAT}, for one command. It finds the same groups as
+ * The search for the pushes and restores in entries before {@link LogFormat#BOUNDED_WORK}, for one command. It finds the same groups as
  * {@link DuplicateSeries}. But its way of counting decides which of those commands are refused, so it must not change.
  */
 final class LegacyDuplicateSearch extends DuplicateSearch {

@@ -7,6 +7,7 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.state.view.SharedFamily;
@@ -72,7 +73,7 @@ final class NameIndexDelta {
     }
 
     /**
-     * Begins a command. This matters only before {@link Batch#BOUNDED_FORMAT}: if comparisons are limited, the caller must check
+     * Begins a command. This matters only before {@link LogFormat#BOUNDED_WORK}: if comparisons are limited, the caller must check
      * {@link #isTooMuchToCompare}, and restore the delta if it is true.
      */
     void limitComparisons(boolean limited) {

@@ -1,6 +1,5 @@
 package dev.quorumgate.state.command;
 
-import dev.quorumgate.state.rules.Rules;
 import java.util.List;
 import java.util.OptionalLong;
 
@@ -10,7 +9,7 @@ import java.util.OptionalLong;
  * @param index index of the entry in the log
  * @param proposedAtNanos when the leader appended the entry, in Unix nanoseconds by the leader's clock
  * @param commands applied in this order, as a whole
- * @param format of the entry, which selects the rules; older versions must get the same results from the formats that they read
+ * @param format the {@link LogFormat} of the entry, which selects the rules; older versions must get the same results from the formats that they read
  * @param trashBytesMax room for deleted groups; empty for as much as they take now
  * @param origins the parts of the commands, in their order; empty for a trial
  */
@@ -21,17 +20,6 @@ public record Batch(
         int format,
         OptionalLong trashBytesMax,
         List<Origin> origins) {
-    /** The first format in which untyped families fit counters and gauges of the same name. */
-    public static final int UNTYPED_FITS_FORMAT = 4;
-
-    /** The first format that keeps a {@code History}. */
-    public static final int HISTORY_FORMAT = 5;
-
-    /** The first format with {@link Rules}. */
-    public static final int RULES_FORMAT = 6;
-
-    /** The first format that bounds the work of an entry; see {@code EntryWork} and {@code Backlog}. */
-    public static final int BOUNDED_FORMAT = 7;
 
     /**
      * Consecutive commands that one node has sent together.
@@ -53,11 +41,6 @@ public record Batch(
 
     /** Creates a batch that the current rules apply to, without a limit on the trash. */
     public Batch(long index, long proposedAtNanos, List<Command> commands) {
-        this(index, proposedAtNanos, commands, BOUNDED_FORMAT, OptionalLong.of(Long.MAX_VALUE));
-    }
-
-    /** See {@link #UNTYPED_FITS_FORMAT}. */
-    public boolean untypedFits() {
-        return format >= UNTYPED_FITS_FORMAT;
+        this(index, proposedAtNanos, commands, LogFormat.NEWEST, OptionalLong.of(Long.MAX_VALUE));
     }
 }

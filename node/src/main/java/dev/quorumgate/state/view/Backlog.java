@@ -2,8 +2,8 @@ package dev.quorumgate.state.view;
 
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
-import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.select.GroupSelector;
@@ -17,7 +17,7 @@ import java.util.OptionalLong;
  * The work that commands have begun, and that did not fit into their log entries. {@link Command.Resume} continues it. It is part of the state, so
  * any leader can complete it. Immutable.
  *
- * @param isKept whether an entry of {@link Batch#BOUNDED_FORMAT} was applied. From then on, the work of all entries is bounded
+ * @param isKept whether an entry of {@link LogFormat#BOUNDED_WORK} was applied. From then on, the work of all entries is bounded
  * @param deletions in the order in which they began
  * @param rules a new rules document, while the usage of its limits is being counted
  * @param trashBytesGoal the size to which the trash still has to shrink

@@ -1,11 +1,11 @@
 package dev.quorumgate.state.view;
 
 import dev.quorumgate.metrics.model.MetricFamily;
-import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.state.command.LogFormat;
 
 /**
  * Counts the work of one log entry, and limits it. A step takes up to a tenth of a microsecond. The count decides which commands are applied, so
- * it belongs to the format of the log. Entries before {@link Batch#BOUNDED_FORMAT} are only counted. For one thread.
+ * it belongs to the format of the log. Entries before {@link LogFormat#BOUNDED_WORK} are only counted. For one thread.
  *
  * <p>A command that begins while the entry has done little may use {@link #COMMAND_STEPS}, and is refused if it needs more. After that, the entry
  * admits only light commands, so that small pushes pass a queue of expensive ones. The others are deferred to a later entry.

@@ -4,7 +4,7 @@ import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.MetricFamily;
-import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.TimeFamilies;
 import java.util.List;
 import java.util.Objects;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * One group: its times and its families.
  *
  * @param since sequence number of the command that created the group
- * @param pushSequence sequence number of the last push or restore; 0 if there was none since {@link Batch#BOUNDED_FORMAT}
+ * @param pushSequence sequence number of the last push or restore; 0 if there was none since {@link LogFormat#BOUNDED_WORK}
  * @param pushTimeNanos time of the last successful push in Unix nanoseconds; 0 for never
  * @param failure time and reason of the last failed push
  * @param sources the hosts that last replaced the group

@@ -10,6 +10,7 @@ import dev.quorumgate.proto.log.Origin;
 import dev.quorumgate.proto.log.Push;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.LogFormat;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -21,14 +22,6 @@ import java.util.OptionalLong;
 
 /** Encodes and decodes log entries. The meaning of an entry never changes; see {@code log_entry.proto}. */
 public final class CommandCodec {
-    /** The highest format of the entries that this version writes. An entry with a higher format stops this node. */
-    public static final int FORMAT_VERSION = 7;
-
-    /** The highest format that the oldest compatible version reads. */
-    public static final int FIRST_PROMISED_FORMAT = 3;
-
-    /** The first format in which an entry can have the batches of several nodes. */
-    public static final int SHARED_ENTRY_FORMAT = 4;
 
     private CommandCodec() {}
 
@@ -43,7 +36,7 @@ public final class CommandCodec {
      * stop instead of doing something else than the others.
      */
     public static byte[] encode(List<EncodedCommand> commands) {
-        int format = commands.stream().mapToInt(EncodedCommand::format).max().orElse(1);
+        int format = commands.stream().mapToInt(EncodedCommand::format).max().orElse(LogFormat.FIRST);
         int size = CodedOutputStream.computeUInt32Size(LogEntry.FORMAT_VERSION_FIELD_NUMBER, format);
         for (EncodedCommand command : commands) {
             size += CodedOutputStream.computeBytesSize(LogEntry.COMMANDS_FIELD_NUMBER, command.bytes());
@@ -56,7 +49,7 @@ public final class CommandCodec {
         });
     }
 
-    /** Joins the entries of several batches, which keep their ids. Only format 4 and above has them. */
+    /** Joins the entries of several batches, which keep their ids. See {@link LogFormat#sharesEntries}. */
     public static byte[] merge(List<Proposal> batches) {
         ByteString merged = ByteString.EMPTY;
         LogEntry.Builder origins = LogEntry.newBuilder();
@@ -90,34 +83,33 @@ public final class CommandCodec {
     public static int formatOf(byte[] entry) {
         try {
             CodedInputStream in = CodedInputStream.newInstance(entry);
-            return in.readTag() >>> 3 == LogEntry.FORMAT_VERSION_FIELD_NUMBER ? in.readUInt32() : FORMAT_VERSION;
+            return in.readTag() >>> 3 == LogEntry.FORMAT_VERSION_FIELD_NUMBER ? in.readUInt32() : LogFormat.NEWEST;
         } catch (IOException e) {
             throw new IllegalStateException("an entry that was checked cannot be read", e);
         }
     }
 
-    /**
-     * The format that the leader gives an entry. That is the highest one that all voters read, except format 6. It does not change
-     * older commands, and is used only when needed, so that a cluster without rules can return to the version before.
-     */
-    public static int formatToStamp(InputStream entry, int formatForAll) {
-        if (formatForAll >= Batch.BOUNDED_FORMAT) {
-            return formatForAll;
-        }
-        int needed = Batch.HISTORY_FORMAT;
+    /** The format that the leader gives an entry; see {@link LogFormat#toStamp}. */
+    public static int formatToStamp(InputStream entry, int commonFormat) {
+        return LogFormat.toStamp(() -> highestFormatIn(entry), commonFormat);
+    }
+
+    /** Joined batches have one format each. */
+    private static int highestFormatIn(InputStream entry) {
         try {
             CodedInputStream in = CodedInputStream.newInstance(entry);
+            int highest = LogFormat.FIRST;
             for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
                 if (tag >>> 3 == LogEntry.FORMAT_VERSION_FIELD_NUMBER) {
-                    needed = Math.max(needed, in.readUInt32()); // joined batches have one each
+                    highest = Math.max(highest, in.readUInt32());
                 } else {
                     in.skipField(tag);
                 }
             }
+            return highest;
         } catch (IOException e) {
             throw new IllegalStateException("an entry that was checked cannot be read", e);
         }
-        return needed > Batch.HISTORY_FORMAT ? needed : Math.min(needed, formatForAll);
     }
 
     /** Whether a readable entry stores something. */
@@ -138,35 +130,36 @@ public final class CommandCodec {
     private static int formatOf(dev.quorumgate.proto.log.Command command) {
         return switch (command.getKindCase()) {
             case PUSH -> formatOf(command.getPush());
-            case RECORD_FAILURE -> command.getRecordFailure().hasLimits() ? 2 : 1;
-            case DELETE -> 1;
+            case RECORD_FAILURE -> command.getRecordFailure().hasLimits() ? LogFormat.LIMITS : LogFormat.FIRST;
+            case DELETE -> LogFormat.FIRST;
             case PUSH_GROUPS ->
                 command.getPushGroups().getPushesList().stream()
                         .mapToInt(CommandCodec::formatOf)
-                        .reduce(2, Math::max);
-            case WIPE -> 2;
-            case DELETE_MATCHING -> command.getDeleteMatching().hasStepsMax() ? 3 : 2;
-            case DELETE_GROUPS, RESTORE -> 5;
-            case SET_RULES, EXPIRE -> Batch.RULES_FORMAT;
-            case RESUME -> Batch.BOUNDED_FORMAT;
-            case KIND_NOT_SET -> FORMAT_VERSION;
+                        .reduce(LogFormat.LIMITS, Math::max);
+            case WIPE -> LogFormat.LIMITS;
+            case DELETE_MATCHING ->
+                command.getDeleteMatching().hasStepsMax() ? LogFormat.MATCHING_LIMIT : LogFormat.LIMITS;
+            case DELETE_GROUPS, RESTORE -> LogFormat.HISTORY;
+            case SET_RULES, EXPIRE -> LogFormat.RULES;
+            case RESUME -> LogFormat.BOUNDED_WORK;
+            case KIND_NOT_SET -> LogFormat.NEWEST;
         };
     }
 
     private static int formatOf(Push push) {
-        return push.hasImported() ? 4 : push.hasLimits() ? 2 : 1;
+        return push.hasImported() ? LogFormat.IMPORTS : push.hasLimits() ? LogFormat.LIMITS : LogFormat.FIRST;
     }
 
     /**
      * The bytes that the leader appends to an entry: its time, the format whose rules apply to it, and the size of the trash.
      * If a protobuf field occurs twice, the last one counts.
      */
-    public static byte[] encodeStamp(long proposedAtNanos, int formatForAll, long trashBytesMax) {
+    public static byte[] encodeStamp(long proposedAtNanos, int format, long trashBytesMax) {
         LogEntry.Builder stamp = LogEntry.newBuilder().setProposedAtNanos(proposedAtNanos);
-        if (formatForAll > FIRST_PROMISED_FORMAT) {
-            stamp.setFormatVersion(formatForAll);
+        if (format > LogFormat.READ_BY_ALL) {
+            stamp.setFormatVersion(format);
         }
-        if (formatForAll >= Batch.HISTORY_FORMAT) {
+        if (format >= LogFormat.HISTORY) {
             stamp.setTrashBytesMax(trashBytesMax);
         }
         return stamp.build().toByteArray();
@@ -212,9 +205,9 @@ public final class CommandCodec {
     }
 
     private static List<Command> commands(String name, LogEntry entry) throws IOException {
-        if (entry.getFormatVersion() > FORMAT_VERSION) {
+        if (entry.getFormatVersion() > LogFormat.NEWEST) {
             throw new IOException(name + " has format " + entry.getFormatVersion() + ", this node reads up to "
-                    + FORMAT_VERSION + "; upgrade it, its data is intact");
+                    + LogFormat.NEWEST + "; upgrade it, its data is intact");
         }
         CommandDecoder decoder = new CommandDecoder(name);
         List<Command> commands = new ArrayList<>(entry.getCommandsCount());

@@ -13,6 +13,7 @@ import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.apply.TestRules;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.PushLimits;
 import dev.quorumgate.state.command.PushRules;
 import dev.quorumgate.state.rules.StoreLimits;
@@ -72,8 +73,7 @@ final class FormatsHistory {
             sums.addAll(Collections.nCopies(2, TestPushes.put(TestPushes.key("all"), family)));
         }
         Batch last = batches.get(batches.size() - 1);
-        batches.add(
-                new Batch(last.index() + 1, last.proposedAtNanos(), sums, Batch.RULES_FORMAT, last.trashBytesMax()));
+        batches.add(new Batch(last.index() + 1, last.proposedAtNanos(), sums, LogFormat.RULES, last.trashBytesMax()));
         Groups view = Groups.EMPTY;
         for (Batch batch : batches) {
             view = CommandExecutor.apply(view, batch).next();

@@ -368,6 +368,7 @@ class RaftNodeTest {
                 self,
                 Optional.of(new Members(List.of(self))),
                 RaftSettings.JoinState.MEMBER,
+                false,
                 "127.0.0.1",
                 port,
                 Optional.empty(),
@@ -405,6 +406,7 @@ class RaftNodeTest {
                         return noSpace;
                     }
                 },
+                unloaded -> {},
                 () -> "starting");
         started.start(CLUSTER);
         return started;

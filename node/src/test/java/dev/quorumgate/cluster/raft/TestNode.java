@@ -57,6 +57,7 @@ public final class TestNode implements Closeable {
                 self,
                 Optional.of(new Members(List.of(self))),
                 RaftSettings.JoinState.MEMBER,
+                false,
                 "127.0.0.1",
                 port,
                 Optional.empty(),
@@ -68,7 +69,13 @@ public final class TestNode implements Closeable {
                 snapshotEntries,
                 64 << 20);
         RaftNode node = new RaftNode(
-                settings, new NoPeers(), Clock.systemUTC(), (fault, detail) -> {}, admission, () -> "starting");
+                settings,
+                new NoPeers(),
+                Clock.systemUTC(),
+                (fault, detail) -> {},
+                admission,
+                unloaded -> {},
+                () -> "starting");
         node.start(clusterId);
         return new TestNode(storage, node, snapshotEntries);
     }

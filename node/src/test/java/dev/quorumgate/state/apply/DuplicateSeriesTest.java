@@ -7,6 +7,7 @@ import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.metrics.model.PushedMetric;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.view.Groups;
 import java.util.ArrayList;
@@ -130,7 +131,7 @@ class DuplicateSeriesTest {
     }
 
     private static Batch old(long index, List<Command> commands) {
-        return new Batch(index, 1, commands, Batch.RULES_FORMAT, OptionalLong.empty());
+        return new Batch(index, 1, commands, LogFormat.RULES, OptionalLong.empty());
     }
 
     private static Batch batch(Groups before, Command command) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.view.AppliedBatches;
 import dev.quorumgate.state.view.Groups;
@@ -96,7 +97,7 @@ class ExactlyOnceTest {
                         view.position().appliedIndex() + 1,
                         1,
                         List.of(commands),
-                        Batch.RULES_FORMAT,
+                        LogFormat.RULES,
                         OptionalLong.empty(),
                         List.of(new Batch.Origin(sender, call, commands.length))));
         view = step.next();

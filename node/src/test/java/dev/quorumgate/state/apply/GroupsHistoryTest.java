@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.state.view.Views;
 import java.util.ArrayList;
@@ -105,7 +106,7 @@ class GroupsHistoryTest {
                             batch.index(),
                             batch.proposedAtNanos(),
                             batch.commands(),
-                            Batch.BOUNDED_FORMAT,
+                            LogFormat.BOUNDED_WORK,
                             batch.trashBytesMax()));
             unbounded = expected.next();
             bounded = step.next();

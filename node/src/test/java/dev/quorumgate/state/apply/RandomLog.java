@@ -8,6 +8,7 @@ import dev.quorumgate.metrics.model.PushedFamily;
 import dev.quorumgate.metrics.model.PushedMetric;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.PushLimits;
 import dev.quorumgate.state.command.PushRules;
 import dev.quorumgate.state.rules.StoreLimits;
@@ -58,8 +59,7 @@ public final class RandomLog {
             for (int j = 1 + random.nextInt(3); j > 0; j--) {
                 commands.add(command());
             }
-            batches.add(new Batch(
-                    index, time, commands, untypedFits ? Batch.UNTYPED_FITS_FORMAT : 3, OptionalLong.empty()));
+            batches.add(new Batch(index, time, commands, untypedFits ? LogFormat.IMPORTS : 3, OptionalLong.empty()));
         }
         return batches;
     }
@@ -77,7 +77,7 @@ public final class RandomLog {
                             ? new Command.DeleteGroups(keys)
                             : new Command.Restore(keys, random.nextInt(100) >= uncheckedPercent, limits()));
             batches.add(new Batch(
-                    batch.index(), time, commands, Batch.HISTORY_FORMAT, OptionalLong.of(random.nextInt(40_000))));
+                    batch.index(), time, commands, LogFormat.HISTORY, OptionalLong.of(random.nextInt(40_000))));
         }
         return batches;
     }

@@ -3,6 +3,7 @@ package dev.quorumgate.state.apply;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.rules.Right;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.select.GroupSelector;
@@ -43,7 +44,7 @@ public final class RandomRuleLog {
                     index,
                     time,
                     List.of(command()),
-                    Batch.RULES_FORMAT,
+                    LogFormat.RULES,
                     OptionalLong.of(1 << 20),
                     List.of(new Batch.Origin("0" + random.nextInt(3), index, 1)));
             view = CommandExecutor.apply(view, batch).next();

@@ -7,6 +7,7 @@ import dev.quorumgate.cluster.log.BacklogWatch;
 import dev.quorumgate.cluster.log.CommandSteps;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.state.view.Views;
@@ -122,7 +123,7 @@ public final class TestReplica {
                 view.position().appliedIndex() + 1,
                 timeNanos,
                 commands,
-                Batch.BOUNDED_FORMAT,
+                LogFormat.BOUNDED_WORK,
                 OptionalLong.of(trashBytesMax));
         long before = THREADS.getCurrentThreadAllocatedBytes();
         Transition step = CommandExecutor.apply(view, batch);

@@ -13,6 +13,7 @@ import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.metrics.model.PushedFamily;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.PushRules;
 import dev.quorumgate.state.rules.StoreLimits;
@@ -211,7 +212,7 @@ class TrashTest {
                             groups.position().appliedIndex() + 1,
                             time.toNanos(),
                             List.of(command),
-                            Batch.HISTORY_FORMAT,
+                            LogFormat.HISTORY,
                             OptionalLong.of(room)));
             groups = step.next();
             last = step.outcomes().get(0);

@@ -29,8 +29,8 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
@@ -53,8 +53,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the state machine of {@code groups} under Ratis. Ratis's apply thread is the only one that changes the view. It
- * also installs snapshots, and takes the last one before a stop.
+ * Runs our state machine under Ratis. The leader adds its time to an entry in {@link #startTransaction}. Once a majority
+ * has the entry on disk, each node decodes it in {@link #applyTransaction}, creates the next view, and publishes it. The
+ * next step of a push is {@link CommandExecutor#apply}, which hands it to {@code PushExecutor}.
+ *
+ * <p>Ratis's apply thread is the only one that changes the view. It also installs snapshots, and takes the last one before
+ * a stop.
  */
 public final class GroupStateMachine extends BaseStateMachine {
     private static final Logger logger = LoggerFactory.getLogger(GroupStateMachine.class);
@@ -62,7 +66,9 @@ public final class GroupStateMachine extends BaseStateMachine {
     private final RaftSettings settings;
     private final Clock clock;
     private final NodeFaults faults;
-    private final WriteAdmission others;
+    private final WriteAdmission admission;
+    private final Consumer<Groups> afterUnloading;
+    private final CommonFormat commonFormat;
     private final Checkpoints checkpoints = new Checkpoints();
     private final DroppedEntries dropped = new DroppedEntries();
     private final SnapshotPins pins;
@@ -76,19 +82,27 @@ public final class GroupStateMachine extends BaseStateMachine {
 
     private volatile AppliedState state = AppliedState.EMPTY;
     private volatile Runnable afterEntry = () -> {};
-    private volatile Runnable afterUnloading = () -> {};
+
     private volatile boolean closing;
     private volatile Optional<VoteFile> vote = Optional.empty();
-
-    /** The highest format of the entries that were applied. No voter has a version that cannot read it. */
-    private final AtomicInteger appliedFormat = new AtomicInteger(CommandCodec.FIRST_PROMISED_FORMAT);
 
     private final AtomicLong elections = new AtomicLong();
     private final LongestApply longestApply = new LongestApply(System::nanoTime);
 
+    /**
+     * @param afterUnloading frees what readers hold of the old view, before a snapshot from the leader is loaded; it gets the
+     *     empty view that is shown meanwhile
+     */
     public GroupStateMachine(
-            UUID clusterId, RaftSettings settings, Clock clock, NodeFaults faults, WriteAdmission others) {
-        this.others = others;
+            UUID clusterId,
+            RaftSettings settings,
+            Clock clock,
+            NodeFaults faults,
+            WriteAdmission admission,
+            Consumer<Groups> afterUnloading) {
+        this.admission = admission;
+        this.afterUnloading = afterUnloading;
+        this.commonFormat = new CommonFormat(admission);
 
         this.settings = settings;
         this.clock = clock;
@@ -98,6 +112,61 @@ public final class GroupStateMachine extends BaseStateMachine {
                 clusterId, settings, checkpoints, () -> state, () -> getLifeCycleState() != LifeCycle.State.RUNNING);
         this.pins = new SnapshotPins(DataFolders.pins(settings.storage()), checkpoints);
         this.appliedMark = new AppliedMark(DataFolders.raft(settings.storage()).resolve(clusterId.toString()));
+    }
+
+    /** On the leader, before an entry is appended: adds the common time of the cluster, and the format whose rules apply. */
+    @Override
+    public TransactionContext startTransaction(RaftClientRequest request) {
+        ByteString entry = request.getMessage().getContent();
+        TransactionContext.Builder context =
+                TransactionContext.newBuilder().setStateMachine(this).setClientRequest(request);
+        if (entry.size() > settings.entryBytesMax() - 1024) {
+            return context.build()
+                    .setException(new IOException(
+                            "an entry of " + entry.size() + " bytes is too large for the log of this node"));
+        }
+        Instant now = clock.instant();
+        long nanos = TimeUnit.SECONDS.toNanos(now.getEpochSecond()) + now.getNano();
+        byte[] stamp = CommandCodec.encodeStamp(
+                nanos, CommandCodec.formatToStamp(entry.newInput(), commonFormat.get()), admission.trashBytesMax());
+        return context.setLogData(entry.concat(UnsafeByteOperations.unsafeWrap(stamp)))
+                .build();
+    }
+
+    @Override
+    public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
+        LogEntryProto entry = transaction.getLogEntry();
+        long index = entry.getIndex();
+        long begun = System.nanoTime();
+        try {
+            ByteString data = entry.getStateMachineLogEntry().getLogData();
+            Batch batch = RatisEntries.decode(entry);
+            commonFormat.applied(batch.format());
+            Transition step = CommandExecutor.apply(view(), batch);
+            // First, so that requests that wait for the index find it.
+            state = new AppliedState(step.next(), entry.getTerm(), state.logBytes() + data.size());
+            if (batch.commands().isEmpty()) {
+                marked.set(step.next());
+            }
+            results.add(batch.origins(), step.outcomes());
+            updateLastAppliedTermIndex(entry.getTerm(), index);
+            applied.advance(index);
+            appliedMark.entryApplied(index);
+            snapshotWriter.limitStoreLag();
+            afterEntry.run();
+            longestApply.ended(begun);
+            return CompletableFuture.completedFuture(Message.EMPTY);
+        } catch (IOException | RuntimeException | Error fault) {
+            logger.error("cannot apply log entry {}", index, fault);
+            faults.report(
+                    NodeFaults.Fault.CANNOT_APPLY,
+                    "cannot apply log entry " + index + ": " + fault.getMessage()
+                            + "; the log in '" + DataFolders.raft(settings.storage())
+                            + "' is intact, see the log above for the cause");
+            // Thrown, not returned in the future. Ratis stops the division on an exception, but only logs a failed
+            // future. The index would still advance, and this replica would silently differ.
+            throw new IllegalStateException("cannot apply log entry " + index, fault);
+        }
     }
 
     public SnapshotPins pins() {
@@ -129,11 +198,6 @@ public final class GroupStateMachine extends BaseStateMachine {
     /** Sets an action for the apply thread after each of our entries. It must be quick. */
     public void afterEachEntry(Runnable action) {
         afterEntry = action;
-    }
-
-    /** Sets an action that frees what others hold of the old view, before a snapshot from the leader is loaded. */
-    public void afterUnloading(Runnable action) {
-        afterUnloading = action;
     }
 
     /** From now on, {@link #close} is expected. */
@@ -171,13 +235,7 @@ public final class GroupStateMachine extends BaseStateMachine {
     private void load() throws IOException {
         state = snapshotWriter.load();
         Groups view = state.view();
-        if (view.backlog().isKept()) {
-            appliedFormat.accumulateAndGet(Batch.BOUNDED_FORMAT, Math::max);
-        } else if (view.rules().version() > 0) {
-            appliedFormat.accumulateAndGet(Batch.RULES_FORMAT, Math::max);
-        } else if (!view.history().isEmpty()) {
-            appliedFormat.accumulateAndGet(Batch.HISTORY_FORMAT, Math::max);
-        }
+        commonFormat.loaded(view);
         setLastAppliedTermIndex(state.termIndex());
         applied.advance(state.index());
         logger.atInfo()
@@ -187,74 +245,13 @@ public final class GroupStateMachine extends BaseStateMachine {
                 .log("loaded the store");
     }
 
-    /** The highest format of entries that all members read. */
-    public int formatForAll() {
-        return Math.max(appliedFormat.get(), Math.min(others.commonFormat(), CommandCodec.FORMAT_VERSION));
-    }
-
-    /** Whether all members can read entries with the batches of several nodes. */
-    public boolean areSharedEntriesRead() {
-        return appliedFormat.get() >= CommandCodec.SHARED_ENTRY_FORMAT;
+    public CommonFormat commonFormat() {
+        return commonFormat;
     }
 
     /** The results of the batches that this node has applied. */
     public RecentResults results() {
         return results;
-    }
-
-    /** On the leader, before an entry is appended: adds the common time of the cluster, and the format whose rules apply. */
-    @Override
-    public TransactionContext startTransaction(RaftClientRequest request) {
-        ByteString entry = request.getMessage().getContent();
-        TransactionContext.Builder context =
-                TransactionContext.newBuilder().setStateMachine(this).setClientRequest(request);
-        if (entry.size() > settings.entryBytesMax() - 1024) {
-            return context.build()
-                    .setException(new IOException(
-                            "an entry of " + entry.size() + " bytes is too large for the log of this node"));
-        }
-        Instant now = clock.instant();
-        long nanos = TimeUnit.SECONDS.toNanos(now.getEpochSecond()) + now.getNano();
-        byte[] stamp = CommandCodec.encodeStamp(
-                nanos, CommandCodec.formatToStamp(entry.newInput(), formatForAll()), others.trashBytesMax());
-        return context.setLogData(entry.concat(UnsafeByteOperations.unsafeWrap(stamp)))
-                .build();
-    }
-
-    @Override
-    public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
-        LogEntryProto entry = transaction.getLogEntry();
-        long index = entry.getIndex();
-        long begun = System.nanoTime();
-        try {
-            ByteString data = entry.getStateMachineLogEntry().getLogData();
-            Batch batch = RatisEntries.decode(entry);
-            appliedFormat.accumulateAndGet(batch.format(), Math::max);
-            Transition step = CommandExecutor.apply(view(), batch);
-            // First, so that requests that wait for the index find it.
-            state = new AppliedState(step.next(), entry.getTerm(), state.logBytes() + data.size());
-            if (batch.commands().isEmpty()) {
-                marked.set(step.next());
-            }
-            results.add(batch.origins(), step.outcomes());
-            updateLastAppliedTermIndex(entry.getTerm(), index);
-            applied.advance(index);
-            appliedMark.entryApplied(index);
-            snapshotWriter.limitStoreLag();
-            afterEntry.run();
-            longestApply.ended(begun);
-            return CompletableFuture.completedFuture(Message.EMPTY);
-        } catch (IOException | RuntimeException | Error fault) {
-            logger.error("cannot apply log entry {}", index, fault);
-            faults.report(
-                    NodeFaults.Fault.CANNOT_APPLY,
-                    "cannot apply log entry " + index + ": " + fault.getMessage()
-                            + "; the log in '" + DataFolders.raft(settings.storage())
-                            + "' is intact, see the log above for the cause");
-            // Thrown, not returned in the future. Ratis stops the division on an exception, but only logs a failed
-            // future. The index would still advance, and this replica would silently differ.
-            throw new IllegalStateException("cannot apply log entry " + index, fault);
-        }
     }
 
     @Override
@@ -338,7 +335,7 @@ public final class GroupStateMachine extends BaseStateMachine {
         // The heap may not hold the old view together with the new one.
         state = new AppliedState(view().unloaded(), state.term(), 0);
         marked.forget();
-        afterUnloading.run();
+        afterUnloading.accept(view());
         load();
         if (getLifeCycleState() == LifeCycle.State.PAUSED) {
             getLifeCycle().transition(LifeCycle.State.STARTING);

@@ -2,7 +2,7 @@ package dev.quorumgate.cluster.raft.base;
 
 import java.util.Optional;
 
-/** Whether the other members have space for the next entry of this node. Calls may overlap. */
+/** What the members can store, which a leader must know before it appends an entry. Calls may overlap. */
 public interface WriteAdmission {
     /** Why no pushes can be stored; empty if they can, or if this node does not lead. */
     Optional<String> refusesPushesBecause();
@@ -10,7 +10,7 @@ public interface WriteAdmission {
     /** Whether this node knows what the other members can store, which a new leader must ask them. */
     boolean knowsEntryLimits();
 
-    /** The highest format of entries that all voters can read, as far as known. */
+    /** The highest format of entries that all members can read; 0 if this node does not lead, or does not know. */
     int commonFormat();
 
     /** The room for deleted groups. */

@@ -6,7 +6,7 @@ import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.WaitingNode;
 import dev.quorumgate.proto.peer.JoinReply;
 import dev.quorumgate.proto.peer.JoinRequest;
-import dev.quorumgate.storage.codec.CommandCodec;
+import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.storage.folder.NodeId;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -53,9 +53,9 @@ public final class WaitingNodes {
             nodes.remove(node.id());
             return JoinReply.newBuilder().setMemberSince(now.index()).build();
         }
-        if (request.getLogFormatMax() < CommandCodec.FORMAT_VERSION) {
+        if (request.getLogFormatMax() < LogFormat.NEWEST) {
             return refusal("it reads log entries up to format " + request.getLogFormatMax()
-                    + ", and the log may contain format " + CommandCodec.FORMAT_VERSION + "; upgrade it");
+                    + ", and the log may contain format " + LogFormat.NEWEST + "; upgrade it");
         }
         removeSilent();
         // A node that was restarted has the same address and a new id.

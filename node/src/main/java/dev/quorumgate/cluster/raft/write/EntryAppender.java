@@ -1,6 +1,7 @@
 package dev.quorumgate.cluster.raft.write;
 
 import com.google.protobuf.ByteString;
+import dev.quorumgate.cluster.raft.apply.GroupStateMachine;
 import dev.quorumgate.cluster.raft.apply.RecentResults;
 import dev.quorumgate.cluster.raft.base.LeaderLog;
 import dev.quorumgate.cluster.raft.base.ProposeResult;
@@ -21,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
 import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
@@ -28,8 +30,9 @@ import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends batches to the log of this leader: those of all members that arrive at about the same time share an entry, because an entry
- * costs about as much as ten pushes. Calls may overlap.
+ * Appends batches to the log of this leader, in three steps: it admits a batch if it passes the {@link LeaderChecks}, joins the
+ * batches of all members that arrive at about the same time, and appends them as one entry. An entry costs about as much as
+ * ten pushes. Ratis replicates the entry, and hands it to the next step of a push, {@link GroupStateMachine}. Calls may overlap.
  *
  * <p>Each batch is applied once, however often it is sent. If it was applied recently or is under way, it gets the results of that attempt.
  * After a failure that leaves open whether an entry is in the log, its batches are not appended again in the same term. The leader of a later
@@ -47,6 +50,7 @@ public final class EntryAppender implements AutoCloseable {
     private static final ProposeResult FORGOTTEN = new ProposeResult.Unknown("the leader no longer has the result");
 
     private final LeaderLog log;
+    private final Function<Proposal, Optional<ProposeResult.Refused>> checks;
     private final RecentResults results;
     private final BooleanSupplier sharing;
     private final ByteString clientId = Proposal.newClientId();
@@ -68,15 +72,27 @@ public final class EntryAppender implements AutoCloseable {
 
     private record Attempt(Proposal batch, Moment arrived, CompletableFuture<ProposeResult> result) {}
 
-    /** @param sharing whether all members can read entries with several batches */
-    public EntryAppender(LeaderLog log, RecentResults results, BooleanSupplier sharing) {
+    /**
+     * @param checks {@link LeaderChecks#refusal}
+     * @param sharing whether all members can read entries with several batches
+     */
+    public EntryAppender(
+            LeaderLog log,
+            Function<Proposal, Optional<ProposeResult.Refused>> checks,
+            RecentResults results,
+            BooleanSupplier sharing) {
         this.log = log;
+        this.checks = checks;
         this.results = results;
         this.sharing = sharing;
     }
 
     /** Appends a batch soon. The result never completes exceptionally. */
-    CompletableFuture<ProposeResult> append(Proposal batch) {
+    public CompletableFuture<ProposeResult> append(Proposal batch) {
+        Optional<ProposeResult.Refused> refusal = checks.apply(batch);
+        if (refusal.isPresent()) {
+            return CompletableFuture.completedFuture(refusal.get());
+        }
         CompletableFuture<ProposeResult> result = new CompletableFuture<>();
         long arrivedIn = log.term();
         Moment arrived = Moment.now();
@@ -154,12 +170,12 @@ public final class EntryAppender implements AutoCloseable {
                     && linger.holds(waiting.size(), inFlight, this::appendMore)) {
                 return;
             }
-            appendEntry(nextBatches(isShared ? Batcher.BATCH_BYTES_MAX : 0));
+            appendEntry(nextBatches(isShared ? CommandQueue.BATCH_BYTES_MAX : 0));
         }
     }
 
     private static boolean isLarge(Proposal batch) {
-        return batch.entry().length > Batcher.BATCH_BYTES_MAX / 2
+        return batch.entry().length > CommandQueue.BATCH_BYTES_MAX / 2
                 || CommandCodec.countCommands(batch.entry()) >= Linger.ENOUGH_COMMANDS;
     }
 

@@ -15,26 +15,26 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a batch to the leader: within this process, over the network, or through another member while this node cannot reach
- * the leader but others can.
- *
- * <p>Called by the thread of the {@link Batcher}.
+ * Takes the batches of the {@link Batcher} to the {@link EntryAppender} of the leader: within this process, over the network,
+ * or through another member while this node cannot reach the leader but others can. Called by the thread of the batcher.
  */
-@SuppressWarnings("CollectionUndefinedEquality")
-public // compares futures by identity
-final class LeaderPath {
+@SuppressWarnings("CollectionUndefinedEquality") // compares futures by identity
+public final class LeaderPath implements Batcher.Sender {
     /** The pause between two batches through members that cannot reach the leader either, as in an election. */
     private static final Duration RELAY_PAUSE = Duration.ofMillis(250);
 
-    private final Division division;
-    private final PeerLink link;
-    private final LocalProposer proposer;
-
     /** How long another member may take to show that it is reachable. */
     private static final Duration GREETING = Duration.ofSeconds(1);
+
+    private final PeerLink link;
+    private final Supplier<String> whyNotStarted;
+
+    /** Null until Raft has started. */
+    private volatile @Nullable Local local;
 
     /**
      * The batches that were sent to other nodes, with the leader that this node knew then. Without one, they went to another
@@ -50,24 +50,41 @@ final class LeaderPath {
 
     private volatile @Nullable Moment relayRefused;
 
-    public LeaderPath(Division division, PeerLink link, LocalProposer proposer) {
-        this.division = division;
+    private record Local(Division division, EntryAppender appender, Supplier<Duration> leaderless) {}
+
+    /** @param whyNotStarted the reason for which batches are refused until {@link #open} */
+    public LeaderPath(PeerLink link, Supplier<String> whyNotStarted) {
         this.link = link;
-        this.proposer = proposer;
+        this.whyNotStarted = whyNotStarted;
     }
 
+    /**
+     * Begins to send, once Raft runs.
+     *
+     * @param leaderless answers {@link #leaderless}
+     */
+    public void open(Division division, EntryAppender appender, Supplier<Duration> leaderless) {
+        local = new Local(division, appender, leaderless);
+    }
+
+    @Override
     public CompletableFuture<ProposeResult> send(Proposal proposal, Duration timeout) {
-        Optional<Member> leader = division.leaderIfRunning();
+        Local raft = local;
+        if (raft == null) {
+            return CompletableFuture.completedFuture(new ProposeResult.NotAppended(whyNotStarted.get()));
+        }
+        Optional<Member> leader = raft.division.leaderIfRunning();
         if (leader.isEmpty()) {
-            return relay(proposal, timeout);
+            return relay(raft.division, proposal, timeout);
         }
         lastLeader = leader;
-        return leader.get().id().equals(division.self())
-                ? proposer.propose(proposal)
+        return leader.get().id().equals(raft.division.self())
+                ? raft.appender.append(proposal)
                 : watched(leader, link.propose(leader.get(), proposal, false, timeout));
     }
 
     /** Calls to other nodes have a deadline. Attempts of this leader have none, because a timer for each batch would wake another thread. */
+    @Override
     public void endOverdue(CompletableFuture<ProposeResult> attempt) {
         if (!underWay.containsKey(attempt)) {
             attempt.complete(new ProposeResult.Unknown("this node leads and could not reach a majority"));
@@ -78,11 +95,13 @@ final class LeaderPath {
      * Cancels batches that were sent to a leader that this node does not hear from any more, because their response may never arrive. Also
      * cancels batches that were forwarded, once there is a leader again.
      */
+    @Override
     public void look() {
-        if (underWay.isEmpty()) {
+        Local raft = local;
+        if (raft == null || underWay.isEmpty()) {
             return;
         }
-        Optional<Member> leader = division.leaderIfRunning();
+        Optional<Member> leader = raft.division.leaderIfRunning();
         underWay.forEach((result, leaderThen) -> {
             if (!leader.equals(leaderThen)) {
                 result.complete(new ProposeResult.Unknown("the leader changed, or is not heard any more"));
@@ -91,10 +110,17 @@ final class LeaderPath {
     }
 
     /** Cancels only attempts to reach another node. This node may already have put a batch into its own log. */
+    @Override
     public void withdraw(CompletableFuture<ProposeResult> attempt) {
         if (underWay.containsKey(attempt)) {
             attempt.cancel(false);
         }
+    }
+
+    @Override
+    public Duration leaderless() {
+        Local raft = local;
+        return raft == null ? Duration.ZERO : raft.leaderless.get();
     }
 
     private CompletableFuture<ProposeResult> watched(Optional<Member> leader, CompletableFuture<ProposeResult> result) {
@@ -103,7 +129,7 @@ final class LeaderPath {
         return result;
     }
 
-    private CompletableFuture<ProposeResult> relay(Proposal proposal, Duration timeout) {
+    private CompletableFuture<ProposeResult> relay(Division division, Proposal proposal, Duration timeout) {
         ProposeResult.NotAppended noLeader = new ProposeResult.NotAppended("this node knows no leader");
         List<Member> others = division.voters().stream()
                 .filter(voter -> !voter.id().equals(division.self()))

@@ -139,6 +139,7 @@ class SnapshotSeedTest {
                 self,
                 Optional.of(members),
                 RaftSettings.JoinState.MEMBER,
+                false,
                 "127.0.0.1",
                 self.raftPort(),
                 Optional.empty(),
@@ -155,6 +156,7 @@ class SnapshotSeedTest {
                 Clock.systemUTC(),
                 (fault, detail) -> faults.add(fault + " " + detail),
                 new AnyWrite(),
+                unloaded -> {},
                 () -> "starting");
         node.start(CLUSTER);
         nodes.put(self.name(), node);

@@ -21,6 +21,7 @@ import dev.quorumgate.cluster.raft.base.RaftSettings;
 import dev.quorumgate.proto.peer.JoinReply;
 import dev.quorumgate.proto.peer.JoinRequest;
 import dev.quorumgate.state.apply.TestPushes;
+import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.storage.folder.NodeId;
@@ -267,7 +268,7 @@ class RatisMembershipTest {
     }
 
     private static Object ratisOf(RaftNode node) throws ReflectiveOperationException {
-        Object running = ((CompletableFuture<?>) valueOf(node, "running")).join();
+        Object running = ((CompletableFuture<?>) valueOf(node, "started")).join();
         return valueOf(valueOf(running, "division"), "division");
     }
 
@@ -374,7 +375,7 @@ class RatisMembershipTest {
                 .setClusterId(CLUSTER.toString())
                 .setNode(node.toMessage())
                 .setFormerly(formerly.map(NodeId::toString).orElse(""))
-                .setLogFormatMax(RaftNode.LOG_FORMAT_MAX)
+                .setLogFormatMax(LogFormat.NEWEST)
                 .setReady(true)
                 .build();
         // Anybody may be asked.
@@ -387,6 +388,7 @@ class RatisMembershipTest {
                 self,
                 founders,
                 standing,
+                false,
                 "127.0.0.1",
                 Integer.parseInt(self.raftAddress().substring("127.0.0.1:".length())),
                 Optional.empty(),
@@ -412,6 +414,7 @@ class RatisMembershipTest {
                 Clock.systemUTC(),
                 (fault, detail) -> faultsOf(self.id()).add(fault + " " + detail),
                 new AnyWrite(),
+                unloaded -> {},
                 () -> "starting");
         nodes.put(self.id().toString(), node);
         node.start(CLUSTER);

@@ -34,6 +34,7 @@ class RemovalWatchTest {
                 new Member(NodeId.of("n3"), "h3:1", "h3:2"),
                 Optional.empty(),
                 RaftSettings.JoinState.MEMBER,
+                false,
                 "h3",
                 1,
                 Optional.empty(),

@@ -6,7 +6,7 @@ import dev.quorumgate.cluster.model.Configuration;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.WaitingNode;
 import dev.quorumgate.proto.peer.JoinRequest;
-import dev.quorumgate.storage.codec.CommandCodec;
+import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.storage.folder.NodeId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -46,7 +46,7 @@ class WaitingNodesTest {
         return JoinRequest.newBuilder()
                 .setClusterId("c1")
                 .setNode(node(id).toMessage())
-                .setLogFormatMax(CommandCodec.FORMAT_VERSION)
+                .setLogFormatMax(LogFormat.NEWEST)
                 .setReady(true)
                 .build();
     }

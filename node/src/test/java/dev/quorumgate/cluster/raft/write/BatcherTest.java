@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -75,11 +76,30 @@ class BatcherTest {
     }
 
     @Test
+    void refusesCommandsWhileAnotherClusterClaimsTheNode() {
+        batcher.close();
+        batcher = new Batcher(
+                COMMAND_BYTES_MAX,
+                Duration.ofSeconds(30),
+                Moment::now,
+                () -> Optional.of("claimed"),
+                sending(this::send));
+
+        assertThat(batcher.append(delete("a")))
+                .failsWithin(Duration.ofSeconds(60))
+                .withThrowableThat()
+                .havingCause()
+                .isExactlyInstanceOf(NotAppendedException.class)
+                .withMessage("claimed");
+        assertThat(sent).isEmpty();
+    }
+
+    @Test
     void sendsABatchAgainWhenItsAttemptIsOverdue() throws Exception {
         AtomicReference<Moment> now = new AtomicReference<>(new Moment(0, 0));
         AtomicInteger sweeps = new AtomicInteger();
         batcher.close();
-        batcher = new Batcher(COMMAND_BYTES_MAX, Duration.ofSeconds(30), now::get, new OnlySending() {
+        batcher = new Batcher(COMMAND_BYTES_MAX, Duration.ofSeconds(30), now::get, Optional::empty, new OnlySending() {
             @Override
             public CompletableFuture<ProposeResult> send(Proposal proposal, Duration timeout) {
                 Sent attempt = new Sent(proposal, new CompletableFuture<>());
@@ -191,6 +211,8 @@ class BatcherTest {
         batcher = new Batcher(
                 COMMAND_BYTES_MAX,
                 Duration.ofMillis(100),
+                Moment::now,
+                Optional::empty,
                 sending((proposal, timeout) ->
                         CompletableFuture.completedFuture(new ProposeResult.NotAppended("no leader"))));
 
@@ -206,7 +228,7 @@ class BatcherTest {
         AtomicReference<Moment> now = new AtomicReference<>(new Moment(0, 0));
         AtomicInteger tries = new AtomicInteger();
         batcher.close();
-        batcher = new Batcher(COMMAND_BYTES_MAX, Duration.ofSeconds(6), now::get, new OnlySending() {
+        batcher = new Batcher(COMMAND_BYTES_MAX, Duration.ofSeconds(6), now::get, Optional::empty, new OnlySending() {
             @Override
             public CompletableFuture<ProposeResult> send(Proposal proposal, Duration timeout) {
                 tries.incrementAndGet();
@@ -393,7 +415,8 @@ class BatcherTest {
     void dropsCommandsThatExpiredDuringAPause() throws Exception {
         batcher.close();
         AtomicReference<Moment> now = new AtomicReference<>(new Moment(0, 0));
-        batcher = new Batcher(COMMAND_BYTES_MAX, Duration.ofSeconds(30), now::get, sending(this::send));
+        batcher =
+                new Batcher(COMMAND_BYTES_MAX, Duration.ofSeconds(30), now::get, Optional::empty, sending(this::send));
         CompletableFuture<Outcome> refused = batcher.append(delete("refused"));
         Sent first = next();
         CompletableFuture<Outcome> unknown = batcher.append(delete("unknown"));
@@ -425,13 +448,18 @@ class BatcherTest {
     void continuesAfterSendingThrows() {
         batcher.close();
         AtomicInteger tries = new AtomicInteger();
-        batcher = new Batcher(COMMAND_BYTES_MAX, Duration.ofSeconds(30), sending((proposal, timeout) -> {
-            if (tries.incrementAndGet() <= 3) {
-                throw new IllegalStateException("broken");
-            }
-            return CompletableFuture.completedFuture(
-                    new ProposeResult.Applied(OutcomeCodec.encode(List.of(Outcome.ACCEPTED))));
-        }));
+        batcher = new Batcher(
+                COMMAND_BYTES_MAX,
+                Duration.ofSeconds(30),
+                Moment::now,
+                Optional::empty,
+                sending((proposal, timeout) -> {
+                    if (tries.incrementAndGet() <= 3) {
+                        throw new IllegalStateException("broken");
+                    }
+                    return CompletableFuture.completedFuture(
+                            new ProposeResult.Applied(OutcomeCodec.encode(List.of(Outcome.ACCEPTED))));
+                }));
 
         assertThat(batcher.append(delete("a")).join()).isEqualTo(Outcome.ACCEPTED);
     }
@@ -439,8 +467,12 @@ class BatcherTest {
     @Test
     void refusesCommandsWhenTheQueueIsFull() {
         batcher.close();
-        batcher =
-                new Batcher(1 << 20, Duration.ofSeconds(30), sending((proposal, timeout) -> new CompletableFuture<>()));
+        batcher = new Batcher(
+                1 << 20,
+                Duration.ofSeconds(30),
+                Moment::now,
+                Optional::empty,
+                sending((proposal, timeout) -> new CompletableFuture<>()));
         Command large = TestPushes.failure(TestPushes.key("a"), "x".repeat(1_000_000));
 
         CompletableFuture<Outcome> tooMany = Stream.generate(() -> batcher.append(large))
@@ -598,7 +630,7 @@ class BatcherTest {
     }
 
     private Batcher batcher(Duration timeout) {
-        return new Batcher(COMMAND_BYTES_MAX, timeout, sending(this::send));
+        return new Batcher(COMMAND_BYTES_MAX, timeout, Moment::now, Optional::empty, sending(this::send));
     }
 
     private CompletableFuture<ProposeResult> send(Proposal proposal, Duration timeout) {

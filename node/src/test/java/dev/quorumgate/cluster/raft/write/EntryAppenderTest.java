@@ -31,7 +31,8 @@ class EntryAppenderTest {
     private final List<Entry> log = new CopyOnWriteArrayList<>();
     private volatile long term = 1;
     private volatile boolean isShared = true;
-    private final EntryAppender appender = new EntryAppender(new FakeLog(), results, () -> isShared);
+    private final EntryAppender appender =
+            new EntryAppender(new FakeLog(), batch -> Optional.empty(), results, () -> isShared);
 
     private record Entry(Proposal proposal, CompletableFuture<Long> applied) {}
 

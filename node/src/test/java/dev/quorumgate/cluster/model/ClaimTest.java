@@ -1,8 +1,7 @@
-package dev.quorumgate.cluster.alarms;
+package dev.quorumgate.cluster.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.storage.folder.NodeId;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;

@@ -1,7 +1,5 @@
-package dev.quorumgate.cluster.alarms;
+package dev.quorumgate.cluster.model;
 
-import dev.quorumgate.cluster.model.Member;
-import dev.quorumgate.cluster.model.Rejoining;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;

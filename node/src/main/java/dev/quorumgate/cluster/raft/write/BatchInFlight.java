@@ -1,0 +1,146 @@
+package dev.quorumgate.cluster.raft.write;
+
+import dev.quorumgate.cluster.log.OutcomeUnknownException;
+import dev.quorumgate.cluster.raft.base.ProposeResult;
+import dev.quorumgate.cluster.raft.base.RaftSettings;
+import dev.quorumgate.common.concurrent.Moment;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.storage.codec.CommandCodec;
+import dev.quorumgate.storage.codec.EncodedCommand;
+import dev.quorumgate.storage.codec.Proposal;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A batch from its first attempt until its result is known. All attempts have the same id, so the leader applies it once. A
+ * command that ends meanwhile has an unknown outcome. For one thread.
+ */
+final class BatchInFlight {
+    private static final Duration ATTEMPT_TIMEOUT_MIN = Duration.ofMillis(100);
+
+    /** Replaces a cancelled command: the deletion of a group that does not exist. */
+    private static final EncodedCommand NO_EFFECT = CommandCodec.encode(
+            new Command.Delete(GroupingKey.of(Map.of("job", "none-2f1c9a04-7d5e-4b7e-9d0a-5a8e61c0b3f7"))));
+
+    private final List<HeldCommand> commands;
+    private final Duration timeout;
+    private Proposal proposal;
+    private boolean mayBeInLog;
+    private String lastReason = "";
+    private Duration nextAttemptTimeout = RaftSettings.TRY_TIMEOUT;
+    private Attempt attempt = new Attempt(new CompletableFuture<>(), Moment.now(), Duration.ZERO);
+
+    private record Attempt(CompletableFuture<ProposeResult> result, Moment begun, Duration timeout) {}
+
+    /** @param timeout how long after its arrival a command is retried */
+    BatchInFlight(Proposal.Id id, List<HeldCommand> commands, Duration timeout) {
+        this.commands = commands;
+        this.timeout = timeout;
+        this.proposal = new Proposal(
+                id,
+                CommandCodec.encode(commands.stream().map(HeldCommand::command).toList()));
+    }
+
+    List<HeldCommand> commands() {
+        return commands;
+    }
+
+    /** Begins an attempt. */
+    CompletableFuture<ProposeResult> send(Batcher.Sender sender, Moment now) {
+        Duration attemptTimeout = attemptTimeout(now);
+        CompletableFuture<ProposeResult> result;
+        try {
+            result = sender.send(proposal, attemptTimeout);
+        } catch (RuntimeException e) {
+            result = CompletableFuture.failedFuture(e);
+        }
+        attempt = new Attempt(result, now, attemptTimeout);
+        return result;
+    }
+
+    /**
+     * At most until the deadline of the commands. After that, they are reported as unknown, and might enter the log after
+     * newer pushes.
+     */
+    private Duration attemptTimeout(Moment now) {
+        Duration left = commands.stream()
+                .map(each -> timeout.minus(each.arrived().until(now)))
+                .max(Comparator.naturalOrder())
+                .orElse(Duration.ZERO);
+        Duration most = left.compareTo(ATTEMPT_TIMEOUT_MIN) > 0 ? left : ATTEMPT_TIMEOUT_MIN;
+        return nextAttemptTimeout.compareTo(most) < 0 ? nextAttemptTimeout : most;
+    }
+
+    /** Records an attempt that did not succeed. */
+    void failed(ProposeResult result) {
+        if (result instanceof ProposeResult.Unknown unknown) {
+            mayBeInLog = true;
+            lastReason = unknown.reason();
+            if (nextAttemptTimeout.compareTo(RaftSettings.TRY_TIMEOUT_MAX) < 0) {
+                nextAttemptTimeout = nextAttemptTimeout.multipliedBy(2); // the network may be slow
+            }
+        } else if (result instanceof ProposeResult.Refused refused) {
+            lastReason = refused.reason();
+        }
+    }
+
+    /** Whether any attempt had an unknown result. A later refusal does not change that. */
+    boolean mayBeInLog() {
+        return mayBeInLog;
+    }
+
+    /**
+     * Prepares the next attempt, and returns whether any command is left for it. Commands that are late or not wanted are
+     * replaced, because the attempt might store them after newer pushes. If an earlier attempt was stored, the leader returns
+     * the results of that one, so each command keeps its place.
+     */
+    boolean prepareRetry(Moment now) {
+        expireLate(now);
+        for (HeldCommand each : unanswered()) {
+            if (!each.isWanted().getAsBoolean()) {
+                each.fail(new OutcomeUnknownException("it was given up: " + lastReason));
+            }
+        }
+        int left = unanswered().size();
+        if (left > 0 && left < commands.size()) {
+            byte[] entry = CommandCodec.encode(commands.stream()
+                    .map(each -> each.isAnswered() ? NO_EFFECT : each.command())
+                    .toList());
+            proposal = new Proposal(proposal.id(), entry);
+        }
+        return left > 0;
+    }
+
+    /** Answers the late commands, and ends the attempt if it is overdue or no client waits for it. */
+    void sweep(Batcher.Sender sender, Moment now) {
+        expireLate(now);
+        List<HeldCommand> open = unanswered();
+        if (!open.isEmpty() && open.stream().noneMatch(each -> each.isWanted().getAsBoolean())) {
+            sender.withdraw(attempt.result); // it might still succeed, after newer pushes
+        }
+        if (attempt.begun.until(now).compareTo(attempt.timeout) >= 0) {
+            sender.endOverdue(attempt.result);
+        }
+    }
+
+    /** Answers all commands that their outcome is unknown. */
+    void giveUp(String reason) {
+        commands.forEach(each -> each.fail(new OutcomeUnknownException(reason)));
+    }
+
+    private void expireLate(Moment now) {
+        for (HeldCommand each : commands) {
+            if (each.isLate(now, timeout)) {
+                each.fail(new OutcomeUnknownException("no answer in " + timeout.toSeconds() + " s: " + lastReason));
+            }
+        }
+    }
+
+    private List<HeldCommand> unanswered() {
+        return commands.stream().filter(each -> !each.isAnswered()).toList();
+    }
+}

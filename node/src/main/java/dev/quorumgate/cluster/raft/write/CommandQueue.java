@@ -1,0 +1,123 @@
+package dev.quorumgate.cluster.raft.write;
+
+import dev.quorumgate.cluster.log.AbandonedException;
+import dev.quorumgate.cluster.log.NotAppendedException;
+import dev.quorumgate.common.concurrent.Inbox;
+import dev.quorumgate.common.concurrent.Moment;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * The commands that wait for a batch, and thus are certainly not in the log. A command leaves the queue in a batch, when it is
+ * late, or when it is not wanted any more. For one thread.
+ */
+final class CommandQueue {
+    private static final int BATCH_COMMANDS_MAX = 512;
+
+    /** A batch with a single command may be larger. */
+    static final int BATCH_BYTES_MAX = 1 << 20;
+
+    /** The minimum time that a command waits for a leader, however long there has been none. */
+    private static final Duration WAIT_WITHOUT_LEADER_MIN = Duration.ofSeconds(1);
+
+    private final Duration timeout;
+    private final Supplier<Duration> leaderless;
+    private final Supplier<Optional<String>> claim;
+    private final Deque<HeldCommand> waiting = new ArrayDeque<>();
+
+    /** Why the latest batch was not stored; empty if a later one was. */
+    private String lastRefusal = "";
+
+    CommandQueue(Duration timeout, Supplier<Duration> leaderless, Supplier<Optional<String>> claim) {
+        this.timeout = timeout;
+        this.leaderless = leaderless;
+        this.claim = claim;
+    }
+
+    int size() {
+        return waiting.size();
+    }
+
+    boolean isEmpty() {
+        return waiting.isEmpty();
+    }
+
+    void addFrom(Inbox<HeldCommand> arrivals) {
+        arrivals.drainTo(waiting);
+    }
+
+    /** Puts the unanswered ones of these commands before all others, in their order. */
+    void putBack(List<HeldCommand> commands) {
+        for (int i = commands.size() - 1; i >= 0; i--) {
+            if (!commands.get(i).isAnswered()) {
+                waiting.addFirst(commands.get(i));
+            }
+        }
+    }
+
+    /** Records what late commands are told; empty after a batch was stored. */
+    void setLastRefusal(String reason) {
+        lastRefusal = reason;
+    }
+
+    /** Takes the first commands that fit into a batch. The result is empty if none of them may be sent any more. */
+    List<HeldCommand> takeBatch(Moment now) {
+        Duration waitMax = waitMax();
+        List<HeldCommand> batch = new ArrayList<>();
+        int bytes = 0;
+        while (!waiting.isEmpty() && (batch.isEmpty() || fits(waiting.element(), batch, bytes))) {
+            HeldCommand next = waiting.remove();
+            if (next.isLate(now, waitMax)) {
+                failLate(next, now);
+            } else if (!next.isWanted().getAsBoolean()) {
+                next.fail(claim.get().map(NotAppendedException::new).orElseGet(AbandonedException::new));
+            } else {
+                bytes += next.command().size();
+                batch.add(next);
+            }
+        }
+        return batch;
+    }
+
+    private static boolean fits(HeldCommand next, List<HeldCommand> batch, int bytes) {
+        return batch.size() < BATCH_COMMANDS_MAX
+                && bytes + next.command().size() <= BATCH_BYTES_MAX
+                && next.mayShareABatchWith(batch.get(0));
+    }
+
+    void expireLate(Moment now) {
+        Duration waitMax = waitMax();
+        waiting.removeIf(each -> {
+            boolean isLate = each.isLate(now, waitMax);
+            if (isLate) {
+                failLate(each, now);
+            }
+            return isLate;
+        });
+    }
+
+    void failAll(String reason) {
+        waiting.forEach(each -> each.fail(new NotAppendedException(reason)));
+        waiting.clear();
+    }
+
+    /**
+     * How long a command may wait. This includes the time without a leader before it arrived, so that a load balancer that
+     * tries one node after the other gets an answer before its client gives up.
+     */
+    private Duration waitMax() {
+        boolean isShort = leaderless.get().compareTo(timeout) >= 0 && WAIT_WITHOUT_LEADER_MIN.compareTo(timeout) < 0;
+        return isShort ? WAIT_WITHOUT_LEADER_MIN : timeout;
+    }
+
+    private void failLate(HeldCommand late, Moment now) {
+        late.fail(new NotAppendedException(
+                "it waited " + late.arrived().until(now).toSeconds() + " s"
+                        + (lastRefusal.isEmpty() ? " for earlier pushes" : ": " + lastRefusal)));
+    }
+}

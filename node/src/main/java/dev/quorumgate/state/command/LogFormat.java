@@ -1,0 +1,63 @@
+package dev.quorumgate.state.command;
+
+import java.util.function.IntSupplier;
+
+/**
+ * The formats of log entries, each named after what it adds. A format selects the rules by which an entry is applied, so
+ * its meaning never changes. {@code docs/internals/raft.md} has the details, and says how members agree on a format.
+ */
+public final class LogFormat {
+    /** Pushes, their failures, and the deletion of one group. */
+    public static final int FIRST = 1;
+
+    /** Limits of the store, several pushes at once, deletion by matchers, and wipe. */
+    public static final int LIMITS = 2;
+
+    /** A limit on the work of a deletion by matchers. */
+    public static final int MATCHING_LIMIT = 3;
+
+    /** Imported pushes. Untyped families fit counters and gauges, and the batches of several nodes can share an entry. */
+    public static final int IMPORTS = 4;
+
+    /** The push history of jobs, the trash, deletion by keys, and restore. */
+    public static final int HISTORY = 5;
+
+    /** Rules and expiry. */
+    public static final int RULES = 6;
+
+    /** A bound on the work of each entry, and the backlog for the rest. */
+    public static final int BOUNDED_WORK = 7;
+
+    /** The highest format that the oldest compatible version reads. */
+    public static final int READ_BY_ALL = MATCHING_LIMIT;
+
+    /** The highest format that this version reads and writes. An entry with a higher one stops this node. */
+    public static final int NEWEST = BOUNDED_WORK;
+
+    private LogFormat() {}
+
+    /** Returns whether untyped families fit counters and gauges of the same name. */
+    public static boolean untypedFits(int format) {
+        return format >= IMPORTS;
+    }
+
+    /** Returns whether an entry can have the batches of several nodes. */
+    public static boolean sharesEntries(int format) {
+        return format >= IMPORTS;
+    }
+
+    /**
+     * Returns the format that the leader gives an entry. That is the highest one that all members read, except
+     * {@link #RULES}. It does not change older commands, and is used only when needed, so that a cluster without rules
+     * can return to the version before.
+     *
+     * @param needed the lowest format that supports the content of the entry
+     */
+    public static int toStamp(IntSupplier needed, int common) {
+        if (common >= BOUNDED_WORK) {
+            return common;
+        }
+        int lowest = needed.getAsInt();
+        return lowest > HISTORY ? lowest : Math.min(HISTORY, common);
+    }
+}
