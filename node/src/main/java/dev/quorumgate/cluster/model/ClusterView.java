@@ -99,10 +99,18 @@ public record ClusterView(Configuration configuration, Map<NodeId, NodeReport> r
 
     /** Whether a member counts for the majority: it answers, takes part, does not lag far, and has free disk space. */
     public boolean isSound(NodeId id) {
-        return of(id).filter(report -> report.role() != RaftStatus.Role.NONE
-                        && report.appliedIndex() + LAG_MAX >= commitIndex()
-                        && !report.has(Alarm.Kind.NOSPACE))
+        return takesPart(id) && !isFull(id);
+    }
+
+    private boolean takesPart(NodeId id) {
+        return of(id).filter(report ->
+                        report.role() != RaftStatus.Role.NONE && report.appliedIndex() + LAG_MAX >= commitIndex())
                 .isPresent();
+    }
+
+    private boolean isFull(NodeId id) {
+        return takesPart(id)
+                && of(id).filter(report -> report.has(Alarm.Kind.NOSPACE)).isPresent();
     }
 
     /** The voters that can replace the leader, best first: healthy ones that are not drained. */
@@ -138,7 +146,7 @@ public record ClusterView(Configuration configuration, Map<NodeId, NodeReport> r
     }
 
     public QuorumSafety safety() {
-        return QuorumSafety.of(configuration.voters(), this::isSound);
+        return QuorumSafety.of(configuration.voters(), this::isSound, this::isFull);
     }
 
     /** Like {@link #safety}, but voters that have had no leader or a second one for long do not count either. */

@@ -31,7 +31,7 @@ class ClusterViewTest {
         assertThat(view.configuration()).isEqualTo(SampleReport.MEMBERS);
         assertThat(view.reports()).hasSize(3);
         assertThat(view.leader()).map(NodeReport::self).contains(SampleReport.member("n2"));
-        assertThat(view.safety()).isEqualTo(new QuorumSafety(3, 2, 3, 1));
+        assertThat(view.safety()).isEqualTo(new QuorumSafety(3, 2, 3, 0, 1));
     }
 
     @Test
@@ -41,6 +41,16 @@ class ClusterViewTest {
         assertThat(view.silent()).containsExactly(Map.entry(NodeId.of("n2"), "no answer from n2"));
         assertThat(view.safety().words()).isEqualTo("2 voters, 1 healthy: no majority, nothing can be stored");
         assertThat(view.pushesRefusedBecause(false)).contains("no majority confirms a leader");
+    }
+
+    @Test
+    void votersWithFullDisksAreNotTakenForLost() {
+        ClusterView view = gathered(Map.of(
+                "n1", SampleReport.of("n1").configuration(OLDER),
+                "n2", SampleReport.of("n2").configuration(OLDER).alarm(Alarm.Kind.NOSPACE, "full")));
+
+        assertThat(view.safety().hasMajority()).isTrue();
+        assertThat(view.safety().words()).isEqualTo("2 voters, 1 healthy: too few have disk space for pushes");
     }
 
     @Test

@@ -28,9 +28,16 @@ public final class Texts {
     }
 
     static String words(QuorumSafety safety) {
+        return model(safety).words();
+    }
+
+    public static dev.quorumgate.cluster.model.QuorumSafety model(QuorumSafety safety) {
         return new dev.quorumgate.cluster.model.QuorumSafety(
-                        safety.getVoters(), safety.getMajority(), safety.getSoundVoters(), safety.getTolerance())
-                .words();
+                safety.getVoters(),
+                safety.getMajority(),
+                safety.getSoundVoters(),
+                safety.getFullVoters(),
+                safety.getTolerance());
     }
 
     private static Mood mood(QuorumSafety safety) {

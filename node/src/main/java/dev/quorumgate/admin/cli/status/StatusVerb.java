@@ -20,6 +20,8 @@ import picocli.CommandLine.Command;
 /** {@code status}: shows the cluster on one screen. */
 @Command(name = "status", description = "Show the members, the leader and the alarms. Also works without a leader.")
 public final class StatusVerb extends OnlineVerb {
+    private static final String NO_MAJORITY = "no majority";
+
     @Override
     protected ExitCode run(Endpoints endpoints) {
         StatusReply reply = endpoints.stub().status(StatusRequest.getDefaultInstance());
@@ -66,15 +68,13 @@ public final class StatusVerb extends OnlineVerb {
     }
 
     private static String problems(StatusReply reply) {
+        String refusal = reply.getPushesRefusedBecause();
+        boolean lacksMajority = !Texts.model(reply.getQuorum()).hasMajority();
         return Texts.joined(
                 "; ",
-                reply.getPushesRefusedBecause(),
+                refusal,
                 reply.getQuorum().getVoters() == 0 ? "this node is not in a cluster yet" : "",
-                // Voters with full disks do not count as healthy, but operators must not take them for lost.
-                reply.getQuorum().getTolerance() < 0
-                                && reply.getPushesRefusedBecause().isEmpty()
-                        ? "no majority"
-                        : "",
+                lacksMajority && !refusal.startsWith(NO_MAJORITY) ? NO_MAJORITY : "",
                 ClusterCheck.severalLeaders(reply).orElse(""),
                 reply.getMembersList().stream()
                         .filter(row -> row.getReport().getRole() == Role.SILENT)

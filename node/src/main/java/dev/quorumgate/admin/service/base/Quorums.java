@@ -12,6 +12,7 @@ public final class Quorums {
                 .setVoters(safety.voters())
                 .setMajority(safety.majority())
                 .setSoundVoters(safety.sound())
+                .setFullVoters(safety.full())
                 .setTolerance(safety.tolerance())
                 .build();
     }
