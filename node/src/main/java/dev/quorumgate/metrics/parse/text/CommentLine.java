@@ -3,7 +3,6 @@ package dev.quorumgate.metrics.parse.text;
 import dev.quorumgate.metrics.format.GoQuote;
 import dev.quorumgate.metrics.format.MalformedPushException;
 import dev.quorumgate.metrics.format.NameRules;
-import dev.quorumgate.metrics.model.BytesCache;
 import dev.quorumgate.metrics.model.MetricType;
 import java.util.Locale;
 import java.util.Map;

@@ -1,4 +1,4 @@
-package dev.quorumgate.metrics.model;
+package dev.quorumgate.metrics.parse.text;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
