@@ -1,5 +1,6 @@
 package dev.quorumgate.cluster.alarms;
 
+import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.QuorumSafety;
 import dev.quorumgate.common.text.ByteCount;
@@ -37,9 +38,9 @@ final class DiskSpacePolicy {
                 .sorted()
                 .toList();
         if (!outOfMemory.isEmpty()) {
-            return Optional.of(
-                    "the memory of " + String.join(", ", outOfMemory)
-                            + " is nearly full; delete groups, or give all members more (-Xmx in QUORUMGATE_JAVA_OPTS). Scrapes and deletions go on");
+            return Optional.of("the memory of " + String.join(", ", outOfMemory)
+                    + " is nearly full; delete groups, or give all members more (" + Alarm.HEAP_SETTING
+                    + "). Scrapes and deletions go on");
         }
         int majority = QuorumSafety.majorityOf(voters.size());
         long withRoom =

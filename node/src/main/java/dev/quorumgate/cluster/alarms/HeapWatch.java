@@ -57,6 +57,13 @@ public final class HeapWatch implements Closeable {
     private final LongSupplier usedBytes;
     private final LongSupplier series;
     private final long maxBytes;
+
+    /** The alarm is raised at this size. */
+    private final long fullBytes;
+
+    /** The alarm is cleared below this size. */
+    private final long roomyBytes;
+
     private final Runnable collect;
     private final Reads reads;
     private final String self;
@@ -90,6 +97,8 @@ public final class HeapWatch implements Closeable {
         this.usedBytes = usedBytes;
         this.series = series;
         this.maxBytes = maxBytes;
+        this.fullBytes = (long) (FULL * maxBytes);
+        this.roomyBytes = (long) (ROOMY * maxBytes);
         this.collect = collect;
         this.reads = reads;
         this.self = self;
@@ -106,7 +115,7 @@ public final class HeapWatch implements Closeable {
 
     /** Whether there is currently enough memory. Any thread may call it. */
     public boolean hasRoom() {
-        return usedBytes.getAsLong() < FULL * maxBytes;
+        return usedBytes.getAsLong() < fullBytes;
     }
 
     @Override
@@ -119,21 +128,21 @@ public final class HeapWatch implements Closeable {
         if (inVain > 0 && hasGrown) {
             return URGENT_MILLIS;
         }
-        return FULL * maxBytes - usedBytes.getAsLong() >= PLENTY_BYTES ? RELAXED_MILLIS : LOOK_MILLIS;
+        return fullBytes - usedBytes.getAsLong() >= PLENTY_BYTES ? RELAXED_MILLIS : LOOK_MILLIS;
     }
 
     void look() {
         looksSinceCollection = Math.min(PAUSE_MAX, looksSinceCollection + (int) (periodMillis() / LOOK_MILLIS));
         long measured = usedBytes.getAsLong();
         if (measured != lastUsed) { // the same room must not be offered twice
-            reads.limitGrowth(Math.max(0, (long) (ROOMY * maxBytes) - measured));
+            reads.limitGrowth(Math.max(0, roomyBytes - measured));
             lastUsed = measured;
         }
         long used = measured - heldByReads;
         heldByReads = 0;
         if (board.has(Alarm.Kind.NOMEMORY, self)) {
             lookForRoom(used);
-        } else if (used < FULL * maxBytes) {
+        } else if (used < fullBytes) {
             inVain = 0;
         } else if (inVain == COLLECTIONS_IN_VAIN) {
             inVain = 0;
@@ -153,14 +162,14 @@ public final class HeapWatch implements Closeable {
     }
 
     private void lookForRoom(long used) {
-        if (used < ROOMY * maxBytes) {
+        if (used < roomyBytes) {
             board.clear(Alarm.Kind.NOMEMORY, self);
         } else if (looksSinceCollection >= pause) {
             pause = Math.min(2 * pause, PAUSE_MAX);
             heldByReads = reads.giveWay();
             collectAll();
             long left = usedBytes.getAsLong() - heldByReads;
-            if (left >= ROOMY * maxBytes) {
+            if (left >= roomyBytes) {
                 raise(left); // with the new figure, which shows an operator how much more to delete
             }
         }
@@ -178,7 +187,7 @@ public final class HeapWatch implements Closeable {
                 self,
                 ByteCount.text(used) + " of " + ByteCount.text(maxBytes)
                         + " of its heap are in use, and pushes are refused until that is below "
-                        + ByteCount.text((long) (ROOMY * maxBytes))
-                        + "; delete groups, or give all members more memory (-Xmx in QUORUMGATE_JAVA_OPTS)");
+                        + ByteCount.text(roomyBytes)
+                        + "; delete groups, or give all members more memory (" + Alarm.HEAP_SETTING + ")");
     }
 }

@@ -200,8 +200,9 @@ public final class LeaderRound implements Closeable {
 
     /** Limits the size and the format of log entries to what all members support. This waits until all members that are not silent have answered. Versions that do not report their limits all have the same ones. */
     private void limitEntries() {
+        List<NodeId> nonVoters = nonVoters();
         if (!leads
-                || !nonVoters().allMatch(member -> formatsOfNonVoters.containsKey(member.id()))
+                || !formatsOfNonVoters.keySet().containsAll(nonVoters)
                 || voters().stream()
                         .anyMatch(voter -> !voter.silent() && voter.disk().isEmpty())) {
             admission.forgetEntryLimits();
@@ -216,22 +217,24 @@ public final class LeaderRound implements Closeable {
         admission.limitEntries(new PushAdmission.EntryLimit(
                 smallest.map(NodeReport::entryBytesMax).orElse(Integer.MAX_VALUE),
                 smallest.map(LeaderRound::name).orElse(self.name()),
-                isComplete ? commonFormat(answers) : 0));
+                isComplete ? commonFormat(answers, nonVoters) : 0));
     }
 
     /** A member without a vote takes pushes too, and would stop at an entry that it cannot read. */
-    private int commonFormat(List<NodeReport> ofVoters) {
+    private int commonFormat(List<NodeReport> ofVoters, List<NodeId> nonVoters) {
         return IntStream.concat(
                         ofVoters.stream().mapToInt(NodeReport::logFormatMax),
-                        nonVoters().mapToInt(member -> formatsOfNonVoters.getOrDefault(member.id(), 0)))
+                        nonVoters.stream().mapToInt(id -> formatsOfNonVoters.getOrDefault(id, 0)))
                 .min()
                 .orElse(Integer.MAX_VALUE);
     }
 
-    private Stream<Member> nonVoters() {
+    private List<NodeId> nonVoters() {
         List<Member> voters = peers.voters();
         return peers.members().stream()
-                .filter(member -> !voters.contains(member) && !member.id().equals(self));
+                .filter(member -> !voters.contains(member) && !member.id().equals(self))
+                .map(Member::id)
+                .toList();
     }
 
     private List<DiskSpacePolicy.Voter> voters() {

@@ -14,6 +14,9 @@ import java.util.concurrent.TimeUnit;
  * @param detail what is wrong and what to do
  */
 public record Alarm(Kind kind, String member, Instant since, String detail) {
+    /** Where operators give a node more memory, for messages. */
+    public static final String HEAP_SETTING = "-Xmx in QUORUMGATE_JAVA_OPTS";
+
     /** The kinds of problems. */
     public enum Kind {
         /** The disk has less free space than the reserve. */

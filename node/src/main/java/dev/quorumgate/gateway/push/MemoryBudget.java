@@ -1,5 +1,6 @@
 package dev.quorumgate.gateway.push;
 
+import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.gateway.request.Reason;
 import dev.quorumgate.gateway.request.RequestException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -69,7 +70,8 @@ public final class MemoryBudget {
                 throw new RequestException(
                         Reason.TOO_LARGE,
                         "the request may need " + wanted + " bytes of memory, and this node has " + ALONE_FACTOR * limit
-                                + " for one; push less at a time, or give the node more memory (-Xmx in QUORUMGATE_JAVA_OPTS)");
+                                + " for one; push less at a time, or give the node more memory (" + Alarm.HEAP_SETTING
+                                + ")");
             }
             synchronized (MemoryBudget.this) { // no other request may take what this one gives back for a moment
                 close();
