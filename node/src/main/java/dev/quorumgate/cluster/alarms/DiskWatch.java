@@ -4,6 +4,7 @@ import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.common.concurrent.OwnerThread;
 import dev.quorumgate.common.text.ByteCount;
+import dev.quorumgate.storage.folder.DataLayout;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -219,7 +220,7 @@ public final class DiskWatch implements Closeable {
     /** The disk of the data folder, and that of the log if it is separate. */
     private static Map<Path, FileStore> disks(Path storage) throws IOException {
         Map<Path, FileStore> disks = new TreeMap<>(Map.of(storage, Files.getFileStore(storage)));
-        Path log = storage.resolve("raft");
+        Path log = DataLayout.raft(storage);
         if (Files.exists(log) && !disks.containsValue(Files.getFileStore(log))) {
             disks.put(log, Files.getFileStore(log));
         }

@@ -14,7 +14,7 @@ import dev.quorumgate.cluster.raft.workaround.FollowerAnswers;
 import dev.quorumgate.cluster.raft.workaround.LostVote;
 import dev.quorumgate.cluster.raft.workaround.RatisPort;
 import dev.quorumgate.cluster.raft.workaround.VoteFile;
-import dev.quorumgate.storage.folder.DataFolders;
+import dev.quorumgate.storage.folder.DataLayout;
 import dev.quorumgate.storage.rocks.WorkingCopy;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -109,7 +109,7 @@ final class RatisStart {
         int largest = LogCheck.run(
                 settings.storage(), clusterId.toString(), settings.self().id());
         StoredConfiguration.restore(settings.storage(), clusterId.toString(), settings.self());
-        Path group = DataFolders.raft(settings.storage()).resolve(clusterId.toString());
+        Path group = DataLayout.group(settings.storage(), clusterId.toString());
         if (LostVote.isIn(group)) {
             LostVote.repair(
                     settings,
@@ -207,9 +207,9 @@ final class RatisStart {
     private void requireNoGap(RaftServer.Division division, GroupStateMachine stateMachine) throws IOException {
         long begin = division.getRaftLog().getStartIndex();
         if (begin > stateMachine.applied().get() + 1) {
-            throw new IOException("the log in '" + DataFolders.raft(settings.storage()) + "' begins at index " + begin
+            throw new IOException("the log in '" + DataLayout.raft(settings.storage()) + "' begins at index " + begin
                     + ", the newest snapshot ends at " + stateMachine.applied().get() + ". "
-                    + DataFolders.SNAPSHOT_REMEDY);
+                    + DataLayout.SNAPSHOT_REMEDY);
         }
     }
 
@@ -223,17 +223,17 @@ final class RatisStart {
             deepest = each;
         }
         return new IOException(
-                "cannot replicate with the log in '" + DataFolders.raft(settings.storage()) + "': " + deepest, failure);
+                "cannot replicate with the log in '" + DataLayout.raft(settings.storage()) + "': " + deepest, failure);
     }
 
     /** Deletes the log, and keeps the term and the vote. */
     private void deleteLog() throws IOException {
-        Path group = DataFolders.raft(settings.storage()).resolve(clusterId.toString());
+        Path group = DataLayout.group(settings.storage(), clusterId.toString());
         new AppliedMark(group).allowEmptyLog();
         // This is deleted first: a configuration without a log and a snapshot would look like lost data.
         StoredConfiguration.delete(group);
-        WorkingCopy.delete(group.resolve("sm"));
-        try (Stream<Path> files = Files.list(DataFolders.current(group))) {
+        WorkingCopy.delete(DataLayout.snapshots(group));
+        try (Stream<Path> files = Files.list(DataLayout.current(group))) {
             for (Path file : files.filter(each -> !each.endsWith(VoteFile.NAME)).toList()) {
                 WorkingCopy.delete(file);
             }

@@ -6,6 +6,7 @@ import dev.quorumgate.cluster.raft.logfile.SnapshotSeed;
 import dev.quorumgate.storage.backup.BackupManifest;
 import dev.quorumgate.storage.backup.BackupReader;
 import dev.quorumgate.storage.folder.DataFolder;
+import dev.quorumgate.storage.folder.DataLayout;
 import dev.quorumgate.storage.folder.StartLine;
 import dev.quorumgate.storage.rocks.GroupStore;
 import dev.quorumgate.storage.rocks.StoreWriter;
@@ -25,10 +26,6 @@ import java.util.stream.Stream;
  * that their nodes do not accept each other.
  */
 public final class Restore {
-    /**
-     * Entries that an unused folder may have: the lock of an earlier attempt, and entries that file systems create in their root.
-     */
-    private static final Set<String> NOTHING = Set.of("lock", "lost+found");
 
     private static final Set<String> MEMBERSHIP = Set.of("cluster.join", "cluster.initial-members");
 
@@ -147,7 +144,7 @@ public final class Restore {
         }
         try (Stream<Path> content = Files.list(target)) {
             List<String> names = content.map(each -> each.getFileName().toString())
-                    .filter(name -> !NOTHING.contains(name))
+                    .filter(name -> !DataLayout.WITHOUT_DATA.contains(name))
                     .sorted()
                     .toList();
             if (!names.isEmpty()) {

@@ -19,7 +19,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -30,17 +29,6 @@ import java.util.stream.Stream;
  * everything in it except the lock, the mark, the list of known members and the flags of the last start.
  */
 public final class DataFolder implements Closeable {
-    private static final String LOCK = "lock";
-    private static final String IDENTITY = "identity";
-    private static final String MEMBERS = "members";
-    private static final String FLAGS = "flags";
-    /** The log and the vote of Ratis. If a folder that was used does not have them, they were deleted. */
-    private static final String LOG = "raft";
-    /** In the root of a new file system. The log may have its own disk. */
-    private static final String OF_A_NEW_DISK = "lost+found";
-
-    private static final Set<String> OWN_ENTRIES =
-            Set.of(LOCK, IDENTITY, MEMBERS, FLAGS, LOG, OF_A_NEW_DISK, "live", "pins", "removed");
 
     /** Follows the process id in the lock file. */
     private static final String STOPPING = " stopping";
@@ -86,7 +74,7 @@ public final class DataFolder implements Closeable {
 
     /** Checks that no process uses the folder. Waits like {@link #openAfterStop}, and creates nothing. */
     public static void requireLeft(Path path, Duration patience) throws IOException, InterruptedException {
-        if (Files.exists(path.resolve(LOCK))) {
+        if (Files.exists(DataLayout.lock(path))) {
             openAfterStop(path, patience, waiting -> {}).close();
         }
     }
@@ -137,7 +125,7 @@ public final class DataFolder implements Closeable {
 
     private static String lockText(Path path) {
         try {
-            return Files.readString(path.resolve(LOCK)).strip();
+            return Files.readString(DataLayout.lock(path)).strip();
         } catch (IOException e) {
             return "(unknown)";
         }
@@ -153,18 +141,18 @@ public final class DataFolder implements Closeable {
      * @throws IOException if the identity file is missing although there is data, or if the log is missing
      */
     public Optional<Identity> identity() throws IOException {
-        Path file = path.resolve(IDENTITY);
+        Path file = DataLayout.identity(path);
         if (!Files.exists(file)) {
             if (holdsLog()) {
-                throw new IOException("data folder '" + path + "' has a log but no file '" + IDENTITY
+                throw new IOException("data folder '" + path + "' has a log but no file '" + DataLayout.IDENTITY
                         + "'; put that file back, or use an empty folder");
             }
             return Optional.empty();
         }
         Identity identity = NodeIdentityFile.parse(readLines(file), file);
-        if (identity.founded() && !Files.isDirectory(path.resolve(LOG))) {
+        if (identity.founded() && !Files.isDirectory(DataLayout.raft(path))) {
             throw new IOException("data folder '" + path + "' of node '" + identity.node() + "' has lost its log ('"
-                    + LOG + "'); put it back, or remove the member and use an empty folder");
+                    + DataLayout.RAFT + "'); put it back, or remove the member and use an empty folder");
         }
         return Optional.of(identity);
     }
@@ -175,28 +163,28 @@ public final class DataFolder implements Closeable {
      */
     public void mark(Identity identity) throws IOException {
         if (identity.founded()) {
-            Files.createDirectories(path.resolve(LOG));
+            Files.createDirectories(DataLayout.raft(path));
         }
         writeLines(
-                path.resolve(IDENTITY),
+                DataLayout.identity(path),
                 "Whom this data folder belongs to. Do not edit or copy it, and keep it with the folder.",
                 NodeIdentityFile.of(identity));
     }
 
     /** Ignores an empty folder, because a crash may have left it before the identity file was written. */
     private boolean holdsLog() throws IOException {
-        Path log = path.resolve(LOG);
+        Path log = DataLayout.raft(path);
         if (!Files.isDirectory(log)) {
             return false;
         }
         try (Stream<Path> content = Files.list(log)) {
-            return content.anyMatch(each -> !each.endsWith(OF_A_NEW_DISK));
+            return content.anyMatch(each -> !each.endsWith(DataLayout.OF_A_NEW_DISK));
         }
     }
 
     /** The incarnations of the data folders by which this node knows the other members. */
     public Map<String, String> knownMembers() throws IOException {
-        Path file = path.resolve(MEMBERS);
+        Path file = DataLayout.members(path);
         return Files.exists(file) ? readLines(file) : Map.of();
     }
 
@@ -204,13 +192,13 @@ public final class DataFolder implements Closeable {
     public void rememberMember(String name, String incarnation) throws IOException {
         Map<String, String> known = new TreeMap<>(knownMembers());
         if (!incarnation.equals(known.put(name, incarnation))) {
-            writeLines(path.resolve(MEMBERS), "The data folders that this node knows the other members by.", known);
+            writeLines(DataLayout.members(path), "The data folders that this node knows the other members by.", known);
         }
     }
 
     /** The flags of the last start; empty if the folder is new or was last used by an older version. */
     public StartLine lastStart() throws IOException {
-        Path file = path.resolve(FLAGS);
+        Path file = DataLayout.flags(path);
         return new StartLine(
                 Files.exists(file)
                         ? Files.readAllLines(file).stream()
@@ -223,7 +211,7 @@ public final class DataFolder implements Closeable {
     public void rememberStart(StartLine start) throws IOException {
         if (!start.equals(lastStart())) {
             replace(
-                    path.resolve(FLAGS),
+                    DataLayout.flags(path),
                     "# The flags of the last start, for operators and 'quorumgate recover'. The node does not read this file.\n"
                             + String.join("\n", start.flags()) + "\n");
         }
@@ -239,7 +227,10 @@ public final class DataFolder implements Closeable {
             Files.createDirectories(path);
             makePrivate(path);
             return FileChannel.open(
-                    path.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+                    DataLayout.lock(path),
+                    StandardOpenOption.CREATE,
+                    StandardOpenOption.READ,
+                    StandardOpenOption.WRITE);
         } catch (AccessDeniedException e) {
             throw new IOException(
                     "data folder '" + path + "' is not writable for user '" + System.getProperty("user.name")
@@ -259,7 +250,7 @@ public final class DataFolder implements Closeable {
     private static void makePrivate(Path path) {
         try (Stream<Path> content = Files.list(path)) {
             if (Files.getPosixFilePermissions(path).equals(PosixFilePermissions.fromString("rwxr-xr-x"))
-                    && content.allMatch(each -> OWN_ENTRIES.contains(String.valueOf(each.getFileName())))) {
+                    && content.allMatch(each -> DataLayout.OWN_ENTRIES.contains(String.valueOf(each.getFileName())))) {
                 Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwx------"));
             }
         } catch (IOException | UnsupportedOperationException e) {

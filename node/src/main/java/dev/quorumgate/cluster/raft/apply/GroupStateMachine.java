@@ -18,7 +18,7 @@ import dev.quorumgate.state.apply.Transition;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.storage.codec.CommandCodec;
-import dev.quorumgate.storage.folder.DataFolders;
+import dev.quorumgate.storage.folder.DataLayout;
 import dev.quorumgate.storage.rocks.WorkingCopy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -110,8 +110,8 @@ public final class GroupStateMachine extends BaseStateMachine {
         this.results = new RecentResults(settings.retriedFor());
         this.snapshotWriter = new SnapshotWriter(
                 clusterId, settings, checkpoints, () -> state, () -> getLifeCycleState() != LifeCycle.State.RUNNING);
-        this.pins = new SnapshotPins(DataFolders.pins(settings.storage()), checkpoints);
-        this.appliedMark = new AppliedMark(DataFolders.raft(settings.storage()).resolve(clusterId.toString()));
+        this.pins = new SnapshotPins(DataLayout.pins(settings.storage()), checkpoints);
+        this.appliedMark = new AppliedMark(DataLayout.group(settings.storage(), clusterId.toString()));
     }
 
     /** On the leader, before an entry is appended: adds the common time of the cluster, and the format whose rules apply. */
@@ -161,7 +161,7 @@ public final class GroupStateMachine extends BaseStateMachine {
             faults.report(
                     NodeFaults.Fault.CANNOT_APPLY,
                     "cannot apply log entry " + index + ": " + fault.getMessage()
-                            + "; the log in '" + DataFolders.raft(settings.storage())
+                            + "; the log in '" + DataLayout.raft(settings.storage())
                             + "' is intact, see the log above for the cause");
             // Thrown, not returned in the future. Ratis stops the division on an exception, but only logs a failed
             // future. The index would still advance, and this replica would silently differ.
@@ -225,7 +225,7 @@ public final class GroupStateMachine extends BaseStateMachine {
                             vote = Optional.of(VoteFile.takeOver(storage, () -> !info.isAlive()));
                             checkpoints.init(storage);
                             pins.clear();
-                            WorkingCopy.delete(DataFolders.formerPins(settings.storage()));
+                            WorkingCopy.delete(DataLayout.formerPins(settings.storage()));
                             load();
                         },
                         IOException.class);
@@ -365,7 +365,7 @@ public final class GroupStateMachine extends BaseStateMachine {
         logger.error("the Raft log failed", cause);
         faults.report(
                 NodeFaults.Fault.LOG_FAILED,
-                "cannot write the Raft log in '" + DataFolders.raft(settings.storage()) + "': "
+                "cannot write the Raft log in '" + DataLayout.raft(settings.storage()) + "': "
                         + Futures.root(cause).getMessage() + "; check the disk, then start this node again");
     }
 

@@ -14,11 +14,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Records in two small files what the log must contain at the next start. Ratis applies an entry only after this node has it
- * on disk. So if neither the log nor a snapshot reaches the last applied entry, the log has lost its end. <ul> <li>{@code
+ * on disk. So if neither the log nor a snapshot reaches the last applied entry, the log has lost its end.
+ *
+ * <ul>
+ *   <li>{@code
  * applied} has the index of the last applied entry. It is written without waiting for the disk: after a power failure it may
- * be too low, but never too high. <li>{@code log-may-be-empty} means that the log may have no entries, because none has been
+ * be too low, but never too high.
+ *   <li>{@code log-may-be-empty} means that the log may have no entries, because none has been
  * applied since the file was written. From the first applied entry on, Ratis always keeps at least the last entries, except
- * right after a snapshot from the leader ({@link SnapshotFolder#isReceived}). </ul>
+ * right after a snapshot from the leader ({@link SnapshotFolder#isReceived}).
+ * </ul>
  */
 public final class AppliedMark implements AutoCloseable {
     private static final Logger logger = LoggerFactory.getLogger(AppliedMark.class);

@@ -1,7 +1,7 @@
 package dev.quorumgate.cluster.raft.logfile;
 
 import dev.quorumgate.cluster.raft.ratis.LogSegmentFile;
-import dev.quorumgate.storage.folder.DataFolders;
+import dev.quorumgate.storage.folder.DataLayout;
 import dev.quorumgate.storage.folder.NodeId;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -58,7 +58,7 @@ public final class LogCheck {
         }
         if (snapshot > end.last().index()) {
             // Ratis then deletes the whole log. An operator may have copied the snapshot from another member.
-            new AppliedMark(DataFolders.raft(storage).resolve(clusterId)).allowEmptyLog();
+            new AppliedMark(DataLayout.group(storage, clusterId)).allowEmptyLog();
         }
         return end.largestBytes();
     }
@@ -78,7 +78,7 @@ public final class LogCheck {
     }
 
     private static IOException damaged(Path storage, String what) {
-        return new IOException("the Raft log in '" + DataFolders.raft(storage) + "' is damaged: " + what
+        return new IOException("the Raft log in '" + DataLayout.raft(storage) + "' is damaged: " + what
                 + ". Nothing was changed. To continue, put an intact copy of the data folder back, or replace this member by"
                 + " one with an empty data folder: quorumgate member replace. If there is neither a copy nor another"
                 + " member, 'quorumgate recover plan " + storage + "' says what can still be read");

@@ -6,7 +6,7 @@ import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.raft.ratis.RatisPeers;
 import dev.quorumgate.cluster.raft.ratis.SnapshotFolder;
 import dev.quorumgate.cluster.raft.workaround.VoteFile;
-import dev.quorumgate.storage.folder.DataFolders;
+import dev.quorumgate.storage.folder.DataLayout;
 import dev.quorumgate.storage.folder.NodeId;
 import java.io.IOException;
 import java.io.Reader;
@@ -32,7 +32,7 @@ public final class OfflineRaft {
 
     /** The part of a data folder that belongs to a cluster; it may not exist. */
     public static OfflineRaft in(Path storage, String clusterId) {
-        return new OfflineRaft(DataFolders.raft(storage).resolve(clusterId), DataFolders.live(storage));
+        return new OfflineRaft(DataLayout.group(storage, clusterId), DataLayout.live(storage));
     }
 
     /** The folder of the open database, which is created from a snapshot at each start and not needed in between. */
@@ -57,7 +57,7 @@ public final class OfflineRaft {
 
     /** All snapshots, the newest first. */
     public List<SnapshotFolder> snapshots() throws IOException {
-        Path all = group.resolve(SnapshotSeed.SNAPSHOTS);
+        Path all = DataLayout.snapshots(group);
         return Files.isDirectory(all) ? SnapshotFolder.in(all) : List.of();
     }
 
@@ -127,6 +127,6 @@ public final class OfflineRaft {
     }
 
     private Path current() {
-        return DataFolders.current(group);
+        return DataLayout.current(group);
     }
 }

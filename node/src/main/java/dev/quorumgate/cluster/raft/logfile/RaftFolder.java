@@ -2,7 +2,7 @@ package dev.quorumgate.cluster.raft.logfile;
 
 import dev.quorumgate.cluster.raft.ratis.SnapshotFolder;
 import dev.quorumgate.cluster.raft.workaround.LostVote;
-import dev.quorumgate.storage.folder.DataFolders;
+import dev.quorumgate.storage.folder.DataLayout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +25,7 @@ public final class RaftFolder {
     private RaftFolder(Path storage, String clusterId) {
         this.storage = storage;
         this.clusterId = clusterId;
-        this.group = DataFolders.raft(storage).resolve(clusterId);
+        this.group = DataLayout.group(storage, clusterId);
         this.content = OfflineRaft.in(storage, clusterId);
         this.applied = new AppliedMark(group);
     }
@@ -41,7 +41,7 @@ public final class RaftFolder {
 
     /** Whether a node has run with the data folder. For folders of earlier versions, which do not record that. */
     public boolean showsUse() throws IOException {
-        return Files.exists(DataFolders.live(storage))
+        return Files.exists(DataLayout.live(storage))
                 || content.hasLog()
                 || !content.snapshots().isEmpty();
     }
@@ -83,7 +83,7 @@ public final class RaftFolder {
      * snapshots is missing only while Ratis replaces it with a received one; then the data is in a folder beside it.
      */
     private boolean isReceivingItsFirstSnapshot() {
-        return applied.allowsEmptyLog() && Files.isDirectory(group.resolve(SnapshotSeed.SNAPSHOTS));
+        return applied.allowsEmptyLog() && Files.isDirectory(DataLayout.snapshots(group));
     }
 
     /** Prepares the folder for the first start of this version. When it returns, the term and the vote are on disk. */

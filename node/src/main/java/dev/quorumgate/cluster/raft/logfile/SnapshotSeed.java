@@ -4,7 +4,7 @@ import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.Members;
 import dev.quorumgate.cluster.raft.ratis.RatisPeers;
 import dev.quorumgate.cluster.raft.ratis.SnapshotFolder;
-import dev.quorumgate.storage.folder.DataFolders;
+import dev.quorumgate.storage.folder.DataLayout;
 import dev.quorumgate.storage.folder.DurableFile;
 import dev.quorumgate.storage.rocks.WorkingCopy;
 import java.io.IOException;
@@ -27,9 +27,7 @@ import org.apache.ratis.util.SizeInBytes;
  * others accept it only if their own snapshot is at the same place.
  */
 public final class SnapshotSeed {
-    /** The names of Ratis's files. */
-    public static final String SNAPSHOTS = "sm";
-
+    /** The file that Ratis locks while it runs. */
     private static final String LOCK = "in_use.lock";
 
     private SnapshotSeed() {}
@@ -47,30 +45,31 @@ public final class SnapshotSeed {
      */
     public static void write(Path storage, UUID clusterId, Members members, long term, long index, Snapshot snapshot)
             throws IOException {
-        Path group = DataFolders.raft(storage).resolve(clusterId.toString());
+        Path group = DataLayout.group(storage, clusterId.toString());
         Files.createDirectories(group);
         format(group, term);
         new AppliedMark(group).allowEmptyLog();
-        writeConfiguration(DataFolders.current(group).resolve(StoredConfiguration.NAME), members, term, index);
-        Path target = SnapshotFolder.of(group.resolve(SNAPSHOTS), term, index).path();
+        writeConfiguration(DataLayout.current(group).resolve(StoredConfiguration.NAME), members, term, index);
+        Path target =
+                SnapshotFolder.of(DataLayout.snapshots(group), term, index).path();
         snapshot.writeTo(target);
-        DurableFile.syncAll(DataFolders.raft(storage));
+        DurableFile.syncAll(DataLayout.raft(storage));
         DurableFile.sync(storage); // not everything in there: the root of a volume has files of others
     }
 
     /** Writes the term and the vote of a node that has not voted yet, durably. */
     static void writeEmpty(Path storage, UUID clusterId) throws IOException {
-        Path group = DataFolders.raft(storage).resolve(clusterId.toString());
+        Path group = DataLayout.group(storage, clusterId.toString());
         Files.createDirectories(group);
         format(group, 0);
         new AppliedMark(group).allowEmptyLog();
-        DurableFile.syncAll(DataFolders.raft(storage));
+        DurableFile.syncAll(DataLayout.raft(storage));
         DurableFile.sync(storage);
     }
 
     /** Deletes the complete or partial result of {@link #write}. */
     public static void delete(Path storage) throws IOException {
-        WorkingCopy.delete(DataFolders.raft(storage));
+        WorkingCopy.delete(DataLayout.raft(storage));
     }
 
     private static void format(Path group, long term) throws IOException {

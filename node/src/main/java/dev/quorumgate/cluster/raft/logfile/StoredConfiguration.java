@@ -4,7 +4,7 @@ import dev.quorumgate.cluster.model.Configuration;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.Rejoining;
 import dev.quorumgate.cluster.raft.workaround.ConfigurationCopy;
-import dev.quorumgate.storage.folder.DataFolders;
+import dev.quorumgate.storage.folder.DataLayout;
 import dev.quorumgate.storage.folder.DurableFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,14 +33,12 @@ public final class StoredConfiguration {
 
     /** The members; empty if no intact file has them. */
     public static Optional<Configuration> read(Path storage, String clusterId) throws IOException {
-        return clusterId.isEmpty()
-                ? Optional.empty()
-                : read(DataFolders.raft(storage).resolve(clusterId));
+        return clusterId.isEmpty() ? Optional.empty() : read(DataLayout.group(storage, clusterId));
     }
 
     /** The same for Ratis's folder of a cluster. */
     static Optional<Configuration> read(Path group) throws IOException {
-        Path current = DataFolders.current(group);
+        Path current = DataLayout.current(group);
         return newest(entryIn(current.resolve(NAME)), entryIn(current.resolve(ConfigurationCopy.NAME)))
                 .map(OfflineRaft::configuration);
     }
@@ -51,7 +49,7 @@ public final class StoredConfiguration {
      * @throws IOException if the members are lost; the message says what to do
      */
     public static void restore(Path storage, String clusterId, Member self) throws IOException {
-        Path current = DataFolders.current(DataFolders.raft(storage).resolve(clusterId));
+        Path current = DataLayout.current(DataLayout.group(storage, clusterId));
         Path file = current.resolve(NAME);
         Path copyFile = current.resolve(ConfigurationCopy.NAME);
         OfflineRaft raft = OfflineRaft.in(storage, clusterId);
@@ -82,8 +80,8 @@ public final class StoredConfiguration {
 
     /** Deletes both files. */
     public static void delete(Path group) throws IOException {
-        Files.deleteIfExists(DataFolders.current(group).resolve(ConfigurationCopy.NAME));
-        Files.deleteIfExists(DataFolders.current(group).resolve(NAME));
+        Files.deleteIfExists(DataLayout.current(group).resolve(ConfigurationCopy.NAME));
+        Files.deleteIfExists(DataLayout.current(group).resolve(NAME));
     }
 
     private static Optional<LogEntryProto> newest(Optional<LogEntryProto> one, Optional<LogEntryProto> other) {

@@ -1,7 +1,7 @@
 package dev.quorumgate.cluster.raft.ratis;
 
 import dev.quorumgate.cluster.raft.base.RaftSettings;
-import dev.quorumgate.storage.folder.DataFolders;
+import dev.quorumgate.storage.folder.DataLayout;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -64,8 +64,8 @@ public final class RatisProperties {
     private static void setStorage(RaftProperties properties, Path storage) {
         // both default to folders below /tmp
         RaftServerConfigKeys.setStorageDir(
-                properties, List.of(DataFolders.raft(storage).toFile()));
-        File removed = DataFolders.removed(storage).toFile();
+                properties, List.of(DataLayout.raft(storage).toFile()));
+        File removed = DataLayout.removed(storage).toFile();
         RaftServerConfigKeys.setRemovedGroupsDir(properties, removed);
     }
 
@@ -146,8 +146,7 @@ public final class RatisProperties {
     }
 
     private static void setReadsAndWrites(RaftProperties properties, RaftSettings settings, int entryBytesMax) {
-        // Needed to ask the leader for its commit index. These reads alone are not linearizable
-        // (docs/internals/raft.md).
+        // Needed to ask the leader for its commit index. These reads alone are not linearizable (see ReadIndexRounds).
         RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
         RaftServerConfigKeys.Read.setLeaderLeaseEnabled(properties, false);
         RaftServerConfigKeys.Read.setTimeout(properties, time(RaftSettings.TRY_TIMEOUT));

@@ -5,7 +5,7 @@ import dev.quorumgate.cluster.raft.ratis.Division;
 import dev.quorumgate.cluster.raft.workaround.HeldSegments;
 import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.common.concurrent.OwnerThread;
-import dev.quorumgate.storage.folder.DataFolders;
+import dev.quorumgate.storage.folder.DataLayout;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,8 +33,8 @@ public final class SnapshotRequests implements AutoCloseable {
         this.division = division;
         this.writer = writer;
         this.checkpoints = checkpoints;
-        this.logFolder = DataFolders.current(DataFolders.raft(settings.storage())
-                .resolve(division.groupId().getUuid().toString()));
+        this.logFolder = DataLayout.current(DataLayout.group(
+                settings.storage(), division.groupId().getUuid().toString()));
     }
 
     /** Begins an early update of the store, and a snapshot, if they are due. After a failure, the snapshot is left to {@link #maintain}. */

@@ -2,7 +2,7 @@ package dev.quorumgate.cluster.raft.snapshot;
 
 import dev.quorumgate.cluster.raft.base.RaftSettings;
 import dev.quorumgate.common.text.ByteCount;
-import dev.quorumgate.storage.folder.DataFolders;
+import dev.quorumgate.storage.folder.DataLayout;
 import dev.quorumgate.storage.rocks.CorruptStoreException;
 import dev.quorumgate.storage.rocks.GroupStore;
 import dev.quorumgate.storage.rocks.LiveStore;
@@ -59,7 +59,7 @@ public final class SnapshotWriter {
         this.settings = settings;
         this.checkpoints = checkpoints;
         this.latest = latest;
-        this.store = new LiveStore(DataFolders.live(settings.storage()), clusterId.toString());
+        this.store = new LiveStore(DataLayout.live(settings.storage()), clusterId.toString());
     }
 
     /** Opens a new copy of the newest snapshot, and returns its state. */
@@ -73,20 +73,20 @@ public final class SnapshotWriter {
     }
 
     private AppliedState loadNewest() throws IOException {
-        Path origin = checkpoints.newestFolder().orElse(DataFolders.live(settings.storage()));
+        Path origin = checkpoints.newestFolder().orElse(DataLayout.live(settings.storage()));
         GroupStore.Content content;
         try {
             content = store.open(checkpoints.newestFolder());
         } catch (CorruptStoreException e) {
             throw new IOException(
-                    "snapshot '" + origin + "' is unusable: " + e.getMessage() + ". " + DataFolders.SNAPSHOT_REMEDY, e);
+                    "snapshot '" + origin + "' is unusable: " + e.getMessage() + ". " + DataLayout.SNAPSHOT_REMEDY, e);
         }
         SnapshotInfo newest = checkpoints.getLatestSnapshot();
         TermIndex expected = newest == null ? TermIndex.INITIAL_VALUE : newest.getTermIndex();
         AppliedState state = new AppliedState(content.groups(), expected.getTerm(), 0);
         if (state.index() != expected.getIndex()) {
             throw new IOException(
-                    "snapshot '" + origin + "' holds index " + state.index() + ". " + DataFolders.SNAPSHOT_REMEDY);
+                    "snapshot '" + origin + "' holds index " + state.index() + ". " + DataLayout.SNAPSHOT_REMEDY);
         }
         checkpoints.loaded(Checkpoints.Size.of(state.view()));
         logBytesOfUpdate = 0;
@@ -214,7 +214,7 @@ public final class SnapshotWriter {
         // the log may be on a separate disk; snapshots are beside it
         long free = Math.min(
                 Files.getFileStore(settings.storage()).getUsableSpace(),
-                Files.getFileStore(DataFolders.raft(settings.storage())).getUsableSpace());
+                Files.getFileStore(DataLayout.raft(settings.storage())).getUsableSpace());
         if (free < store.unwrittenBytes() + SPARE_BYTES) {
             throw new IOException(
                     "there is no room for a snapshot, " + ByteCount.text(free) + " are free; free some space");

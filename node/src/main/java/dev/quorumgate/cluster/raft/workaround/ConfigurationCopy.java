@@ -2,7 +2,7 @@ package dev.quorumgate.cluster.raft.workaround;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quorumgate.common.text.FileFailure;
-import dev.quorumgate.storage.folder.DataFolders;
+import dev.quorumgate.storage.folder.DataLayout;
 import dev.quorumgate.storage.folder.DurableFile;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -32,7 +32,7 @@ public final class ConfigurationCopy {
 
     /** @param group Ratis's folder of the cluster */
     public ConfigurationCopy(Path group) {
-        this.file = DataFolders.current(group).resolve(NAME);
+        this.file = DataLayout.current(group).resolve(NAME);
     }
 
     /** Copies a configuration that Ratis has just tried to write. */

@@ -3,7 +3,7 @@ package dev.quorumgate.cluster.raft.workaround;
 import dev.quorumgate.cluster.model.Rejoining;
 import dev.quorumgate.cluster.raft.base.RaftSettings;
 import dev.quorumgate.cluster.raft.ratis.RatisPeers;
-import dev.quorumgate.storage.folder.DataFolders;
+import dev.quorumgate.storage.folder.DataLayout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,6 +55,6 @@ public final class LostVote {
     }
 
     private static Path file(Path group) {
-        return DataFolders.current(group).resolve(VoteFile.NAME);
+        return DataLayout.current(group).resolve(VoteFile.NAME);
     }
 }

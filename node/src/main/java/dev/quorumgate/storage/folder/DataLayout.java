@@ -1,0 +1,98 @@
+package dev.quorumgate.storage.folder;
+
+import java.nio.file.Path;
+import java.util.Set;
+
+/** The layout of the data folder, which the methods call {@code storage}. The files inside a folder belong to its users. */
+public final class DataLayout {
+    /** What to do about an unusable snapshot. */
+    public static final String SNAPSHOT_REMEDY =
+            "Stop another member, copy its newest folder 'raft/*/sm/snapshot.*' to the same"
+                    + " place here, and start both; or start it with an empty data"
+                    + " folder and --cluster.join added to its flags, and have it take its own place: quorumgate member replace";
+
+    static final String IDENTITY = "identity";
+    static final String RAFT = "raft";
+
+    /** In the root of a new file system. The log may have its own disk. */
+    static final String OF_A_NEW_DISK = "lost+found";
+
+    private static final String LOCK = "lock";
+    private static final String MEMBERS = "members";
+    private static final String FLAGS = "flags";
+    private static final String LIVE = "live";
+    private static final String PINS = "pins";
+    private static final String REMOVED = "removed";
+
+    /** The names that a folder without data may contain. */
+    public static final Set<String> WITHOUT_DATA = Set.of(LOCK, OF_A_NEW_DISK);
+
+    /** The names that a folder may contain if no other program uses it. */
+    static final Set<String> OWN_ENTRIES =
+            Set.of(LOCK, IDENTITY, MEMBERS, FLAGS, RAFT, OF_A_NEW_DISK, LIVE, PINS, REMOVED);
+
+    private DataLayout() {}
+
+    /** The file that the running node locks. It has the id of its process. */
+    static Path lock(Path storage) {
+        return storage.resolve(LOCK);
+    }
+
+    /** The file that says which node and cluster the folder belongs to. */
+    static Path identity(Path storage) {
+        return storage.resolve(IDENTITY);
+    }
+
+    /** The file with the data folders by which the node knows the other members. */
+    static Path members(Path storage) {
+        return storage.resolve(MEMBERS);
+    }
+
+    /** The file with the flags of the last start. */
+    static Path flags(Path storage) {
+        return storage.resolve(FLAGS);
+    }
+
+    /** The folder of Ratis, with the log, the vote, the configuration and the snapshots. */
+    public static Path raft(Path storage) {
+        return storage.resolve(RAFT);
+    }
+
+    /** The folder of Ratis for one cluster, which it calls a group. */
+    public static Path group(Path storage, String clusterId) {
+        return raft(storage).resolve(clusterId);
+    }
+
+    /** The folder of a Raft group with all its snapshots. */
+    public static Path snapshots(Path group) {
+        return group.resolve("sm");
+    }
+
+    /** The folder of a Raft group in which Ratis keeps the log and the configuration. */
+    public static Path current(Path group) {
+        return group.resolve("current");
+    }
+
+    /** Where Ratis moves the data of a cluster that this node was removed from. */
+    public static Path removed(Path storage) {
+        return storage.resolve(REMOVED);
+    }
+
+    /**
+     * Copies of snapshots for backups in progress; obsolete after a start. They are on the disk of the snapshots, so that
+     * hard links are possible.
+     */
+    public static Path pins(Path storage) {
+        return raft(storage).resolve(PINS);
+    }
+
+    /** The place of those copies in earlier versions. */
+    public static Path formerPins(Path storage) {
+        return storage.resolve(PINS);
+    }
+
+    /** The open database, created again at each start. */
+    public static Path live(Path storage) {
+        return storage.resolve(LIVE);
+    }
+}
