@@ -6,6 +6,7 @@ import dev.quorumgate.cluster.model.NodeException;
 import dev.quorumgate.cluster.model.NotLeaderException;
 import dev.quorumgate.cluster.raft.ratis.Division;
 import dev.quorumgate.cluster.raft.ratis.RatisPeers;
+import dev.quorumgate.cluster.raft.workaround.StuckTransfer;
 import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.common.concurrent.OwnerThread;
 import dev.quorumgate.proto.admin.NodeReport.Follower;
@@ -19,7 +20,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.regex.Pattern;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
@@ -42,10 +42,6 @@ public final class LeadershipTransfer implements AutoCloseable {
     private static final Duration WITHOUT_WRITES_MAX = Duration.ofSeconds(3);
 
     private static final long LOOK_MILLIS = 20;
-
-    /** The results, in the messages of Ratis, of a transfer that fails as it begins. */
-    private static final Pattern FAILED_AT_ONCE =
-            Pattern.compile("COMPLETED_EXCEPTIONALLY|NULL_LOG_APPENDER|NULL_FOLLOWER");
 
     private final RaftServer server;
     private final Division division;
@@ -148,10 +144,7 @@ public final class LeadershipTransfer implements AutoCloseable {
             if (cause == null || (to != null && isLeader(to))) {
                 awaitLeader(to, deadline, done);
             } else {
-                if (to != null
-                        && FAILED_AT_ONCE
-                                .matcher(String.valueOf(cause.getMessage()))
-                                .find()) {
+                if (to != null && StuckTransfer.follows(cause)) {
                     endFailedTransfer(to);
                 }
                 done.completeExceptionally(exception(Futures.cause(cause)));
@@ -160,7 +153,7 @@ public final class LeadershipTransfer implements AutoCloseable {
         return done;
     }
 
-    /** Ratis 3.3.0 never ends a transfer that fails as it begins, and refuses all writes until the next election. */
+    /** Only an election ends a {@link StuckTransfer}. */
     private void endFailedTransfer(NodeId to) {
         logger.warn(
                 "the transfer of leadership to {} failed; this node steps down, so that a leader is elected again",

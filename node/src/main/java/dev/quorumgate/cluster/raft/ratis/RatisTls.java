@@ -63,7 +63,7 @@ public final class RatisTls {
         }
     }
 
-    /** The same as {@code rpc.LoggingTlsNegotiator}, for the copy of gRPC and Netty that Ratis contains. */
+    /** The same as {@code common.grpc.LoggingTlsNegotiator}, for the copy of gRPC and Netty that Ratis contains. */
     private final class LoggingTlsNegotiator implements InternalProtocolNegotiator.ProtocolNegotiator {
         private final InternalProtocolNegotiator.ProtocolNegotiator negotiator;
 

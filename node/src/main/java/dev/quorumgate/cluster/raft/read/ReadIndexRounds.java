@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
  * <p>There is one round at a time. A request during a round waits for the next one, because the answers of the current round may be
  * older than the request.
  *
- * <p>Source: Raft thesis, section 6.4, with separate requests instead of heartbeats. {@code docs/internals/raft.md} says why Ratis's own read index
+ * <p>Source: Raft thesis, section 6.4, with separate requests instead of heartbeats. {@code docs/internals/ratis-workarounds.md} says why Ratis's own read index
  * is not used.
  */
 public final class ReadIndexRounds {

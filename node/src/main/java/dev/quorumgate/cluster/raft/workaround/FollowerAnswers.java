@@ -27,16 +27,23 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Corrects the responses of this node's Ratis to entries from the leader: <ul> <li>Ratis immediately acknowledges entries
+ * Corrects the responses of this node's Ratis to entries from the leader:
+ *
+ * <ul>
+ *   <li>Ratis immediately acknowledges entries
  * that are sent a second time while the first ones wait to be written. The leader would count a copy that does not exist
- * yet. Here, each acknowledgement waits until the entries are on disk. <li>Ratis refuses a whole request if it begins with
+ * yet. Here, each acknowledgement waits until the entries are on disk.
+ *   <li>Ratis refuses a whole request if it begins with
  * committed entries. The leader then goes back and sends more of them, so under load a member could catch up only slowly, or
- * never. Here, such entries are removed from the request. <li>Ratis's response to a heartbeat does not contain the position
+ * never. Here, such entries are removed from the request.
+ *   <li>Ratis's response to a heartbeat does not contain the position
  * of this node. If the connection fails before the last entries are acknowledged, the leader learns only with the next
  * entries that they have arrived, and a new leader accepts none before its first entry is acknowledged. Here, the response
- * acknowledges the entry before the heartbeat, and with it all earlier ones, which Ratis has just compared. <li>If an entry
+ * acknowledges the entry before the heartbeat, and with it all earlier ones, which Ratis has just compared.
+ *   <li>If an entry
  * is missing, Ratis refuses each later request, and the leader starts over each time. Heartbeats have a separate connection
- * and overtake entries, which has the same effect. Here, only the first refusal is passed on. </ul>
+ * and overtake entries, which has the same effect. Here, only the first refusal is passed on.
+ * </ul>
  */
 public final class FollowerAnswers implements ServerInterceptor {
     private static final Executor SOON = CompletableFuture.delayedExecutor(2, TimeUnit.MILLISECONDS);

@@ -56,9 +56,8 @@ public final class VoteFile implements RaftStorageMetadataFile {
      *
      * @param isClosed whether the server refuses all requests for good, so that a write may give up
      */
-    @SuppressWarnings("unchecked")
-    public // Ratis uses only the interface of what the reference holds
-    static VoteFile takeOver(RaftStorage storage, BooleanSupplier isClosed) throws IOException {
+    @SuppressWarnings("unchecked") // Ratis uses only the interface of what the reference holds
+    public static VoteFile takeOver(RaftStorage storage, BooleanSupplier isClosed) throws IOException {
         VoteFile own = new VoteFile(
                 storage.getStorageDir().getCurrentDir().toPath().resolve(NAME),
                 storage.getMetadataFile().getMetadata(),

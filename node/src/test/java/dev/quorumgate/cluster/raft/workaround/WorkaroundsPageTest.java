@@ -1,0 +1,67 @@
+package dev.quorumgate.cluster.raft.workaround;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Whoever upgrades Ratis relies on this page, so it must fit the code. */
+class WorkaroundsPageTest {
+    private static final Path PAGE = Path.of("../docs/internals/ratis-workarounds.md");
+    private static final Path CLASSES = Path.of("src/main/java/dev/quorumgate/cluster/raft/workaround");
+    private static final Pattern TEST = Pattern.compile("`(\\w+Test)(?:\\.(\\w+))?`");
+
+    @Test
+    void eachClassOfThePackageHasARow() throws IOException {
+        String page = Files.readString(PAGE);
+
+        assertThat(sourcesIn(CLASSES).map(WorkaroundsPageTest::className).filter(name -> !name.equals("package-info")))
+                .isNotEmpty()
+                .allMatch(name -> page.contains("\n| `" + name + "` |"), "has a row in " + PAGE);
+    }
+
+    @Test
+    void eachTestOnThePageExists() throws IOException {
+        List<Path> tests = Stream.concat(
+                        sourcesIn(Path.of("src/test/java")), sourcesIn(Path.of("../cluster-tests/src/test/java")))
+                .toList();
+
+        for (Matcher named = TEST.matcher(Files.readString(PAGE)); named.find(); ) {
+            Optional<Path> source = tests.stream()
+                    .filter(file -> className(file).equals(named.group(1)))
+                    .findAny();
+            assertThat(source).as(named.group()).isPresent();
+            if (named.group(2) != null) {
+                assertThat(Files.readString(source.orElseThrow()))
+                        .as(named.group())
+                        .contains("void " + named.group(2) + "(");
+            }
+        }
+    }
+
+    @Test
+    void thePageIsAboutTheVersionInUse() throws IOException {
+        Matcher version =
+                Pattern.compile("<ratis.version>(.+)</ratis.version>").matcher(Files.readString(Path.of("../pom.xml")));
+
+        assertThat(version.find()).isTrue();
+        assertThat(PAGE).content().contains("**Ratis " + version.group(1) + "**");
+    }
+
+    private static Stream<Path> sourcesIn(Path folder) throws IOException {
+        try (Stream<Path> files = Files.walk(folder)) {
+            return files.filter(file -> file.toString().endsWith(".java")).toList().stream();
+        }
+    }
+
+    private static String className(Path source) {
+        return source.getFileName().toString().replace(".java", "");
+    }
+}
