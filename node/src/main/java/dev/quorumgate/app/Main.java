@@ -1,7 +1,7 @@
 package dev.quorumgate.app;
 
 import dev.quorumgate.admin.cli.Cli;
-import dev.quorumgate.app.lifecycle.ExitCode;
+import dev.quorumgate.app.lifecycle.NodeExitCode;
 import dev.quorumgate.app.logging.Logging;
 import dev.quorumgate.gateway.telemetry.BuildInfo;
 import java.io.OutputStreamWriter;
@@ -26,7 +26,7 @@ public final class Main {
         if (arguments.isEmpty() && all.length > 0) {
             System.err.println(
                     "quorumgate: the command is empty; 'quorumgate help' lists the commands, 'quorumgate serve' runs a node");
-            System.exit(ExitCode.USAGE.number());
+            System.exit(NodeExitCode.USAGE.number());
         }
         String verb = arguments.isEmpty() ? "" : arguments.get(0);
         switch (verb) {

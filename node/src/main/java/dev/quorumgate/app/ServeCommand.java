@@ -1,7 +1,7 @@
 package dev.quorumgate.app;
 
 import dev.quorumgate.app.bootstrap.RemovedException;
-import dev.quorumgate.app.lifecycle.ExitCode;
+import dev.quorumgate.app.lifecycle.NodeExitCode;
 import dev.quorumgate.app.lifecycle.ShutdownHook;
 import dev.quorumgate.app.lifecycle.Supervisor;
 import dev.quorumgate.app.logging.Logging;
@@ -48,13 +48,13 @@ final class ServeCommand {
                     arguments.stream().filter(each -> !each.equals(CHECK)).toList(), System.getenv());
         } catch (InvalidConfigException e) {
             complain(e);
-            System.exit(ExitCode.USAGE.number());
+            System.exit(NodeExitCode.USAGE.number());
             return;
         }
         if (arguments.contains(CHECK)) {
             List<String> problems = Preflight.problems(config);
             problems.forEach(problem -> System.err.println("quorumgate serve: " + problem));
-            System.exit((problems.isEmpty() ? ExitCode.STOPPED : ExitCode.CANNOT_START).number());
+            System.exit((problems.isEmpty() ? NodeExitCode.STOPPED : NodeExitCode.CANNOT_START).number());
         }
         // A member may return under its DNS name at another address, and Java would use the old address forever.
         Security.setProperty("networkaddress.cache.ttl", "2");
@@ -69,11 +69,11 @@ final class ServeCommand {
         } catch (RemovedException e) {
             Logging.end();
             complain(e);
-            Runtime.getRuntime().halt(ExitCode.REMOVED.number());
+            Runtime.getRuntime().halt(NodeExitCode.REMOVED.number());
         } catch (IOException e) {
             Logging.end();
             complain(e);
-            Runtime.getRuntime().halt(ExitCode.CANNOT_START.number());
+            Runtime.getRuntime().halt(NodeExitCode.CANNOT_START.number());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException | Error e) {
@@ -81,7 +81,7 @@ final class ServeCommand {
             logger.error("the start failed unexpectedly", e);
             Logging.end();
             System.err.println("quorumgate serve: the start failed: " + e + "; the log has the details");
-            Runtime.getRuntime().halt(ExitCode.CANNOT_START.number());
+            Runtime.getRuntime().halt(NodeExitCode.CANNOT_START.number());
         }
     }
 

@@ -1,6 +1,6 @@
 package dev.quorumgate.app;
 
-import dev.quorumgate.app.lifecycle.ExitCode;
+import dev.quorumgate.app.lifecycle.NodeExitCode;
 import dev.quorumgate.app.lifecycle.ShutdownHook;
 import dev.quorumgate.app.lifecycle.Supervisor;
 import dev.quorumgate.app.logging.Logging;
@@ -65,9 +65,9 @@ public final class TrainingRun {
                 | InterruptedException
                 | RuntimeException e) {
             System.err.println("the training run failed: " + e);
-            Runtime.getRuntime().halt(ExitCode.CANNOT_START.number());
+            Runtime.getRuntime().halt(NodeExitCode.CANNOT_START.number());
         }
-        Runtime.getRuntime().halt(ExitCode.STOPPED.number());
+        Runtime.getRuntime().halt(NodeExitCode.STOPPED.number());
     }
 
     private static void run(Path folder, long seconds)

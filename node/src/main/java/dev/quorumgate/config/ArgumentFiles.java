@@ -1,5 +1,6 @@
 package dev.quorumgate.config;
 
+import dev.quorumgate.common.text.Problems;
 import dev.quorumgate.common.text.UnicodeText;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;

@@ -1,5 +1,6 @@
 package dev.quorumgate.config;
 
+import dev.quorumgate.common.text.Problems;
 import dev.quorumgate.common.text.Spelling;
 import java.util.ArrayList;
 import java.util.Arrays;

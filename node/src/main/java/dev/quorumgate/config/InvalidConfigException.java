@@ -1,5 +1,7 @@
 package dev.quorumgate.config;
 
+import dev.quorumgate.common.text.Problems;
+
 /** The configuration has mistakes. The message has a line for each of them. */
 public final class InvalidConfigException extends Exception {
     private static final long serialVersionUID = 1L;

@@ -3,6 +3,7 @@ package dev.quorumgate.config;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.Members;
 import dev.quorumgate.common.text.ByteCount;
+import dev.quorumgate.common.text.Problems;
 import dev.quorumgate.common.text.Quantities;
 import java.net.URI;
 import java.net.URISyntaxException;

@@ -12,7 +12,7 @@ public final class ShutdownHook {
 
     private final AtomicReference<@Nullable Request> asked = new AtomicReference<>();
 
-    private record Request(ExitCode code, String reason) {}
+    private record Request(NodeExitCode code, String reason) {}
 
     /**
      * Stops the node before the process ends, for whatever reason.
@@ -26,13 +26,13 @@ public final class ShutdownHook {
 
     /** Starts to stop the process and returns at once. Further calls do nothing. */
     public void ask() {
-        ask(new Request(ExitCode.STOPPED, ""));
+        ask(new Request(NodeExitCode.STOPPED, ""));
     }
 
     /** Like {@link #ask()}, for a disk that is nearly full. */
     public void askForLackOfSpace(String reason) {
         logger.error("this node stops: {}", reason);
-        ask(new Request(ExitCode.NO_SPACE, reason));
+        ask(new Request(NodeExitCode.NO_SPACE, reason));
     }
 
     private void ask(Request request) {
@@ -48,7 +48,7 @@ public final class ShutdownHook {
         if (request == null) {
             logger.info("received SIGINT/SIGTERM; exiting gracefully...");
             close.run();
-        } else if (request.code == ExitCode.STOPPED) {
+        } else if (request.code == NodeExitCode.STOPPED) {
             logger.warn("received termination request via web service, exiting gracefully...");
             close.run();
         } else {
@@ -56,6 +56,6 @@ public final class ShutdownHook {
             Logging.endWith(logger, "stopped: " + request.reason);
         }
         // Exits with 0 after a signal, as the Pushgateway does. The JVM would use a code for the signal.
-        Runtime.getRuntime().halt((request == null ? ExitCode.STOPPED : request.code).number());
+        Runtime.getRuntime().halt((request == null ? NodeExitCode.STOPPED : request.code).number());
     }
 }

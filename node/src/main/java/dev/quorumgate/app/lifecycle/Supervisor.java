@@ -74,7 +74,7 @@ public final class Supervisor implements NodeFaults {
         } finally {
             // The process must end even if the heap has no room for the last line. Unlike exit, halt runs no hooks,
             // which would try to stop the broken parts cleanly.
-            Runtime.getRuntime().halt(ExitCode.of(reason.fault).number());
+            Runtime.getRuntime().halt(NodeExitCode.of(reason.fault).number());
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorumgate.common.yaml;
 
+import dev.quorumgate.common.text.Problems;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -19,11 +20,11 @@ import org.yaml.snakeyaml.nodes.Tag;
 
 /**
  * A mapping in a YAML file. The reader asks for each key by name and type; all other keys are unknown. Mistakes are added to
- * the findings, and a key with a mistake counts as missing.
+ * the problems, and a key with a mistake counts as missing.
  */
 public final class Section {
     private final Path file;
-    private final Findings findings;
+    private final Problems<Place> problems;
     private final Place place;
     private final Map<String, Entry> entries = new LinkedHashMap<>();
     private final Set<String> known = new TreeSet<>();
@@ -31,16 +32,16 @@ public final class Section {
     private record Entry(Place key, Node value) {}
 
     /** A value as written, with its position. */
-    public record Text(String key, String value, Place place, Findings findings) {
+    public record Text(String key, String value, Place place, Problems<Place> problems) {
         public void refuse(String problem) {
-            findings.problem(place, key + ": " + problem);
+            problems.add(place, key + ": " + problem);
         }
 
         /** Parses a value. If the parser returns nothing, the value is refused. */
         public <T> Optional<T> parsed(Function<String, Optional<T>> parser, String expected) {
             Optional<T> parsed = parser.apply(value);
             if (parsed.isEmpty()) {
-                refuse("expected " + expected + ", got " + Findings.shown(value));
+                refuse("expected " + expected + ", got " + WrittenValues.shown(value));
             }
             return parsed;
         }
@@ -48,29 +49,29 @@ public final class Section {
         /** Whether the value is one of {@code words}. If not, it is refused. */
         public boolean isOneOf(Collection<String> words) {
             if (!words.contains(value)) {
-                refuse(Findings.shown(value) + " is not known; " + Findings.guess(value, words) + " Expected one of "
-                        + words);
+                refuse(WrittenValues.shown(value) + " is not known; " + WrittenValues.guess(value, words)
+                        + " Expected one of " + words);
                 return false;
             }
             return true;
         }
     }
 
-    Section(Path file, MappingNode node, Findings findings) {
+    Section(Path file, MappingNode node, Problems<Place> problems) {
         this.file = file;
-        this.findings = findings;
+        this.problems = problems;
         this.place = placeOf(node);
         for (NodeTuple tuple : node.getValue()) {
             Place at = placeOf(tuple.getKeyNode());
             if (!(tuple.getKeyNode() instanceof ScalarNode key)) {
-                findings.problem(at, "a key must be a word");
+                problems.add(at, "a key must be a word");
                 continue;
             }
             Entry before = entries.putIfAbsent(key.getValue(), new Entry(at, tuple.getValueNode()));
             if (before != null) {
-                findings.problem(
+                problems.add(
                         at,
-                        Findings.shown(key.getValue()) + " is a duplicate of line "
+                        WrittenValues.shown(key.getValue()) + " is a duplicate of line "
                                 + before.key().line());
             }
         }
@@ -92,7 +93,7 @@ public final class Section {
 
     public Optional<Section> section(String key) {
         return value(key, MappingNode.class, "keys with values below it")
-                .map(node -> new Section(file, node, findings));
+                .map(node -> new Section(file, node, problems));
     }
 
     /** A list of mappings. */
@@ -100,7 +101,7 @@ public final class Section {
         return value(key, SequenceNode.class, "a list, each entry starting with '- '").stream()
                 .flatMap(list -> list.getValue().stream())
                 .filter(node -> is(node instanceof MappingNode, key, node, "keys with values in each entry"))
-                .map(node -> new Section(file, (MappingNode) node, findings))
+                .map(node -> new Section(file, (MappingNode) node, problems))
                 .toList();
     }
 
@@ -122,7 +123,7 @@ public final class Section {
         for (Map.Entry<String, Entry> entry : entries.entrySet()) {
             String key = entry.getKey();
             if (!keys.contains(key)) {
-                findings.problem(entry.getValue().key, Findings.shown(key) + " is unknown; expected one of " + keys);
+                problems.add(entry.getValue().key, WrittenValues.shown(key) + " is unknown; expected one of " + keys);
                 isValid = false;
             } else if (entry.getValue().value instanceof ScalarNode value
                     && (value.getTag().equals(Tag.NULL) || value.getValue().isEmpty())) {
@@ -158,20 +159,20 @@ public final class Section {
         Map<String, Text> texts = new LinkedHashMap<>();
         known.addAll(entries.keySet());
         entries.forEach((key, entry) -> text("the value of each key", entry.value())
-                .ifPresent(text -> texts.put(key, new Text(key, text.value, text.place, findings))));
+                .ifPresent(text -> texts.put(key, new Text(key, text.value, text.place, problems))));
         return texts;
     }
 
     /** Refuses a key whose value is valid only by itself. */
     public void refuse(String key, String problem) {
-        findings.problem(placeOf(key), key + ": " + problem);
+        problems.add(placeOf(key), key + ": " + problem);
     }
 
     /** Refuses all other keys. Call it last. */
     public void refuseOthers() {
         entries.forEach((key, entry) -> {
             if (!known.contains(key)) {
-                findings.problem(entry.key(), Findings.shown(key) + " is unknown; " + Findings.guess(key, known));
+                problems.add(entry.key(), WrittenValues.shown(key) + " is unknown; " + WrittenValues.guess(key, known));
             }
         });
     }
@@ -197,13 +198,13 @@ public final class Section {
     private Optional<Text> text(String key, Node node) {
         return Optional.of(node)
                 .filter(any -> is(any instanceof ScalarNode && !any.getTag().equals(Tag.NULL), key, any, "a text"))
-                .map(scalar -> new Text(key, ((ScalarNode) scalar).getValue(), placeOf(scalar), findings));
+                .map(scalar -> new Text(key, ((ScalarNode) scalar).getValue(), placeOf(scalar), problems));
     }
 
     /** Refuses a value of the wrong type. */
     private boolean is(boolean asExpected, String key, Node value, String expected) {
         if (!asExpected) {
-            findings.problem(placeOf(value), key + ": expected " + expected);
+            problems.add(placeOf(value), key + ": expected " + expected);
         }
         return asExpected;
     }

@@ -1,5 +1,6 @@
 package dev.quorumgate.common.yaml;
 
+import dev.quorumgate.common.text.Problems;
 import java.io.StringReader;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -24,7 +25,7 @@ public final class YamlFile {
     private YamlFile() {}
 
     /** The mapping at the top of the file. Empty if the file is empty, or if it has something else, which is a mistake. */
-    public static Optional<Section> root(String text, Path file, String exampleKey, Findings findings) {
+    public static Optional<Section> root(String text, Path file, String exampleKey, Problems<Place> problems) {
         LoaderOptions options = new LoaderOptions();
         options.setNestingDepthLimit(NESTING_MAX);
         try {
@@ -33,20 +34,20 @@ public final class YamlFile {
                 return Optional.empty();
             }
             if (node instanceof MappingNode mapping) {
-                return Optional.of(new Section(file, mapping, findings));
+                return Optional.of(new Section(file, mapping, problems));
             }
-            findings.problem(
+            problems.add(
                     Place.of(file, node.getStartMark()), "expected keys with values, such as '" + exampleKey + ":'");
         } catch (MarkedYAMLException e) {
-            findings.problem(
+            problems.add(
                     e.getProblemMark() == null ? Place.beginOf(file) : Place.of(file, e.getProblemMark()),
                     "this is not YAML: " + reason(e));
         } catch (ReaderException e) {
-            findings.problem(
+            problems.add(
                     placeOf(text, e.getPosition(), file),
                     "this is not YAML: the character U+%04X is not allowed".formatted(e.getCodePoint()));
         } catch (YAMLException e) {
-            findings.problem(Place.beginOf(file), "this is not YAML: it is too large or nested too deeply");
+            problems.add(Place.beginOf(file), "this is not YAML: it is too large or nested too deeply");
         }
         return Optional.empty();
     }

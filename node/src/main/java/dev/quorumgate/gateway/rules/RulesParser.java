@@ -1,7 +1,7 @@
 package dev.quorumgate.gateway.rules;
 
+import dev.quorumgate.common.text.Problems;
 import dev.quorumgate.common.text.Utf8Length;
-import dev.quorumgate.common.yaml.Findings;
 import dev.quorumgate.common.yaml.Place;
 import dev.quorumgate.common.yaml.Section;
 import dev.quorumgate.common.yaml.YamlFile;
@@ -54,11 +54,11 @@ public final class RulesParser {
         if (Utf8Length.of(text) > BYTES_MAX) {
             throw new InvalidRulesException("1:1: the rules have more than " + BYTES_MAX + " bytes");
         }
-        Findings findings = new Findings();
+        Problems<Place> problems = new Problems<>();
         Optional<Rules> rules =
-                YamlFile.root(text, Place.UNNAMED, RULES, findings).map(root -> document(text, root));
-        if (findings.hasProblems()) {
-            throw new InvalidRulesException(findings.problems().stream()
+                YamlFile.root(text, Place.UNNAMED, RULES, problems).map(root -> document(text, root));
+        if (!problems.isEmpty()) {
+            throw new InvalidRulesException(problems.all().stream()
                     .distinct()
                     .limit(MISTAKES_MAX)
                     .map(line -> line.replace("\n", "\\n"))

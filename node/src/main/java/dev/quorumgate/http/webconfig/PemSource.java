@@ -1,8 +1,8 @@
 package dev.quorumgate.http.webconfig;
 
+import dev.quorumgate.common.text.Problems;
 import dev.quorumgate.common.tls.InvalidPemException;
 import dev.quorumgate.common.tls.SmallFile;
-import dev.quorumgate.common.yaml.Findings;
 import dev.quorumgate.common.yaml.Place;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -28,14 +28,14 @@ public record PemSource(Place place, Optional<Path> file, Secret inline) {
         return new PemSource(place, Optional.empty(), new Secret(pem));
     }
 
-    /** Reads the PEM. Returns nothing if it is invalid; {@code findings} then explain why. */
-    <T> Optional<T> read(Reading<T> reading, Findings findings) {
+    /** Reads the PEM. Returns nothing if it is invalid; {@code problems} then explain why. */
+    <T> Optional<T> read(Reading<T> reading, Problems<Place> problems) {
         try {
             return Optional.of(reading.read(file.isPresent() ? SmallFile.text(file.get()) : inline.text()));
         } catch (InvalidPemException e) {
-            findings.problem(place, file.map(path -> "file '" + path + "' ").orElse("the text here ") + e.getMessage());
+            problems.add(place, file.map(path -> "file '" + path + "' ").orElse("the text here ") + e.getMessage());
         } catch (IOException e) {
-            findings.problem(place, String.valueOf(e.getMessage()));
+            problems.add(place, String.valueOf(e.getMessage()));
         }
         return Optional.empty();
     }

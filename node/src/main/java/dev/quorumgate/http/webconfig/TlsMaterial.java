@@ -1,9 +1,10 @@
 package dev.quorumgate.http.webconfig;
 
+import dev.quorumgate.common.text.Problems;
 import dev.quorumgate.common.tls.Credentials;
 import dev.quorumgate.common.tls.InvalidPemException;
 import dev.quorumgate.common.tls.Pem;
-import dev.quorumgate.common.yaml.Findings;
+import dev.quorumgate.common.yaml.Place;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -19,20 +20,20 @@ public record TlsMaterial(Credentials credentials, List<X509Certificate> clientA
         clientAuthorities = List.copyOf(clientAuthorities);
     }
 
-    /** Reads all of them. Returns nothing if that fails; {@code findings} then explain why. */
-    static Optional<TlsMaterial> load(WebConfig.Tls tls, Findings findings) {
-        Optional<List<X509Certificate>> chain = tls.certificate().read(Pem::certificates, findings);
-        Optional<PrivateKey> key = tls.key().read(Pem::privateKey, findings);
+    /** Reads all of them. Returns nothing if that fails; {@code problems} then explain why. */
+    static Optional<TlsMaterial> load(WebConfig.Tls tls, Problems<Place> problems) {
+        Optional<List<X509Certificate>> chain = tls.certificate().read(Pem::certificates, problems);
+        Optional<PrivateKey> key = tls.key().read(Pem::privateKey, problems);
         Optional<List<X509Certificate>> authorities = tls.clientCa().isEmpty()
                 ? Optional.of(List.of())
-                : tls.clientCa().get().read(Pem::certificates, findings);
+                : tls.clientCa().get().read(Pem::certificates, problems);
         if (chain.isEmpty() || key.isEmpty() || authorities.isEmpty()) {
             return Optional.empty();
         }
         try {
             return Optional.of(new TlsMaterial(Credentials.of(chain.get(), key.get()), authorities.get()));
         } catch (InvalidPemException e) {
-            findings.problem(tls.key().place(), String.valueOf(e.getMessage()));
+            problems.add(tls.key().place(), String.valueOf(e.getMessage()));
             return Optional.empty();
         }
     }

@@ -1,6 +1,6 @@
 package dev.quorumgate.http.webconfig;
 
-import dev.quorumgate.common.yaml.Findings;
+import dev.quorumgate.common.text.Problems;
 import dev.quorumgate.common.yaml.Place;
 import dev.quorumgate.common.yaml.Section;
 import java.nio.file.InvalidPathException;
@@ -13,7 +13,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Reads {@code tls_server_config}. */
-record TlsReader(Section section, Findings findings) {
+record TlsReader(Section section, Problems<Place> problems) {
     /** The protocol versions from old to new, which is also their alphabetical order. */
     private static final List<String> VERSIONS = List.of("TLS10", "TLS11", "TLS12", "TLS13");
 
@@ -40,7 +40,7 @@ record TlsReader(Section section, Findings findings) {
             return Optional.empty();
         }
         if (clientCa.isPresent() && !clientAuth.asks()) {
-            findings.problem(
+            problems.add(
                     clientCa.get().place(),
                     "client CA's have been configured without a Client Auth Policy; set client_auth_type,"
                             + " to RequireAndVerifyClientCert for example");
@@ -49,10 +49,10 @@ record TlsReader(Section section, Findings findings) {
             section.refuse("client_allowed_sans", "without client_auth_type, clients need no certificate");
         }
         if (certificate.isEmpty()) {
-            findings.problem(section.place(), "missing one of cert or cert_file: TLS needs a certificate");
+            problems.add(section.place(), "missing one of cert or cert_file: TLS needs a certificate");
         }
         if (key.isEmpty()) {
-            findings.problem(section.place(), "missing one of key or key_file: TLS needs the certificate's key");
+            problems.add(section.place(), "missing one of key or key_file: TLS needs the certificate's key");
         }
         if (certificate.isEmpty() || key.isEmpty()) {
             return Optional.empty();
@@ -93,7 +93,7 @@ record TlsReader(Section section, Findings findings) {
         return Optional.of(text)
                 .filter(word -> word.isOneOf(ClientAuth.WORDS))
                 .flatMap(word -> ClientAuth.of(word.value()))
-                .orElse(ClientAuth.REQUIRE_AND_VERIFY); // so that an unknown word causes no further findings
+                .orElse(ClientAuth.REQUIRE_AND_VERIFY); // so that an unknown word causes no further problems
     }
 
     private List<String> protocols() {
@@ -104,7 +104,7 @@ record TlsReader(Section section, Findings findings) {
         } else if (min.compareTo(max) > 0) {
             section.refuse("min_version", "is newer than max_version, " + max);
         } else if (min.compareTo(PROTOCOLS.firstKey()) < 0) {
-            findings.warning(
+            problems.warn(
                     section.placeOf("min_version"),
                     "min_version: Java does not support TLS 1.0 and 1.1; clients need TLS 1.2");
         }
@@ -135,7 +135,7 @@ record TlsReader(Section section, Findings findings) {
         }
         for (Section.Text word : words) {
             if (!CipherSuites.isSupported(word.value())) {
-                findings.warning(word.place(), "cipher_suites: this version of Java does not support " + word.value());
+                problems.warn(word.place(), "cipher_suites: this version of Java does not support " + word.value());
             } else if (!CipherSuites.OF_TLS13.contains(word.value())) {
                 suites.add(word.value());
             }

@@ -1,9 +1,9 @@
 package dev.quorumgate.http.webconfig;
 
 import dev.quorumgate.common.concurrent.OwnerThread;
+import dev.quorumgate.common.text.Problems;
 import dev.quorumgate.common.tls.FileWatcher;
 import dev.quorumgate.common.tls.SmallFile;
-import dev.quorumgate.common.yaml.Findings;
 import dev.quorumgate.common.yaml.Place;
 import java.io.Closeable;
 import java.io.IOException;
@@ -56,11 +56,11 @@ public final class WebConfigFile implements Closeable {
     public static WebConfigFile open(Optional<Path> file) throws InvalidWebConfigException {
         WebConfigFile opened = new WebConfigFile(file);
         if (file.isPresent()) {
-            Findings findings = new Findings();
-            WebConfig config = opened.config(file.get(), findings);
-            Optional<TlsMaterial> material = opened.material(config, findings);
-            if (findings.hasProblems()) {
-                throw new InvalidWebConfigException(findings.problems());
+            Problems<Place> problems = new Problems<>();
+            WebConfig config = opened.config(file.get(), problems);
+            Optional<TlsMaterial> material = opened.material(config, problems);
+            if (!problems.isEmpty()) {
+                throw new InvalidWebConfigException(problems.all());
             }
             config.warnings().forEach(logger::warn);
             opened.state = new State(config, material, false);
@@ -97,30 +97,30 @@ public final class WebConfigFile implements Closeable {
     private void reload() {
         Path changed = file.orElseThrow();
         State before = state;
-        Findings findings = new Findings();
-        WebConfig config = config(changed, findings);
-        Optional<String> found = problem(findings);
-        if (!before.config().passwords().isEmpty() && config.passwords().isEmpty() && !findings.hasProblems()) {
-            findings.problem(
+        Problems<Place> problems = new Problems<>();
+        WebConfig config = config(changed, problems);
+        Optional<String> found = problem(problems);
+        if (!before.config().passwords().isEmpty() && config.passwords().isEmpty() && problems.isEmpty()) {
+            problems.add(
                     Place.beginOf(changed),
                     "basic_auth_users has no users any more; restart the node to give everybody access");
         }
-        if (findings.hasProblems()) {
+        if (!problems.isEmpty()) {
             problem = found;
             state = before.broken();
             logger.error(
                     "the web configuration is invalid, and requests are answered with 500 until it is"
                             + " repaired: {}",
-                    findings);
+                    problems);
             return;
         }
         warnOfRestart(before.config(), config);
-        Optional<TlsMaterial> material = material(config, findings);
-        if (findings.hasProblems()) {
-            logger.error("the new certificates are unusable; the node keeps the old ones: {}", findings);
+        Optional<TlsMaterial> material = material(config, problems);
+        if (!problems.isEmpty()) {
+            logger.error("the new certificates are unusable; the node keeps the old ones: {}", problems);
         }
-        problem = problem(findings);
-        boolean keepsTls = findings.hasProblems() || config.tls().isEmpty();
+        problem = problem(problems);
+        boolean keepsTls = !problems.isEmpty() || config.tls().isEmpty();
         State next = keepsTls
                 ? new State(withTls(config, before.config().tls()), before.tls(), false)
                 : new State(config, material, false);
@@ -132,8 +132,8 @@ public final class WebConfigFile implements Closeable {
         }
     }
 
-    private static Optional<String> problem(Findings findings) {
-        return findings.hasProblems() ? Optional.of(findings.toString()) : Optional.empty();
+    private static Optional<String> problem(Problems<Place> problems) {
+        return !problems.isEmpty() ? Optional.of(problems.toString()) : Optional.empty();
     }
 
     private static WebConfig withTls(WebConfig config, Optional<WebConfig.Tls> tls) {
@@ -150,24 +150,24 @@ public final class WebConfigFile implements Closeable {
         }
     }
 
-    private WebConfig config(Path path, Findings findings) {
+    private WebConfig config(Path path, Problems<Place> problems) {
         watcher.watch(List.of(path));
         try {
-            return WebConfigReader.read(SmallFile.text(path), path, findings);
+            return WebConfigReader.read(SmallFile.text(path), path, problems);
         } catch (IOException e) {
-            findings.problem(Place.beginOf(path), String.valueOf(e.getMessage()));
+            problems.add(Place.beginOf(path), String.valueOf(e.getMessage()));
             return WebConfig.NONE;
         }
     }
 
     /** Also watches files that are unusable, because they may be written or repaired later. */
-    private Optional<TlsMaterial> material(WebConfig config, Findings findings) {
+    private Optional<TlsMaterial> material(WebConfig config, Problems<Place> problems) {
         return config.tls().flatMap(tls -> {
             watcher.watch(Stream.of(Optional.of(tls.certificate()), Optional.of(tls.key()), tls.clientCa())
                     .flatMap(Optional::stream)
                     .flatMap(source -> source.file().stream())
                     .toList());
-            return TlsMaterial.load(tls, findings);
+            return TlsMaterial.load(tls, problems);
         });
     }
 }

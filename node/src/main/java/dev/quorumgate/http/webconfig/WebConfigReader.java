@@ -1,8 +1,10 @@
 package dev.quorumgate.http.webconfig;
 
+import dev.quorumgate.common.text.Problems;
 import dev.quorumgate.common.text.Quantities;
-import dev.quorumgate.common.yaml.Findings;
+import dev.quorumgate.common.yaml.Place;
 import dev.quorumgate.common.yaml.Section;
+import dev.quorumgate.common.yaml.WrittenValues;
 import dev.quorumgate.common.yaml.YamlFile;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,7 +18,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Reads the file of {@code --web.config.file}. Source: {@code docs/pushgateway.md}, "Web configuration file". */
-record WebConfigReader(Findings findings) {
+record WebConfigReader(Problems<Place> problems) {
     /** The headers that the file may set, with their allowed values; any if there are none. */
     private static final SortedMap<String, List<String>> HEADERS = new TreeMap<>(Map.of(
             "Strict-Transport-Security", List.of(),
@@ -38,19 +40,19 @@ record WebConfigReader(Findings findings) {
     private static final int BURST_MAX = 1_000_000;
 
     /**
-     * Parses a text. The result is only valid if {@code findings} have no problems.
+     * Parses a text. The result is only valid if {@code problems} have no problems.
      *
      * @param file that contained the text: the files that it names are relative to its folder
      */
-    static WebConfig read(String text, Path file, Findings findings) {
-        return YamlFile.root(text, file, "basic_auth_users", findings)
-                .map(root -> new WebConfigReader(findings).config(root))
+    static WebConfig read(String text, Path file, Problems<Place> problems) {
+        return YamlFile.root(text, file, "basic_auth_users", problems)
+                .map(root -> new WebConfigReader(problems).config(root))
                 .orElse(WebConfig.NONE);
     }
 
     private WebConfig config(Section root) {
         Optional<WebConfig.Tls> tls =
-                root.section("tls_server_config").flatMap(section -> new TlsReader(section, findings).read());
+                root.section("tls_server_config").flatMap(section -> new TlsReader(section, problems).read());
         Optional<Section> http = root.section("http_server_config");
         boolean http2 = http.map(section -> section.bool("http2", true)).orElse(true);
         SortedMap<String, String> headers = http.map(this::headers).orElseGet(TreeMap::new);
@@ -59,7 +61,7 @@ record WebConfigReader(Findings findings) {
                 root.section("basic_auth_users").map(this::passwords).orElse(Map.of());
         http.ifPresent(Section::refuseOthers);
         root.refuseOthers();
-        return new WebConfig(tls, http2, headers, rateLimit, passwords, findings.warnings());
+        return new WebConfig(tls, http2, headers, rateLimit, passwords, problems.warnings());
     }
 
     private SortedMap<String, String> headers(Section http) {
@@ -68,14 +70,14 @@ record WebConfigReader(Findings findings) {
         section.map(Section::texts).orElse(Map.of()).forEach((name, text) -> {
             List<String> allowed = HEADERS.get(name);
             if (allowed == null) {
-                findings.problem(
+                problems.add(
                         section.get().placeOf(name),
-                        "the header " + Findings.shown(name) + " cannot be set here; "
-                                + Findings.guess(name, HEADERS.keySet()) + " Possible are " + HEADERS.keySet());
+                        "the header " + WrittenValues.shown(name) + " cannot be set here; "
+                                + WrittenValues.guess(name, HEADERS.keySet()) + " Possible are " + HEADERS.keySet());
             } else if (!HEADER_VALUE.matcher(text.value()).matches()) {
                 text.refuse("expected one line of ASCII characters");
             } else if (!allowed.isEmpty() && !text.value().isEmpty() && !allowed.contains(text.value())) {
-                text.refuse("expected " + String.join(" or ", allowed) + ", got " + Findings.shown(text.value()));
+                text.refuse("expected " + String.join(" or ", allowed) + ", got " + WrittenValues.shown(text.value()));
             } else if (!text.value().isEmpty()) {
                 headers.put(name, text.value());
             }
@@ -88,12 +90,12 @@ record WebConfigReader(Findings findings) {
                 .flatMap(text -> text.parsed(WebConfigReader::duration, "a duration with a unit, such as 100ms or 1s"))
                 .filter(duration -> !duration.isZero());
         Optional<Section.Text> burst = section.text("burst");
-        // An invalid burst counts as 1, so that it causes no further findings.
+        // An invalid burst counts as 1, so that it causes no further problems.
         int atOnce = burst.flatMap(text -> text.parsed(WebConfigReader::burst, "a number from 0 to " + BURST_MAX))
                 .orElse(burst.isEmpty() ? 0 : 1);
         section.refuseOthers();
         if (interval.isPresent() && atOnce == 0) {
-            findings.problem(
+            problems.add(
                     burst.map(Section.Text::place).orElse(section.place()),
                     "burst: expected at least 1; without one every request would be refused");
         }
@@ -117,13 +119,13 @@ record WebConfigReader(Findings findings) {
             Matcher matcher = BCRYPT.matcher(hash.value());
             int cost = matcher.matches() ? Integer.parseInt(matcher.group(2)) : 0;
             if (name.isEmpty() || name.contains(":")) {
-                findings.problem(users.placeOf(name), "a user's name must not be empty or have a colon in it");
+                problems.add(users.placeOf(name), "a user's name must not be empty or have a colon in it");
             } else if (cost < BCRYPT_COST_MIN) {
-                findings.problem(
+                problems.add(
                         hash.place(),
                         "the value is not a bcrypt hash ($2y$…, $2a$… or $2b$…); 'htpasswd -nBC 10 \"\"' makes one");
             } else if (cost > BCRYPT_COST_MAX) {
-                findings.problem(
+                problems.add(
                         hash.place(),
                         "a bcrypt hash of cost " + cost + " takes too long to check; use one of at most "
                                 + BCRYPT_COST_MAX);

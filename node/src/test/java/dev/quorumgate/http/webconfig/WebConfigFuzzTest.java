@@ -1,14 +1,15 @@
 package dev.quorumgate.http.webconfig;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import dev.quorumgate.common.text.Problems;
 import dev.quorumgate.common.tls.InvalidPemException;
 import dev.quorumgate.common.tls.Pem;
-import dev.quorumgate.common.yaml.Findings;
+import dev.quorumgate.common.yaml.Place;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
 /**
- * Goal: for every file, the readers return findings quickly and never fail otherwise. Method: interesting inputs are kept in
+ * Goal: for every file, the readers return problems quickly and never fail otherwise. Method: interesting inputs are kept in
  * the resources of this class and used in each run; {@code JAZZER_FUZZ=1} searches for more.
  */
 class WebConfigFuzzTest {
@@ -16,14 +17,14 @@ class WebConfigFuzzTest {
 
     @FuzzTest(maxDuration = "4m")
     void readsAnyText(byte[] bytes) {
-        Findings findings = new Findings();
-        WebConfig config = WebConfigReader.read(new String(bytes, StandardCharsets.UTF_8), FILE, findings);
-        if (!findings.hasProblems()
+        Problems<Place> problems = new Problems<>();
+        WebConfig config = WebConfigReader.read(new String(bytes, StandardCharsets.UTF_8), FILE, problems);
+        if (problems.isEmpty()
                 && config.tls().isPresent()
                 && config.tls().get().protocols().isEmpty()) {
             throw new IllegalStateException("TLS without a version");
         }
-        for (String problem : findings.problems()) {
+        for (String problem : problems.all()) {
             if (!problem.startsWith(FILE + ":") || problem.contains("\n") || problem.length() > 1000) {
                 throw new IllegalStateException("no single line with a place: " + problem);
             }

@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import dev.quorumgate.common.yaml.Findings;
+import dev.quorumgate.common.text.Problems;
+import dev.quorumgate.common.yaml.Place;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -212,15 +213,15 @@ class WebConfigReaderTest {
     }
 
     private static WebConfig read(String text) {
-        Findings findings = new Findings();
-        WebConfig config = WebConfigReader.read(text, FILE, findings);
-        assertThat(findings.problems()).isEmpty();
+        Problems<Place> problems = new Problems<>();
+        WebConfig config = WebConfigReader.read(text, FILE, problems);
+        assertThat(problems.all()).isEmpty();
         return config;
     }
 
     private static List<String> problems(String text) {
-        Findings findings = new Findings();
-        WebConfigReader.read(text, FILE, findings);
-        return findings.problems();
+        Problems<Place> problems = new Problems<>();
+        WebConfigReader.read(text, FILE, problems);
+        return problems.all();
     }
 }

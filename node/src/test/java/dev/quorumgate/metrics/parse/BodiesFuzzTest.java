@@ -26,7 +26,7 @@ import org.xerial.snappy.SnappyFramedInputStream;
 
 /**
  * Goal: whatever bytes come as a body, they are refused in a short text, or give families that scrapers can read. Method:
- * coverage-guided fuzzing with {@code JAZZER_FUZZ=1}; otherwise the seeds and findings in {@code BodiesFuzzTestInputs} alone.
+ * coverage-guided fuzzing with {@code JAZZER_FUZZ=1}; otherwise the seeds and problems in {@code BodiesFuzzTestInputs} alone.
  */
 class BodiesFuzzTest {
     private static final int BYTES_MAX = 1 << 20;

@@ -1,6 +1,6 @@
 package dev.quorumgate.admin.cli.base;
 
-import dev.quorumgate.admin.cli.output.Format;
+import dev.quorumgate.admin.cli.output.OutputFormat;
 import dev.quorumgate.admin.cli.output.Report;
 import dev.quorumgate.common.text.ControlCharacters;
 import dev.quorumgate.common.text.UnicodeText;
@@ -50,7 +50,7 @@ public abstract class Verb implements Callable<Integer> {
             completionCandidates = Formats.class,
             description = "Output format: table, json or yaml. Default: ${DEFAULT-VALUE}.",
             order = 100)
-    private Format format = Format.TABLE;
+    private OutputFormat format = OutputFormat.TABLE;
 
     @Option(names = "--no-color", description = "Do not use colours in a terminal.", order = 101)
     private boolean isPlain;
@@ -83,7 +83,7 @@ public abstract class Verb implements Callable<Integer> {
         return spec.commandLine().getErr();
     }
 
-    protected final Format format() {
+    protected final OutputFormat format() {
         return format;
     }
 

@@ -6,7 +6,7 @@ import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.admin.cli.base.OnlineVerb;
 import dev.quorumgate.admin.cli.base.Texts;
 import dev.quorumgate.admin.cli.output.Cell;
-import dev.quorumgate.admin.cli.output.Format;
+import dev.quorumgate.admin.cli.output.OutputFormat;
 import dev.quorumgate.admin.cli.output.Report;
 import dev.quorumgate.common.text.ControlCharacters;
 import dev.quorumgate.proto.admin.GetGroupReply;
@@ -35,7 +35,7 @@ public final class GroupGetVerb extends OnlineVerb {
         GetGroupReply reply = read(
                 endpoints,
                 GetGroupRequest.newBuilder().addAllLabels(group.labels()).build());
-        if (format() == Format.TABLE) {
+        if (format() == OutputFormat.TABLE) {
             out().print(ControlCharacters.escape(reply.getExposition()));
             out().flush();
             return ExitCode.DONE;

@@ -5,7 +5,7 @@ import com.github.difflib.UnifiedDiffUtils;
 import dev.quorumgate.admin.cli.base.Endpoints;
 import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.admin.cli.output.Cell;
-import dev.quorumgate.admin.cli.output.Format;
+import dev.quorumgate.admin.cli.output.OutputFormat;
 import dev.quorumgate.admin.cli.output.Report;
 import dev.quorumgate.proto.admin.ApplyRulesReply;
 import java.io.IOException;
@@ -33,7 +33,7 @@ public final class RulesDiffVerb extends RulesFileVerb {
                         DiffUtils.diff(before, text.lines().toList()),
                         CONTEXT_LINES));
         Report report = report(reply, text, true);
-        if (format() != Format.TABLE) {
+        if (format() != OutputFormat.TABLE) {
             report.fact("diff", Cell.of(diff));
         } else if (!diff.isEmpty()) {
             out().println(diff + "\n");

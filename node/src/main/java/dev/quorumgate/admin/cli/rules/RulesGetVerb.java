@@ -4,7 +4,7 @@ import dev.quorumgate.admin.cli.base.Endpoints;
 import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.admin.cli.base.OnlineVerb;
 import dev.quorumgate.admin.cli.output.Cell;
-import dev.quorumgate.admin.cli.output.Format;
+import dev.quorumgate.admin.cli.output.OutputFormat;
 import dev.quorumgate.admin.cli.output.Report;
 import dev.quorumgate.proto.admin.GetRulesReply;
 import dev.quorumgate.proto.admin.GetRulesRequest;
@@ -16,7 +16,7 @@ public final class RulesGetVerb extends OnlineVerb {
     @Override
     protected ExitCode run(Endpoints endpoints) {
         GetRulesReply reply = endpoints.stub().getRules(GetRulesRequest.getDefaultInstance());
-        if (format() == Format.TABLE) {
+        if (format() == OutputFormat.TABLE) {
             out().print(reply.getText()); // YAML allows no escape codes
         } else {
             show(new Report().fact("version", Cell.of(reply.getVersion())).fact("text", Cell.of(reply.getText())));

@@ -3,7 +3,7 @@ package dev.quorumgate.admin.cli.status;
 import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.admin.cli.base.Verb;
 import dev.quorumgate.admin.cli.output.Cell;
-import dev.quorumgate.admin.cli.output.Format;
+import dev.quorumgate.admin.cli.output.OutputFormat;
 import dev.quorumgate.admin.cli.output.Report;
 import dev.quorumgate.gateway.telemetry.BuildInfo;
 import picocli.CommandLine.Command;
@@ -20,7 +20,7 @@ public final class VersionVerb extends Verb {
         BuildInfo build = BuildInfo.load();
         if (isShort) {
             out().println(build.version());
-        } else if (format() == Format.TABLE) {
+        } else if (format() == OutputFormat.TABLE) {
             out().print(build.text());
         } else {
             show(new Report()

@@ -4,8 +4,8 @@ import dev.quorumgate.metrics.format.GoQuote;
 import dev.quorumgate.metrics.format.MalformedPushException;
 import dev.quorumgate.metrics.parse.text.TextScanner;
 import dev.quorumgate.metrics.parse.text.TextStrings;
-import dev.quorumgate.metrics.parse.text.Timestamps;
 import dev.quorumgate.metrics.parse.text.Token;
+import dev.quorumgate.metrics.parse.text.UnixSeconds;
 import dev.quorumgate.proto.client.Exemplar;
 import dev.quorumgate.proto.client.LabelPair;
 import java.util.HashSet;
@@ -40,7 +40,7 @@ final class ExemplarReader {
         exemplar.setValue(strings.readFloat("value of the exemplar"));
         scanner.skipBlanks();
         if (!scanner.atLineEnd()) {
-            exemplar.setTimestamp(Timestamps.ofSeconds(strings.readTime()));
+            exemplar.setTimestamp(UnixSeconds.ofSeconds(strings.readTime()));
             scanner.skipBlanks();
         }
         return exemplar.build();

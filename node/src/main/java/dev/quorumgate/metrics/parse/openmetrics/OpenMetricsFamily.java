@@ -15,7 +15,7 @@ import dev.quorumgate.metrics.parse.text.SampleFamily;
 import dev.quorumgate.metrics.parse.text.SamplePart;
 import dev.quorumgate.metrics.parse.text.SummarySamples;
 import dev.quorumgate.metrics.parse.text.TextScanner;
-import dev.quorumgate.metrics.parse.text.Timestamps;
+import dev.quorumgate.metrics.parse.text.UnixSeconds;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -114,7 +114,7 @@ final class OpenMetricsFamily implements SampleFamily {
     /** Takes a sample. */
     void add(SamplePart part, List<Label> labels, double bound, double value) throws MalformedPushException {
         switch (part) {
-            case CREATED -> require(Timestamps.fits(value), "a time in Unix seconds as \"_created\"", value);
+            case CREATED -> require(UnixSeconds.fits(value), "a time in Unix seconds as \"_created\"", value);
             case VALUE -> checkValue(labels, bound, value);
             case SUM, COUNT -> {
                 // The samples check these, as in text 0.0.4.

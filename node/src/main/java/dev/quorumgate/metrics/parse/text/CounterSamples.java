@@ -34,7 +34,7 @@ public final class CounterSamples implements FamilySamples {
     public void add(SamplePart part, List<Label> labels, double bound, double value) throws MalformedPushException {
         OpenCounter counter = counters.of(labels);
         if (part == SamplePart.CREATED) {
-            counter.created = Timestamps.ofSeconds(value);
+            counter.created = UnixSeconds.ofSeconds(value);
         } else if (counter.hasTotal) {
             throw where.error("second sample for counter " + GoQuote.quote(name) + " " + Label.format(labels));
         } else {

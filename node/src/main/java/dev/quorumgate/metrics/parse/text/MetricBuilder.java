@@ -89,7 +89,7 @@ final class MetricBuilder {
     }
 
     void setCreated(double seconds) {
-        created = Timestamps.ofSeconds(seconds);
+        created = UnixSeconds.ofSeconds(seconds);
     }
 
     /** The created timestamp; null if there is none. */

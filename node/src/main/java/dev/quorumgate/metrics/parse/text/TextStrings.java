@@ -67,7 +67,7 @@ public final class TextStrings {
     /** Reads a time in Unix seconds. */
     public double readTime() throws MalformedPushException {
         double seconds = readFloat("timestamp");
-        if (!Timestamps.fits(seconds)) {
+        if (!UnixSeconds.fits(seconds)) {
             throw scanner.error("expected Unix seconds as timestamp, got " + Decimals.format(seconds));
         }
         return seconds;

@@ -3,7 +3,7 @@ package dev.quorumgate.app.lifecycle;
 import dev.quorumgate.cluster.raft.base.NodeFaults;
 
 /** The exit codes of {@code quorumgate serve}. */
-public enum ExitCode {
+public enum NodeExitCode {
     STOPPED(0),
     CANNOT_START(1),
     USAGE(2),
@@ -17,7 +17,7 @@ public enum ExitCode {
 
     private final int number;
 
-    ExitCode(int number) {
+    NodeExitCode(int number) {
         this.number = number;
     }
 
@@ -25,7 +25,7 @@ public enum ExitCode {
         return number;
     }
 
-    static ExitCode of(NodeFaults.Fault fault) {
+    static NodeExitCode of(NodeFaults.Fault fault) {
         return switch (fault) {
             case CANNOT_APPLY -> CANNOT_APPLY;
             case LOG_FAILED -> LOG_FAILED;

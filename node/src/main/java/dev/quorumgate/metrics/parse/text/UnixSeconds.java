@@ -5,7 +5,7 @@ import java.math.BigDecimal;
 import java.math.RoundingMode;
 
 /** Converts Unix seconds of OpenMetrics to the seconds and nanoseconds of protobuf. */
-public final class Timestamps {
+public final class UnixSeconds {
     /** What a {@link Timestamp} may hold: from the year 1 to the year 9999. */
     private static final double SECONDS_MIN = -62_135_596_800.0;
 
@@ -13,7 +13,7 @@ public final class Timestamps {
 
     private static final int NANOS_DIGITS = 9;
 
-    private Timestamps() {}
+    private UnixSeconds() {}
 
     /** Whether a {@link Timestamp} can hold this time. */
     public static boolean fits(double seconds) {

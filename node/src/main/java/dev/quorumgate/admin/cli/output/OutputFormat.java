@@ -7,7 +7,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The format of a report. */
-public enum Format {
+public enum OutputFormat {
     TABLE {
         @Override
         public String write(Report report, boolean isColoured) {

@@ -1,4 +1,4 @@
-package dev.quorumgate.config;
+package dev.quorumgate.common.text;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 public final class Problems<P extends Comparable<? super P>> {
     private final List<String> withoutPlace = new ArrayList<>();
     private final SortedMap<P, List<String>> byPlace = new TreeMap<>();
+    private final SortedMap<P, List<String>> warnings = new TreeMap<>();
 
     public void add(String problem) {
         withoutPlace.add(problem);
@@ -21,6 +22,11 @@ public final class Problems<P extends Comparable<? super P>> {
 
     public void add(P place, String problem) {
         byPlace.computeIfAbsent(place, any -> new ArrayList<>()).add(place + ": " + problem);
+    }
+
+    /** Adds a warning, which is no problem: what the user wrote can be used. */
+    public void warn(P place, String warning) {
+        warnings.computeIfAbsent(place, any -> new ArrayList<>()).add(place + ": " + warning);
     }
 
     public boolean isEmpty() {
@@ -31,5 +37,16 @@ public final class Problems<P extends Comparable<? super P>> {
     public List<String> all() {
         return Stream.concat(withoutPlace.stream(), byPlace.values().stream().flatMap(List::stream))
                 .toList();
+    }
+
+    /** One line each, in the order of their places. */
+    public List<String> warnings() {
+        return warnings.values().stream().flatMap(List::stream).toList();
+    }
+
+    /** All problems in one line. */
+    @Override
+    public String toString() {
+        return String.join("; ", all());
     }
 }
