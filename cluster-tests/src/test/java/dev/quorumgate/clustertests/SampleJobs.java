@@ -7,6 +7,7 @@ import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.PushedFamily;
 import dev.quorumgate.metrics.parse.PushBody;
+import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.PushCommands;
@@ -85,7 +86,7 @@ final class SampleJobs {
                 PushRules.CHECKED,
                 "10.0.0.7:40312");
         long nanos = ChronoUnit.NANOS.between(Instant.EPOCH, now.minus(Duration.ofHours(hoursAgo)));
-        groups = groups.apply(new Batch(groups.position().appliedIndex() + 1, nanos, List.of(push)))
+        groups = CommandExecutor.apply(groups, new Batch(groups.position().appliedIndex() + 1, nanos, List.of(push)))
                 .next();
     }
 
