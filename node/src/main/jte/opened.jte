@@ -7,8 +7,8 @@
 @if(group.lastFailure().isPresent())
 <div class="notice ${group.row().failure().isPresent() ? "error" : "past"}"><strong>${group.row().failure().isPresent() ? "The last push was refused" : "An earlier push was refused"}</strong> @template.time(frame = frame, time = group.lastFailure().get().time())@if(!group.lastFailure().get().source().isEmpty()), from <span class="mono">${group.lastFailure().get().source()}</span>@endif${group.row().failure().isPresent() ? "" : "; the latest one succeeded"}<pre class="reason">${group.lastFailure().get().reason()}</pre></div>
 @endif
-@if(group.rival().isPresent())
-<div class="notice warning"><strong>Two hosts keep overwriting this group:</strong> <span class="mono">${group.lastSource()}</span> and <span class="mono">${group.rival().get()}</span>. Each PUT overwrites the other's metrics. Add a grouping label such as <code>instance</code>.</div>
+@if(group.otherHost().isPresent())
+<div class="notice warning"><strong>Two hosts keep overwriting this group:</strong> <span class="mono">${group.lastSource()}</span> and <span class="mono">${group.otherHost().get()}</span>. Each PUT overwrites the other's metrics. Add a grouping label such as <code>instance</code>.</div>
 @endif
 <dl class="facts">
 <div><dt>Last push</dt><dd>@if(group.row().pushed().isPresent())@template.time(frame = frame, time = group.row().pushed().get())@else never@endif</dd></div>

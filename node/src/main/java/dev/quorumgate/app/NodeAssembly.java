@@ -2,9 +2,9 @@ package dev.quorumgate.app;
 
 import dev.quorumgate.admin.service.AdminEndpoint;
 import dev.quorumgate.admin.service.GroupAccess;
-import dev.quorumgate.app.bootstrap.ClaimedReader;
 import dev.quorumgate.app.bootstrap.ClusterBootstrap;
 import dev.quorumgate.app.bootstrap.DataFolderCheck;
+import dev.quorumgate.app.bootstrap.OwnClusterReader;
 import dev.quorumgate.app.lifecycle.Closer;
 import dev.quorumgate.app.lifecycle.GracefulDrain;
 import dev.quorumgate.app.lifecycle.ServiceManager;
@@ -153,7 +153,7 @@ final class NodeAssembly implements Closeable {
         parts.opened("alarms", alarms).watch(bootstrap.self().id(), node, client, supervisor.readiness(), supervisor);
         alarms.watchFiles(() -> tls.flatMap(NodeTls::problem).or(webConfig::problem));
         CommandLog commands = node.commandLog();
-        supervisor.readiness().askAlso(node.claim()::refusal);
+        supervisor.readiness().askAlso(node.foreignMembership()::refusal);
         NodeAdmin admin = parts.opened("node admin", nodeAdmin(own, bootstrap, node, client));
         NodeMetrics metrics = metrics(identity, node);
         RuleMetrics ruleMetrics = metrics.showRules(node::latest);
@@ -181,7 +181,7 @@ final class NodeAssembly implements Closeable {
         webUrl = webUrl(http, bootstrap.self());
         parts.opened("leadership", node::transferLeadershipAtStop);
 
-        bootstrap.awaitClaim(node.claim(), config.shownFlags(), this::showWaiting);
+        bootstrap.awaitForeignMembership(node.foreignMembership(), config.shownFlags(), this::showWaiting);
         bootstrap.begin(
                 node,
                 clusterId -> {
@@ -297,7 +297,7 @@ final class NodeAssembly implements Closeable {
                 node,
                 channels,
                 new GroupAccess(
-                        new ClaimedReader(node, node.claim()),
+                        new OwnClusterReader(node, node.foreignMembership()),
                         commands,
                         pushes,
                         user -> webConfig.state().config().canLogIn(user)),
@@ -321,9 +321,9 @@ final class NodeAssembly implements Closeable {
     private NodeMetrics metrics(DataFolder.Identity identity, RaftNode node) {
         NodeMetrics metrics =
                 new NodeMetrics(build, config.cluster().isAlone() ? Optional.empty() : Optional.of(identity.node()));
-        metrics.showReplication(node::status, node::figures);
+        metrics.showReplication(node::status, node::statistics);
         metrics.showAlarms(alarms.board()::all, alarms::disk);
-        metrics.showStore(() -> figures(node.latest()));
+        metrics.showStore(() -> statistics(node.latest()));
         metrics.showOverdueJobs(() -> Schedules.overdue(node.latest(), Instant.now(), NodeMetrics.OVERDUE_JOBS_MAX));
         return metrics;
     }
@@ -341,7 +341,7 @@ final class NodeAssembly implements Closeable {
 
     private NodeServices services(
             DataFolder.Identity identity, RaftNode node, CommandLog commands, NodeMetrics metrics, NodeAdmin admin) {
-        GroupsReader reader = new ClaimedReader(node, node.claim());
+        GroupsReader reader = new OwnClusterReader(node, node.foreignMembership());
         CommandAppender appender = new CommandAppender(commands);
         return new NodeServices(
                 identity.node(),
@@ -372,7 +372,7 @@ final class NodeAssembly implements Closeable {
                         ? new Configuration(-1, initial, List.of())
                         : new Configuration(-1, List.of(), initial),
                 node::status,
-                node::figures,
+                node::statistics,
                 admin::report,
                 alarms.admission()::refusesPushes,
                 admin::survey);
@@ -446,8 +446,8 @@ final class NodeAssembly implements Closeable {
         return thread;
     }
 
-    private static NodeMetrics.StoreFigures figures(Groups groups) {
-        return new NodeMetrics.StoreFigures(
+    private static NodeMetrics.StoreStatistics statistics(Groups groups) {
+        return new NodeMetrics.StoreStatistics(
                 groups.byKey().size(),
                 groups.seriesCount(),
                 groups.byName().size(),

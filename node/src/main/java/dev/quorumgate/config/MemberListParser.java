@@ -26,17 +26,17 @@ public final class MemberListParser {
      */
     public static Optional<Members> parse(String text, Consumer<String> problems) {
         List<Member> members = new ArrayList<>();
-        boolean sound = true;
+        boolean isValid = true;
         for (String entry : text.split(",", -1)) {
             Optional<Member> member = parseEntry(entry.strip());
             if (member.isPresent()) {
                 members.add(member.get());
             } else {
-                sound = false;
+                isValid = false;
                 problems.accept("expected comma-separated NAME=HOST:RAFTPORT[:ADMINPORT], got '" + entry + "'");
             }
         }
-        if (!sound) {
+        if (!isValid) {
             return Optional.empty();
         }
         try {

@@ -15,12 +15,12 @@ import java.util.function.Supplier;
 /** Health checks for load balancers and orchestrators. */
 final class HealthRoutes {
     /** Load balancers do not wait for long. */
-    private static final long PATIENCE_MILLIS = 1000;
+    private static final long TIMEOUT_MILLIS = 1000;
     /** Load balancers must notice soon that a node is cut off. */
     private static final long SLOWNESS_MILLIS_MAX = 2500;
 
     private static final Optional<String> NOT_CURRENT =
-            Optional.of("no majority has confirmed within " + PATIENCE_MILLIS + " ms that this node is current");
+            Optional.of("no majority has confirmed within " + TIMEOUT_MILLIS + " ms that this node is current");
 
     /** A read that a majority has confirmed. */
     private record Read(long begunNanos, long tookNanos) {}
@@ -74,7 +74,7 @@ final class HealthRoutes {
             }
         });
         return reading.thenApply(groups -> Optional.<String>empty())
-                .completeOnTimeout(NOT_CURRENT, PATIENCE_MILLIS, TimeUnit.MILLISECONDS)
+                .completeOnTimeout(NOT_CURRENT, TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> Optional.of(reason(failure)))
                 .thenApply(
                         reason -> reason.equals(NOT_CURRENT) && isSlowAndCurrent() ? Optional.<String>empty() : reason);
@@ -87,7 +87,7 @@ final class HealthRoutes {
     private boolean isSlowAndCurrent() {
         return latestRead
                 .filter(read -> System.nanoTime() - read.begunNanos
-                        <= TimeUnit.MILLISECONDS.toNanos(PATIENCE_MILLIS)
+                        <= TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS)
                                 + Math.min(2 * read.tookNanos, TimeUnit.MILLISECONDS.toNanos(SLOWNESS_MILLIS_MAX)))
                 .isPresent();
     }
@@ -97,8 +97,8 @@ final class HealthRoutes {
                 .get()
                 .thenApply(leads -> leads ? Optional.<String>empty() : Optional.of("this node does not lead"))
                 .completeOnTimeout(
-                        Optional.of("no majority has confirmed within " + PATIENCE_MILLIS + " ms that this node leads"),
-                        PATIENCE_MILLIS,
+                        Optional.of("no majority has confirmed within " + TIMEOUT_MILLIS + " ms that this node leads"),
+                        TIMEOUT_MILLIS,
                         TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> Optional.of(reason(failure)));
     }

@@ -25,7 +25,7 @@ import org.eclipse.jetty.util.ssl.SslContextFactory;
 /** One connection of HTTP/2, whose streams a test begins, ends and breaks off as it likes. */
 public final class Http2Client implements AutoCloseable {
     /** Nothing here takes so long; it only ends tests that wait for what does not come. */
-    private static final int PATIENCE_SECONDS = 60;
+    private static final int TIMEOUT_SECONDS = 60;
 
     private static final int ROOM = 1 << 16;
 
@@ -82,7 +82,7 @@ public final class Http2Client implements AutoCloseable {
         }
 
         private static <T> T wait(CompletableFuture<T> future) throws Exception {
-            return future.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            return future.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         }
     }
 

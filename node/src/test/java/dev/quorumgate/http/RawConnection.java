@@ -22,7 +22,7 @@ import org.eclipse.jetty.util.ssl.SslContextFactory;
 /** A connection on which a test sends what it likes, byte for byte: paths and bodies that no client library lets through. */
 public final class RawConnection implements Closeable {
     /** Nothing here takes so long; it only ends tests that wait for what does not come. */
-    private static final int PATIENCE_MILLIS = 60_000;
+    private static final int TIMEOUT_MILLIS = 60_000;
 
     private static final InetSocketAddress ANY_ADDRESS = new InetSocketAddress(0);
 
@@ -45,9 +45,9 @@ public final class RawConnection implements Closeable {
             socket.setReceiveBufferSize(receiveBufferBytes);
         }
         socket.setTcpNoDelay(true);
-        socket.setSoTimeout(PATIENCE_MILLIS);
+        socket.setSoTimeout(TIMEOUT_MILLIS);
         socket.bind(from);
-        socket.connect(server, PATIENCE_MILLIS);
+        socket.connect(server, TIMEOUT_MILLIS);
         return socket;
     }
 

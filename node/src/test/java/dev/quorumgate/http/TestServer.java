@@ -304,8 +304,8 @@ public final class TestServer implements AutoCloseable {
         }
 
         /** The number of concurrent scrapes, and the time after which a slow one may be aborted. */
-        public Setup scrapes(int atOnce, Duration patience) {
-            scrapes = new SendingSlots(atOnce, patience, "scrapes");
+        public Setup scrapes(int atOnce, Duration maxWait) {
+            scrapes = new SendingSlots(atOnce, maxWait, "scrapes");
             return this;
         }
 

@@ -193,7 +193,7 @@ public final class Cli {
 
     private static int mistaken(CommandLine.ParameterException mistake, String[] arguments) {
         CommandLine command = mistake.getCommandLine();
-        command.getErr().println(NAME + ": " + words(mistake));
+        command.getErr().println(NAME + ": " + describe(mistake));
         CommandLine.UnmatchedArgumentException.printSuggestions(mistake, command.getErr());
         command.getErr()
                 .println("'" + command.getCommandSpec().qualifiedName() + " --help' lists the "
@@ -201,7 +201,7 @@ public final class Cli {
         return ExitCode.USAGE.number();
     }
 
-    private static String words(CommandLine.ParameterException mistake) {
+    private static String describe(CommandLine.ParameterException mistake) {
         if (mistake instanceof CommandLine.UnmatchedArgumentException unmatched) {
             List<String> unknown = unmatched.getUnmatched();
             boolean isFlag = unknown.get(0).startsWith("-");
@@ -221,7 +221,7 @@ public final class Cli {
         } else if (failure instanceof CommandLine.ParameterException mistake) {
             return mistaken(mistake, new String[0]);
         } else if (failure instanceof IOException of) {
-            reported = new CliException(ExitCode.FAILED, FileFailure.words(of));
+            reported = new CliException(ExitCode.FAILED, FileFailure.describe(of));
         } else {
             reported = new CliException(ExitCode.FAILED, "internal error: " + failure + " (please report this)");
         }

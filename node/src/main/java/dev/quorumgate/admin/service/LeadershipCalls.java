@@ -56,7 +56,7 @@ final class LeadershipCalls {
         }
         if (view.safety().tolerance() < 0) {
             throw new RefusedException(
-                    "only " + view.safety().sound() + " of " + view.safety().voters()
+                    "only " + view.safety().healthy() + " of " + view.safety().voters()
                             + " voters are healthy, so another leader might not be elected",
                     Optional.empty(),
                     "repair the other members first: quorumgate status",
@@ -78,7 +78,7 @@ final class LeadershipCalls {
         if (!view.configuration().isVoter(to.id())) {
             throw refused(to, "it has no vote", "quorumgate member promote " + to.name());
         }
-        if (!view.isSound(to.id())) {
+        if (!view.isHealthy(to.id())) {
             throw refused(
                     to,
                     Optional.ofNullable(view.silent().get(to.id())).orElse("it is far behind, or its disk is full"),

@@ -1,7 +1,7 @@
 package dev.quorumgate.app.bootstrap;
 
-import dev.quorumgate.cluster.model.Claim;
 import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.ForeignMembership;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.Members;
 import dev.quorumgate.cluster.peer.BootstrapHandshake;
@@ -37,7 +37,7 @@ public final class ClusterBootstrap {
     private static final Logger logger = LoggerFactory.getLogger(ClusterBootstrap.class);
 
     /** The other members ask every second, and must connect first. */
-    private static final Duration FIRST_CLAIM = Duration.ofSeconds(2);
+    private static final Duration FOREIGN_REQUEST_TIMEOUT = Duration.ofSeconds(2);
 
     private final NodeConfig.Cluster flags;
     private final NodeIdentity own;
@@ -87,7 +87,7 @@ public final class ClusterBootstrap {
      * If the data folder may replace a lost one, and other members may know this node, waits for their requests before the node
      * starts its own cluster. Pushes are held meanwhile.
      */
-    public void awaitClaim(Claim claim, ShownFlags shown, Consumer<String> progress)
+    public void awaitForeignMembership(ForeignMembership foreignMembership, ShownFlags shown, Consumer<String> progress)
             throws IOException, InterruptedException {
         boolean isKnownToOthers =
                 !shown.all().getOrDefault("cluster.advertise-address", "").isEmpty()
@@ -96,7 +96,7 @@ public final class ClusterBootstrap {
                 && isKnownToOthers
                 && !RaftFolder.of(own.folder(), own.clusterId()).showsUse()) {
             progress.accept("the first start waits for members that may know this node");
-            claim.await(FIRST_CLAIM);
+            foreignMembership.await(FOREIGN_REQUEST_TIMEOUT);
         }
     }
 

@@ -8,7 +8,7 @@ import java.util.Deque;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Closes the parts of a node in reverse order. Calls may overlap: a node may be stopped while it is still starting. */
+/** Closes the parts of a node in reverse order. Thread-safe: a node may be stopped while it is still starting. */
 public final class Closer implements Closeable {
     private static final Logger logger = LoggerFactory.getLogger(Closer.class);
 

@@ -17,7 +17,7 @@ public final class ServiceManager {
     /** The variable that systemd sets if it expects a notification. */
     private static final String SOCKET = "NOTIFY_SOCKET";
 
-    private static final long PATIENCE_SECONDS = 10;
+    private static final long TIMEOUT_SECONDS = 10;
 
     private ServiceManager() {}
 
@@ -30,9 +30,9 @@ public final class ServiceManager {
             Process notify = new ProcessBuilder(List.of("systemd-notify", "--ready", "--status=" + status))
                     .redirectErrorStream(true)
                     .start();
-            if (!notify.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+            if (!notify.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 notify.destroyForcibly();
-                throw new IOException("systemd-notify has not ended after " + PATIENCE_SECONDS + " s");
+                throw new IOException("systemd-notify has not ended after " + TIMEOUT_SECONDS + " s");
             }
             if (notify.exitValue() != 0) {
                 String words = new String(notify.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();

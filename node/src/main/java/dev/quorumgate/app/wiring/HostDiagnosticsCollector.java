@@ -21,7 +21,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Collects data about the machine of this node. Calls may overlap. */
+/** Collects data about the machine of this node. Thread-safe. */
 public final class HostDiagnosticsCollector implements Supplier<HostDiagnostics> {
     private static final Logger logger = LoggerFactory.getLogger(HostDiagnosticsCollector.class);
 

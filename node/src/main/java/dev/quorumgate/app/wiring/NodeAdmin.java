@@ -101,22 +101,22 @@ public final class NodeAdmin implements ClusterAdmin, Closeable {
     }
 
     /** The report of this node, when it has applied a log index or the time is up. */
-    public CompletableFuture<NodeReport> reportAt(long appliedIndex, boolean withRefusedPushes, Duration patience) {
+    public CompletableFuture<NodeReport> reportAt(long appliedIndex, boolean withRefusedPushes, Duration timeout) {
         CompletableFuture<Boolean> reached =
-                appliedIndex <= 0 ? CompletableFuture.completedFuture(true) : node.reached(appliedIndex, patience);
+                appliedIndex <= 0 ? CompletableFuture.completedFuture(true) : node.reached(appliedIndex, timeout);
         return reached.thenApplyAsync(
                         any -> withRefusedPushes ? reporter.reportWithRefusedPushes() : reporter.report(), thread::run)
-                .orTimeout(patience.plus(GRACE).toMillis(), TimeUnit.MILLISECONDS)
+                .orTimeout(timeout.plus(GRACE).toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         new NodeException("it hangs while it creates its report; check its disk")));
     }
 
     @Override
-    public CompletableFuture<NodeReport> reportOf(Member member, long appliedIndex, Duration patience) {
+    public CompletableFuture<NodeReport> reportOf(Member member, long appliedIndex, Duration timeout) {
         if (isSelf(member)) {
-            return reportAt(appliedIndex, false, patience);
+            return reportAt(appliedIndex, false, timeout);
         }
-        return peers.report(member, appliedIndex, patience)
+        return peers.report(member, appliedIndex, timeout)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(silent(member, failure)));
     }
 
@@ -125,25 +125,25 @@ public final class NodeAdmin implements ClusterAdmin, Closeable {
         return survey.of(configuration());
     }
 
-    private CompletableFuture<NodeReport> reportWithRefusedPushes(Member member, Duration patience) {
+    private CompletableFuture<NodeReport> reportWithRefusedPushes(Member member, Duration timeout) {
         return isSelf(member)
-                ? reportAt(0, true, patience)
-                : peers.reportWithRefusedPushes(member, patience)
+                ? reportAt(0, true, timeout)
+                : peers.reportWithRefusedPushes(member, timeout)
                         .exceptionallyCompose(failure -> CompletableFuture.failedFuture(silent(member, failure)));
     }
 
     @Override
-    public CompletableFuture<Member> confirmedLeader(Duration patience) {
-        return node.confirmedLeader(patience).orTimeout(patience.plus(GRACE).toMillis(), TimeUnit.MILLISECONDS);
+    public CompletableFuture<Member> confirmedLeader(Duration timeout) {
+        return node.confirmedLeader(timeout).orTimeout(timeout.plus(GRACE).toMillis(), TimeUnit.MILLISECONDS);
     }
 
     @Override
-    public CompletableFuture<Long> mark(Duration patience) {
-        return confirmedLeader(patience)
+    public CompletableFuture<Long> mark(Duration timeout) {
+        return confirmedLeader(timeout)
                 .thenComposeAsync(
                         leader -> {
-                            CompletableFuture<Long> mark = isSelf(leader) ? node.mark() : peers.mark(leader, patience);
-                            return mark.orTimeout(patience.toMillis(), TimeUnit.MILLISECONDS)
+                            CompletableFuture<Long> mark = isSelf(leader) ? node.mark() : peers.mark(leader, timeout);
+                            return mark.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                                     .exceptionallyCompose(failure ->
                                             CompletableFuture.failedFuture(notMarked(leader, Futures.cause(failure))));
                         },
@@ -154,27 +154,27 @@ public final class NodeAdmin implements ClusterAdmin, Closeable {
         return isOfOlderVersion(failure)
                 ? new NodeException("the leader, " + leader.name() + ", " + OLDER_VERSION)
                 : new NoQuorumException(
-                        "nothing could be committed by way of the leader, " + leader.name() + ": " + words(failure),
+                        "nothing could be committed by way of the leader, " + leader.name() + ": " + describe(failure),
                         configuration().voters().size(),
                         List.of());
     }
 
     @Override
-    public Iterator<GroupDigest> digestsOf(Member member, long index, Duration patience) throws IOException {
+    public Iterator<GroupDigest> digestsOf(Member member, long index, Duration timeout) throws IOException {
         return isSelf(member)
                 ? node.digests(index)
                         .orElseThrow(() -> new IOException("this node does not keep what it had at log index " + index))
-                : peers.digests(member, index, patience);
+                : peers.digests(member, index, timeout);
     }
 
     @Override
-    public CompletableFuture<Member> transferLeadership(NodeId to, Duration patience) {
-        return node.transferLeadership(to, patience);
+    public CompletableFuture<Member> transferLeadership(NodeId to, Duration timeout) {
+        return node.transferLeadership(to, timeout);
     }
 
     @Override
-    public CompletableFuture<Member> stepDown(Duration patience) {
-        return node.stepDown(patience);
+    public CompletableFuture<Member> stepDown(Duration timeout) {
+        return node.stepDown(timeout);
     }
 
     @Override
@@ -202,10 +202,10 @@ public final class NodeAdmin implements ClusterAdmin, Closeable {
     }
 
     @Override
-    public CompletableFuture<Long> snapshot(Duration patience) {
-        return node.takeSnapshot(patience)
+    public CompletableFuture<Long> snapshot(Duration timeout) {
+        return node.takeSnapshot(timeout)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                        new NodeException("could not take a snapshot: " + words(Futures.cause(failure)))));
+                        new NodeException("could not take a snapshot: " + describe(Futures.cause(failure)))));
     }
 
     @Override
@@ -225,7 +225,7 @@ public final class NodeAdmin implements ClusterAdmin, Closeable {
                 member.adminAddress(),
                 isOfOlderVersion(cause)
                         ? "it " + OLDER_VERSION
-                        : "no answer from " + member.adminAddress() + ": " + words(cause));
+                        : "no answer from " + member.adminAddress() + ": " + describe(cause));
     }
 
     private static boolean isOfOlderVersion(Throwable failure) {
@@ -233,7 +233,7 @@ public final class NodeAdmin implements ClusterAdmin, Closeable {
     }
 
     /** The error message of a failed call. */
-    private static String words(Throwable failure) {
+    private static String describe(Throwable failure) {
         Status status = Status.fromThrowable(failure);
         if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
             return "it took too long";

@@ -11,7 +11,7 @@ import dev.quorumgate.cluster.alarms.Leaderless;
 import dev.quorumgate.cluster.alarms.PushAdmission;
 import dev.quorumgate.cluster.alarms.SyncWatch;
 import dev.quorumgate.cluster.model.Alarm;
-import dev.quorumgate.cluster.model.Claim;
+import dev.quorumgate.cluster.model.ForeignMembership;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.peer.PeerClient;
@@ -42,7 +42,7 @@ public final class NodeAlarms implements PeerNotifications, Closeable {
     private static final Logger logger = LoggerFactory.getLogger(NodeAlarms.class);
 
     private static final long FILES_MILLIS = 1000;
-    private static final Duration SNAPSHOT_PATIENCE = Duration.ofSeconds(30);
+    private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(30);
 
     private final NodeConfig config;
     private final Clock clock;
@@ -60,7 +60,7 @@ public final class NodeAlarms implements PeerNotifications, Closeable {
     private volatile Supplier<Optional<String>> fileProblem = Optional::empty;
     private volatile String self = "";
     private volatile Optional<LeaderRound> round = Optional.empty();
-    private volatile Optional<Claim> claim = Optional.empty();
+    private volatile Optional<ForeignMembership> foreignMembership = Optional.empty();
 
     public NodeAlarms(NodeConfig config, Clock clock, ShutdownHook termination) {
         this.config = config;
@@ -103,7 +103,7 @@ public final class NodeAlarms implements PeerNotifications, Closeable {
 
     /** Why this node refuses pushes that it could store; empty if it does not, or if another node leads. */
     Optional<String> refusesPushesBecause() {
-        return admission.refusesPushesBecause().or(() -> claim.flatMap(Claim::refusal));
+        return admission.refusesPushesBecause().or(() -> foreignMembership.flatMap(ForeignMembership::refusal));
     }
 
     /** The disk space at the last check; empty before the first one. */
@@ -115,7 +115,7 @@ public final class NodeAlarms implements PeerNotifications, Closeable {
     public void watch(NodeId self, RaftNode node, PeerClient peers, Readiness readiness, NodeFaults faults)
             throws IOException {
         this.self = self.name();
-        claim = Optional.of(node.claim());
+        foreignMembership = Optional.of(node.foreignMembership());
         DiskWatch watch = watches.opened(
                 "disk watch",
                 DiskWatch.start(
@@ -124,7 +124,7 @@ public final class NodeAlarms implements PeerNotifications, Closeable {
 
         heap = Optional.of(watches.opened(
                 "heap watch", HeapWatch.start(() -> node.latest().seriesCount(), reads(node), self.name(), board)));
-        syncs = Optional.of(watches.opened("sync watch", SyncWatch.start(node::figures, self.name(), board)));
+        syncs = Optional.of(watches.opened("sync watch", SyncWatch.start(node::statistics, self.name(), board)));
         LeaderWatch leaderWatch = new LeaderWatch(self, board, config.raft().electionTimeout(), System::nanoTime);
         leaders = Optional.of(leaderWatch);
         readiness.askAboutHealth(leaderWatch::unhealthyBecause);
@@ -164,7 +164,7 @@ public final class NodeAlarms implements PeerNotifications, Closeable {
 
     /** Asks the other members now instead of within a second. */
     public void askMembers() {
-        round.ifPresent(LeaderRound::lookNow);
+        round.ifPresent(LeaderRound::checkNow);
     }
 
     @Override
@@ -185,7 +185,7 @@ public final class NodeAlarms implements PeerNotifications, Closeable {
 
     @Override
     public void askedByAnotherCluster(String clusterId, String peerId) {
-        claim.ifPresent(each -> each.record(clusterId, peerId));
+        foreignMembership.ifPresent(each -> each.record(clusterId, peerId));
     }
 
     @Override
@@ -245,7 +245,7 @@ public final class NodeAlarms implements PeerNotifications, Closeable {
         return new DiskWatch.Owner() {
             @Override
             public void shortenLog() {
-                Futures.whenDone(node.shortenLog(SNAPSHOT_PATIENCE), (index, failure) -> {
+                Futures.whenDone(node.shortenLog(SNAPSHOT_TIMEOUT), (index, failure) -> {
                     if (failure == null) {
                         logger.atInfo().addKeyValue("index", index).log("deleted the log before the newest snapshot");
                     } else {

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 public final class NodeBackups implements BackupSource {
     private static final Logger logger = LoggerFactory.getLogger(NodeBackups.class);
 
-    private static final Duration SNAPSHOT_PATIENCE = Duration.ofSeconds(30);
+    private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(30);
 
     /** each check reads the whole store */
     private final Semaphore check = new Semaphore(1);
@@ -72,7 +72,7 @@ public final class NodeBackups implements BackupSource {
             awaitEverythingAcknowledged();
         }
         long begun = System.nanoTime();
-        try (PinnedSnapshot snapshot = raft.pinSnapshot(SNAPSHOT_PATIENCE, allowStale)) {
+        try (PinnedSnapshot snapshot = raft.pinSnapshot(SNAPSHOT_TIMEOUT, allowStale)) {
             BackupWriter writer = new BackupWriter(out, manifest(snapshot));
             RecordCursor records = snapshot.records();
             while (records.next()) {

@@ -5,7 +5,7 @@ import dev.quorumgate.cluster.model.Configuration;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RaftStatus;
-import dev.quorumgate.cluster.model.ReplicationFigures;
+import dev.quorumgate.cluster.model.ReplicationStatistics;
 import dev.quorumgate.cluster.model.WaitingNode;
 import dev.quorumgate.cluster.raft.RaftNode;
 import dev.quorumgate.gateway.telemetry.Readiness;
@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** Creates the report of this node. Calls may overlap. */
+/** Creates the report of this node. Thread-safe. */
 public final class NodeReporter {
     private static final NodeReport.Disk UNKNOWN_DISK = new NodeReport.Disk(-1, -1, -1);
 
@@ -69,7 +69,7 @@ public final class NodeReporter {
 
     NodeReport report() {
         Optional<RaftStatus> status = node.status();
-        Optional<ReplicationFigures> figures = node.figures();
+        Optional<ReplicationStatistics> statistics = node.statistics();
         Groups view = node.latest();
         Instant now = clock.instant();
         NodeReport.Disk disk = alarms.disk().orElse(UNKNOWN_DISK);
@@ -89,7 +89,7 @@ public final class NodeReporter {
                 .addAllNonVoters(messages(configuration.nonVoters()))
                 .setGroups(view.byKey().size())
                 .setSeries(view.pushedSeriesCount())
-                .setStoreBytes(figures.map(ReplicationFigures::storeBytes).orElse(0L))
+                .setStoreBytes(statistics.map(ReplicationStatistics::storeBytes).orElse(0L))
                 .setLogBytes(node.logBytes())
                 .setDiskFreeBytes(disk.freeBytes())
                 .setDiskTotalBytes(disk.totalBytes())
@@ -103,7 +103,8 @@ public final class NodeReporter {
                 .setLogFormatMax(LogFormat.NEWEST)
                 .setStoreFormatMax(GroupStore.FORMAT_VERSION)
                 .setEntryBytesMax(node.entryBytesMax())
-                .addAllFollowers(figures.map(ReplicationFigures::followers).orElse(List.of()))
+                .addAllFollowers(
+                        statistics.map(ReplicationStatistics::followers).orElse(List.of()))
                 .addAllWaiting(
                         messages(node.waiting().stream().map(WaitingNode::node).toList()))
                 .addAllLeaderless(

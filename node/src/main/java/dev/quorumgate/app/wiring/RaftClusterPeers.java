@@ -58,17 +58,17 @@ final class RaftClusterPeers implements ClusterPeers {
     }
 
     @Override
-    public CompletableFuture<?> transferLeadership(NodeId next, Duration patience) {
-        return node.transferLeadership(next, patience);
+    public CompletableFuture<?> transferLeadership(NodeId next, Duration timeout) {
+        return node.transferLeadership(next, timeout);
     }
 
     @Override
-    public CompletableFuture<NodeReport> ask(Member member, boolean pushesRefused, long term, Duration patience) {
+    public CompletableFuture<NodeReport> ask(Member member, boolean pushesRefused, long term, Duration timeout) {
         return peers.reportToLeader(
                 member,
                 pushesRefused,
                 term,
                 node.leader().isPresent() ? Optional.empty() : Optional.of(node.id()),
-                patience);
+                timeout);
     }
 }

@@ -11,8 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The alarms that this node has raised about itself, or about another member if only others can detect the problem. Calls
- * may overlap.
+ * The alarms that this node has raised about itself, or about another member if only others can detect the problem. Thread-safe.
  */
 public final class AlarmBoard {
     private static final Logger logger = LoggerFactory.getLogger(AlarmBoard.class);

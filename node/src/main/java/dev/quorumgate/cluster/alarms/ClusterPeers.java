@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** The cluster of this node. Calls may overlap. */
+/** The cluster of this node. Thread-safe. */
 public interface ClusterPeers {
     /** Whether this node leads, as far as it knows. */
     boolean leads();
@@ -28,7 +28,7 @@ public interface ClusterPeers {
     List<Member> members();
 
     /** Transfers leadership to another voter. Completes when that is done, and fails otherwise. */
-    CompletableFuture<?> transferLeadership(NodeId next, Duration patience);
+    CompletableFuture<?> transferLeadership(NodeId next, Duration timeout);
 
     /**
      * Asks another member for its report, and tells it whether pushes are refused. A member that has just returned hears it
@@ -37,5 +37,5 @@ public interface ClusterPeers {
      * @param term 0 if this node does not lead; the member then ignores the information on pushes
      * @return completes exceptionally if it does not answer in time
      */
-    CompletableFuture<NodeReport> ask(Member member, boolean pushesRefused, long term, Duration patience);
+    CompletableFuture<NodeReport> ask(Member member, boolean pushesRefused, long term, Duration timeout);
 }

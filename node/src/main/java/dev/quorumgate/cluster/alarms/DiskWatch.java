@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 public final class DiskWatch implements Closeable {
     private static final Logger logger = LoggerFactory.getLogger(DiskWatch.class);
 
-    private static final long LOOK_MILLIS = 250;
+    private static final long CHECK_MILLIS = 250;
 
     /** The period while {@link #PLENTY_BYTES} are free beyond three reserves. */
     private static final long RELAXED_MILLIS = 1000;
@@ -38,19 +38,19 @@ public final class DiskWatch implements Closeable {
      * Enough time for the leader to learn about it and to refuse pushes, so that no node stops unnecessarily. A new leader
      * needs three seconds to detect silent members.
      */
-    private static final int LOOKS_AT_THE_FLOOR = 16;
+    private static final int CHECKS_AT_THE_FLOOR = 16;
 
     /**
      * The number of low readings before the log is shortened: a program that fills a disk within a moment leaves no space
      * for that.
      */
-    private static final int LOOKS_WHEN_SHORT = 2;
+    private static final int CHECKS_WHEN_SHORT = 2;
 
     /** The checks between two attempts to shorten the log: half a minute. */
-    private static final int LOOKS_UNTIL_AGAIN = 120;
+    private static final int CHECKS_UNTIL_AGAIN = 120;
 
     /** The number of good readings before the alarm is cleared, because space is rarely freed all at once. */
-    private static final int LOOKS_WITH_ROOM = 4;
+    private static final int CHECKS_WITH_ROOM = 4;
 
     private final Supplier<Room> room;
     private final String self;
@@ -103,8 +103,8 @@ public final class DiskWatch implements Closeable {
             throws IOException {
         Map<Path, FileStore> disks = disks(storage);
         DiskWatch watch = new DiskWatch(() -> tightest(disks, reserveBytes), self, board, owner);
-        watch.look();
-        watch.thread.every(watch::periodMillis, watch::look);
+        watch.check();
+        watch.thread.every(watch::periodMillis, watch::check);
         return watch;
     }
 
@@ -136,7 +136,7 @@ public final class DiskWatch implements Closeable {
     }
 
     /** Only the thread of the watch uses these fields. */
-    void look() {
+    void check() {
         Room now;
         try {
             now = room.get();
@@ -161,7 +161,7 @@ public final class DiskWatch implements Closeable {
     /** The time until the next check. Most nodes have plenty of space, and should be idle without requests. */
     long periodMillis() {
         boolean hasPlenty = latest.disk.freeBytes() - 3 * latest.disk.reserveBytes() >= PLENTY_BYTES;
-        return hasPlenty && !isBlind && !board.has(Alarm.Kind.NOSPACE, self) ? RELAXED_MILLIS : LOOK_MILLIS;
+        return hasPlenty && !isBlind && !board.has(Alarm.Kind.NOSPACE, self) ? RELAXED_MILLIS : CHECK_MILLIS;
     }
 
     private void shortenLog(Room room) {
@@ -171,13 +171,13 @@ public final class DiskWatch implements Closeable {
         }
         if (hasLessThan(2, 1, now)) {
             looksShort++;
-            if (looksShort == LOOKS_WHEN_SHORT) {
+            if (looksShort == CHECKS_WHEN_SHORT) {
                 logger.atWarn()
                         .addKeyValue("free", ByteCount.text(now.freeBytes()))
                         .addKeyValue("reserve", ByteCount.text(now.reserveBytes()))
                         .log("there is little room left for '{}'; the log is kept as short as it can be", room.folder);
             }
-            if (looksShort % LOOKS_UNTIL_AGAIN == LOOKS_WHEN_SHORT) {
+            if (looksShort % CHECKS_UNTIL_AGAIN == CHECKS_WHEN_SHORT) {
                 owner.shortenLog();
             }
         } else if (!hasLessThan(3, 1, now)) {
@@ -194,14 +194,14 @@ public final class DiskWatch implements Closeable {
                     tooLittle(now) + "; " + REMEDY + ". Pushes are refused while too few members have room");
         } else if (hasLessThan(3, 2, now.disk)) {
             looksWithRoom = 0; // otherwise the alarm would flap
-        } else if (++looksWithRoom >= LOOKS_WITH_ROOM) {
+        } else if (++looksWithRoom >= CHECKS_WITH_ROOM) {
             board.clear(Alarm.Kind.NOSPACE, self);
         }
     }
 
     private void watchFloor(Room now) {
         looksAtTheFloor = isAtTheFloor(now.disk) && owner.takesPushes() ? looksAtTheFloor + 1 : 0;
-        if (looksAtTheFloor == LOOKS_AT_THE_FLOOR && !isStopping) {
+        if (looksAtTheFloor == CHECKS_AT_THE_FLOOR && !isStopping) {
             isStopping = true;
             owner.stop(tooLittle(now) + "; " + REMEDY + ", then start this node again");
         }

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 final class DrainedLeaderTransfer {
     private static final Logger logger = LoggerFactory.getLogger(DrainedLeaderTransfer.class);
 
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     /** The pause after a failed transfer, which is doubled each time: nothing can be stored during a transfer. */
     private static final Duration PAUSE = Duration.ofSeconds(2);
@@ -52,7 +52,7 @@ final class DrainedLeaderTransfer {
      *
      * @param voters current reports of the other voters
      */
-    void look(Collection<NodeReport> voters) {
+    void check(Collection<NodeReport> voters) {
         if (isUnderWay || nextNanos - System.nanoTime() > 0) {
             return;
         }
@@ -89,7 +89,7 @@ final class DrainedLeaderTransfer {
                 ? "transferring leadership"
                 : "transferring leadership to a node that reaches more members";
         Futures.whenDone(
-                peers.transferLeadership(next.self().id(), PATIENCE),
+                peers.transferLeadership(next.self().id(), TIMEOUT),
                 (done, failure) -> thread.run(() -> {
                     isUnderWay = false;
                     failures = failure == null ? 0 : Math.min(failures + 1, DOUBLINGS_MAX);

@@ -10,7 +10,7 @@ import javax.management.Notification;
 import javax.management.NotificationEmitter;
 import javax.management.openmbean.CompositeData;
 
-/** The part of the heap that was in use after the latest garbage collection. That may include garbage. Calls may overlap. */
+/** The part of the heap that was in use after the latest garbage collection. That may include garbage. Thread-safe. */
 final class HeapGauge {
     private static final HeapGauge OF_THIS_PROCESS = started();
 

@@ -17,7 +17,7 @@ import java.util.function.LongSupplier;
  * <p>Reads must not cause the alarm. So they give way before the second collection, and what they still hold does not count.
  */
 public final class HeapWatch implements Closeable {
-    private static final long LOOK_MILLIS = 250;
+    private static final long CHECK_MILLIS = 250;
 
     /** The period while the heap is at least {@link #PLENTY_BYTES} below the alarm threshold. */
     private static final long RELAXED_MILLIS = 1000;
@@ -109,7 +109,7 @@ public final class HeapWatch implements Closeable {
     public static HeapWatch start(LongSupplier series, Reads reads, String self, AlarmBoard board) {
         HeapGauge heap = HeapGauge.ofThisProcess();
         HeapWatch watch = new HeapWatch(heap::usedBytes, series, heap.maxBytes(), heap::collect, reads, self, board);
-        watch.thread.every(watch::periodMillis, watch::look);
+        watch.thread.every(watch::periodMillis, watch::check);
         return watch;
     }
 
@@ -128,11 +128,11 @@ public final class HeapWatch implements Closeable {
         if (inVain > 0 && hasGrown) {
             return URGENT_MILLIS;
         }
-        return fullBytes - usedBytes.getAsLong() >= PLENTY_BYTES ? RELAXED_MILLIS : LOOK_MILLIS;
+        return fullBytes - usedBytes.getAsLong() >= PLENTY_BYTES ? RELAXED_MILLIS : CHECK_MILLIS;
     }
 
-    void look() {
-        looksSinceCollection = Math.min(PAUSE_MAX, looksSinceCollection + (int) (periodMillis() / LOOK_MILLIS));
+    void check() {
+        looksSinceCollection = Math.min(PAUSE_MAX, looksSinceCollection + (int) (periodMillis() / CHECK_MILLIS));
         long measured = usedBytes.getAsLong();
         if (measured != lastUsed) { // the same room must not be offered twice
             reads.limitGrowth(Math.max(0, roomyBytes - measured));
@@ -141,7 +141,7 @@ public final class HeapWatch implements Closeable {
         long used = measured - heldByReads;
         heldByReads = 0;
         if (board.has(Alarm.Kind.NOMEMORY, self)) {
-            lookForRoom(used);
+            checkRoom(used);
         } else if (used < fullBytes) {
             inVain = 0;
         } else if (inVain == COLLECTIONS_IN_VAIN) {
@@ -161,7 +161,7 @@ public final class HeapWatch implements Closeable {
         }
     }
 
-    private void lookForRoom(long used) {
+    private void checkRoom(long used) {
         if (used < roomyBytes) {
             board.clear(Alarm.Kind.NOMEMORY, self);
         } else if (looksSinceCollection >= pause) {

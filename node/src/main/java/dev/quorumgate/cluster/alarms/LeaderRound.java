@@ -1,7 +1,7 @@
 package dev.quorumgate.cluster.alarms;
 
 import dev.quorumgate.cluster.model.Alarm;
-import dev.quorumgate.cluster.model.Claim;
+import dev.quorumgate.cluster.model.ForeignMembership;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.common.concurrent.Futures;
@@ -25,11 +25,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs once a second. If this node leads, it asks the other voters for their reports, decides whether pushes can be stored, tells the voters
  * the result, compares their clocks, and transfers leadership if another node should lead. Every node also asks members for reports, so that
- * one which lost its disk learns that it belongs to a cluster; see {@link Claim}. All state belongs to the thread {@code leader-round}.
+ * one which lost its disk learns that it belongs to a cluster; see {@link ForeignMembership}. All state belongs to the thread {@code leader-round}.
  */
 public final class LeaderRound implements Closeable {
     private static final long PAUSE_MILLIS = 1000;
-    private static final Duration PATIENCE = Duration.ofMillis(900);
+    private static final Duration TIMEOUT = Duration.ofMillis(900);
 
     /** After this time a voter counts as silent. A single late answer does not matter. */
     private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -96,7 +96,7 @@ public final class LeaderRound implements Closeable {
             formatsOfNonVoters.clear();
         }
         clocks.keepOnly(answering().map(Known::report).map(LeaderRound::name).collect(Collectors.toSet()));
-        leaders.look(peers.leader().map(Member::id), peers.voters());
+        leaders.check(peers.leader().map(Member::id), peers.voters());
         decide();
         if (leads) {
             askAll();
@@ -111,7 +111,7 @@ public final class LeaderRound implements Closeable {
         List<Member> alreadyAsked = leads ? peers.voters() : List.of();
         for (Member member : leads || leader.isEmpty() ? peers.members() : List.of(leader.get())) {
             if (!alreadyAsked.contains(member) && !member.id().equals(self)) {
-                Futures.whenDone(peers.ask(member, false, 0, PATIENCE), (report, failure) -> {
+                Futures.whenDone(peers.ask(member, false, 0, TIMEOUT), (report, failure) -> {
                     if (report != null) {
                         leaders.answered(member.id(), report.role());
                     }
@@ -131,7 +131,7 @@ public final class LeaderRound implements Closeable {
     }
 
     /** Runs a round now instead of within a second. */
-    public void lookNow() {
+    public void checkNow() {
         thread.run(this::round);
     }
 
@@ -141,7 +141,7 @@ public final class LeaderRound implements Closeable {
     }
 
     private void transferIfNeeded() {
-        transfer.look(answering().map(Known::report).toList());
+        transfer.check(answering().map(Known::report).toList());
     }
 
     /** The last reports of the other voters that answered recently. */
@@ -169,7 +169,7 @@ public final class LeaderRound implements Closeable {
         Instant sent = clock.instant();
         long sentNanos = System.nanoTime();
         Futures.whenDone(
-                peers.ask(member, admission.refusesPushesBecause().isPresent(), peers.term(), PATIENCE),
+                peers.ask(member, admission.refusesPushesBecause().isPresent(), peers.term(), TIMEOUT),
                 (report, failure) -> {
                     if (report != null) {
                         Duration way = Duration.ofNanos(System.nanoTime() - sentNanos);

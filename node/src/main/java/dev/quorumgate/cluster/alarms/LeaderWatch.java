@@ -15,12 +15,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Raises an alarm if this node has no leader, or leads next to another leader, for much longer than an election takes. Calls
- * may overlap.
+ * Raises an alarm if this node has no leader, or leads next to another leader, for much longer than an election takes. Thread-safe.
  */
 public final class LeaderWatch {
-    private static final Duration PATIENCE_MIN = Duration.ofSeconds(10);
-    private static final int PATIENCE_ELECTIONS = 5;
+    private static final Duration TIMEOUT_MIN = Duration.ofSeconds(10);
+    private static final int TIMEOUT_ELECTIONS = 5;
 
     /** Members ask each other once a second, and a single lost request does not matter. */
     private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -30,7 +29,7 @@ public final class LeaderWatch {
 
     private final NodeId self;
     private final AlarmBoard board;
-    private final long patienceNanos;
+    private final long timeoutNanos;
     private final LongSupplier nanos;
 
     private final Map<NodeId, Long> answeredNanos = new HashMap<>();
@@ -49,7 +48,7 @@ public final class LeaderWatch {
     public LeaderWatch(NodeId self, AlarmBoard board, Duration electionTimeout, LongSupplier nanos) {
         this.self = self;
         this.board = board;
-        this.patienceNanos = Math.max(PATIENCE_MIN.toNanos(), PATIENCE_ELECTIONS * electionTimeout.toNanos());
+        this.timeoutNanos = Math.max(TIMEOUT_MIN.toNanos(), TIMEOUT_ELECTIONS * electionTimeout.toNanos());
         this.nanos = nanos;
     }
 
@@ -81,7 +80,7 @@ public final class LeaderWatch {
      *
      * @param voters empty while this node does not take part in a cluster
      */
-    synchronized void look(Optional<NodeId> leader, List<Member> voters) {
+    synchronized void check(Optional<NodeId> leader, List<Member> voters) {
         long now = nanos.getAsLong();
         State current = state(leader, voters, now);
         if (current != state) {
@@ -91,7 +90,7 @@ public final class LeaderWatch {
             board.clear(Alarm.Kind.TWO_LEADERS, self.name());
         }
         answeredNanos.values().removeIf(at -> now - at > RECENT_NANOS);
-        if (state == State.FINE || now - stateSinceNanos < patienceNanos) {
+        if (state == State.FINE || now - stateSinceNanos < timeoutNanos) {
             unhealthyBecause = Optional.empty();
         } else if (state == State.TWO_LEADERS) {
             board.raise(Alarm.Kind.TWO_LEADERS, self.name(), TWO_LEADERS);

@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * What the members can store, as the {@link LeaderRound} has found it: whether pushes are refused for lack of space, and the
- * limits for entries. The leader decides that, and followers hear from it whether pushes are refused. Calls may overlap.
+ * limits for entries. The leader decides that, and followers hear from it whether pushes are refused. Thread-safe.
  */
 public final class PushAdmission implements WriteAdmission {
     /** The leader repeats its decision every second. After this time without one, it is unknown. */

@@ -1,7 +1,7 @@
 package dev.quorumgate.cluster.alarms;
 
 import dev.quorumgate.cluster.model.Alarm;
-import dev.quorumgate.cluster.model.ReplicationFigures;
+import dev.quorumgate.cluster.model.ReplicationStatistics;
 import dev.quorumgate.common.concurrent.OwnerThread;
 import java.io.Closeable;
 import java.time.Duration;
@@ -10,28 +10,28 @@ import java.util.function.Supplier;
 
 /** Checks every second how long the disk needs to confirm a write of the log, and raises {@link Alarm.Kind#SLOW_DISK}. */
 public final class SyncWatch implements Closeable {
-    private static final long LOOK_MILLIS = 1000;
+    private static final long CHECK_MILLIS = 1000;
     private static final Duration SLOW = Duration.ofMillis(100);
     private static final Duration FINE = SLOW.dividedBy(2);
     /** The minimum number of writes for a meaningful median. */
     private static final int SYNCS_MIN = 20;
 
-    private final Supplier<Optional<ReplicationFigures>> figures;
+    private final Supplier<Optional<ReplicationStatistics>> statistics;
     private final String self;
     private final AlarmBoard board;
     private final OwnerThread thread = new OwnerThread("sync-watch");
 
     /** Created by {@link #start}. */
-    SyncWatch(Supplier<Optional<ReplicationFigures>> figures, String self, AlarmBoard board) {
-        this.figures = figures;
+    SyncWatch(Supplier<Optional<ReplicationStatistics>> statistics, String self, AlarmBoard board) {
+        this.statistics = statistics;
         this.self = self;
         this.board = board;
     }
 
     /** Starts the watch. */
-    public static SyncWatch start(Supplier<Optional<ReplicationFigures>> figures, String self, AlarmBoard board) {
-        SyncWatch watch = new SyncWatch(figures, self, board);
-        watch.thread.every(LOOK_MILLIS, watch::look);
+    public static SyncWatch start(Supplier<Optional<ReplicationStatistics>> statistics, String self, AlarmBoard board) {
+        SyncWatch watch = new SyncWatch(statistics, self, board);
+        watch.thread.every(CHECK_MILLIS, watch::check);
         return watch;
     }
 
@@ -45,7 +45,7 @@ public final class SyncWatch implements Closeable {
         return median().compareTo(SLOW) < 0;
     }
 
-    void look() {
+    void check() {
         Duration median = median();
         if (median.compareTo(SLOW) >= 0) {
             board.raise(
@@ -60,9 +60,10 @@ public final class SyncWatch implements Closeable {
     }
 
     private Duration median() {
-        return figures.get()
+        return statistics
+                .get()
                 .filter(known -> known.logSyncs() >= SYNCS_MIN)
-                .map(ReplicationFigures::logSyncMedian)
+                .map(ReplicationStatistics::logSyncMedian)
                 .orElse(Duration.ZERO);
     }
 }

@@ -5,7 +5,7 @@ import dev.quorumgate.state.command.Outcome;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
-/** Replicates commands. Calls may overlap. */
+/** Replicates commands. Thread-safe. */
 public interface CommandLog {
     /**
      * Appends a command, and waits until a majority has it on disk and it is applied here or on the leader.

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Provides views. Calls may overlap. */
+/** Provides views. Thread-safe. */
 public interface GroupsReader {
     /**
      * Returns a view with every write that any node acknowledged before this call.

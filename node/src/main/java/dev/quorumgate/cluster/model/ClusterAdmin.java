@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * What operators can ask this node to do, here or on other nodes. Calls may overlap. Each future completes within the given time,
+ * What operators can ask this node to do, here or on other nodes. Thread-safe. Each future completes within the given time,
  * on any thread. It fails with a {@link NodeException}; the methods name the kinds.
  */
 public interface ClusterAdmin {
@@ -32,20 +32,20 @@ public interface ClusterAdmin {
      * @param appliedIndex 0 for immediately
      * @return or {@link SilentMemberException}
      */
-    CompletableFuture<NodeReport> reportOf(Member member, long appliedIndex, Duration patience);
+    CompletableFuture<NodeReport> reportOf(Member member, long appliedIndex, Duration timeout);
 
     /** The reports of all members with their refused pushes, within a second. Does not fail. */
     CompletableFuture<ClusterView> survey();
 
     /** The leader, after a majority has confirmed it. Fails with {@link NoQuorumException}. */
-    CompletableFuture<Member> confirmedLeader(Duration patience);
+    CompletableFuture<Member> confirmedLeader(Duration timeout);
 
     /**
      * Makes the leader commit an entry that changes nothing. Each node keeps its view as of the last one.
      *
      * @return its log index; fails with {@link NoQuorumException}
      */
-    CompletableFuture<Long> mark(Duration patience);
+    CompletableFuture<Long> mark(Duration timeout);
 
     /**
      * The hashes of all groups in the view of a member at a mark, in the order of their keys. Each step waits for the
@@ -53,21 +53,21 @@ public interface ClusterAdmin {
      *
      * @throws IOException if the member does not answer, or has a later mark meanwhile
      */
-    Iterator<GroupDigest> digestsOf(Member member, long index, Duration patience) throws IOException;
+    Iterator<GroupDigest> digestsOf(Member member, long index, Duration timeout) throws IOException;
 
     /**
      * Transfers leadership from this node to another voter.
      *
      * @return the new leader; fails with {@link NotLeaderException} or {@link NoQuorumException}
      */
-    CompletableFuture<Member> transferLeadership(NodeId to, Duration patience);
+    CompletableFuture<Member> transferLeadership(NodeId to, Duration timeout);
 
     /**
      * Makes this leader step down, so that the voters elect a leader, which may be this node again.
      *
      * @return the new leader; fails like {@link #transferLeadership}
      */
-    CompletableFuture<Member> stepDown(Duration patience);
+    CompletableFuture<Member> stepDown(Duration timeout);
 
     /**
      * Drains this node until its next start, or ends that: a drained node is not ready and does not lead.
@@ -90,5 +90,5 @@ public interface ClusterAdmin {
      *
      * @return its log index
      */
-    CompletableFuture<Long> snapshot(Duration patience);
+    CompletableFuture<Long> snapshot(Duration timeout);
 }

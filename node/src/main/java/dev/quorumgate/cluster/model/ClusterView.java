@@ -22,14 +22,14 @@ import java.util.function.Predicate;
  * @param silent for each member without a report, the reason
  */
 public record ClusterView(Configuration configuration, Map<NodeId, NodeReport> reports, Map<NodeId, String> silent) {
-    /** The number of log entries that a sound member may be behind. */
+    /** The number of log entries that a healthy member may be behind. */
     private static final long LAG_MAX = 1000;
 
     private static final long UNKNOWN = -1;
 
     /** Asks a member for its report. */
     public interface Asking {
-        CompletableFuture<NodeReport> ask(Member member, Duration patience);
+        CompletableFuture<NodeReport> ask(Member member, Duration timeout);
     }
 
     /** A report, or the reason why there is none. */
@@ -98,7 +98,7 @@ public record ClusterView(Configuration configuration, Map<NodeId, NodeReport> r
     }
 
     /** Whether a member counts for the majority: it answers, takes part, does not lag far, and has free disk space. */
-    public boolean isSound(NodeId id) {
+    public boolean isHealthy(NodeId id) {
         return takesPart(id) && !isFull(id);
     }
 
@@ -117,7 +117,7 @@ public record ClusterView(Configuration configuration, Map<NodeId, NodeReport> r
     public List<NodeId> candidates(NodeId leader) {
         return configuration.voters().stream()
                 .map(Member::id)
-                .filter(id -> !id.equals(leader) && isSound(id))
+                .filter(id -> !id.equals(leader) && isHealthy(id))
                 .flatMap(id -> of(id).stream())
                 .filter(report -> !report.drained())
                 .sorted(Comparator.comparingLong(NodeReport::appliedIndex).reversed())
@@ -146,14 +146,14 @@ public record ClusterView(Configuration configuration, Map<NodeId, NodeReport> r
     }
 
     public QuorumSafety safety() {
-        return QuorumSafety.of(configuration.voters(), this::isSound, this::isFull);
+        return QuorumSafety.of(configuration.voters(), this::isHealthy, this::isFull);
     }
 
     /** Like {@link #safety}, but voters that have had no leader or a second one for long do not count either. */
     public QuorumSafety safetyInService() {
         return QuorumSafety.of(
                 configuration.voters(),
-                id -> isSound(id)
+                id -> isHealthy(id)
                         && of(id).filter(report ->
                                         report.has(Alarm.Kind.NO_LEADER) || report.has(Alarm.Kind.TWO_LEADERS))
                                 .isEmpty());

@@ -9,11 +9,11 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Asks all members for their reports, for somebody who waits for a page. A member that hangs delays only the first survey: later ones still ask it,
- * but hardly wait until it has answered once more. Calls may overlap.
+ * but hardly wait until it has answered once more. Thread-safe.
  */
 public final class MemberSurvey {
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
-    private static final long SILENT_PATIENCE_MILLIS = 30;
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+    private static final long SILENT_TIMEOUT_MILLIS = 30;
 
     private final ClusterView.Asking asking;
     private final Map<NodeId, Throwable> silent = new ConcurrentHashMap<>();
@@ -25,12 +25,12 @@ public final class MemberSurvey {
     /** Does not fail; any thread may complete the result. */
     public CompletableFuture<ClusterView> of(Configuration members) {
         silent.keySet().removeIf(id -> !members.has(id));
-        return ClusterView.gather(members, this::ask, PATIENCE);
+        return ClusterView.gather(members, this::ask, TIMEOUT);
     }
 
-    private CompletableFuture<NodeReport> ask(Member member, Duration patience) {
+    private CompletableFuture<NodeReport> ask(Member member, Duration timeout) {
         Throwable before = silent.get(member.id());
-        CompletableFuture<NodeReport> answer = asking.ask(member, patience).whenComplete((report, failure) -> {
+        CompletableFuture<NodeReport> answer = asking.ask(member, timeout).whenComplete((report, failure) -> {
             if (failure == null) {
                 silent.remove(member.id());
             } else {
@@ -40,7 +40,7 @@ public final class MemberSurvey {
         return before == null
                 ? answer
                 : answer.copy()
-                        .orTimeout(SILENT_PATIENCE_MILLIS, TimeUnit.MILLISECONDS)
+                        .orTimeout(SILENT_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                         .exceptionallyCompose(any -> CompletableFuture.failedFuture(before));
     }
 }

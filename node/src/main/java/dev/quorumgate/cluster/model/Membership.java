@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** Changes the members of the cluster, on the leader. The caller decides whether a change is safe. Calls may overlap. */
+/** Changes the members of the cluster, on the leader. The caller decides whether a change is safe. Thread-safe. */
 public interface Membership {
     /** The nodes that wait to be added. Only the leader knows them; empty on other nodes. */
     List<WaitingNode> waiting();

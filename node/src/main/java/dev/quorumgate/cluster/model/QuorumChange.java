@@ -16,10 +16,10 @@ public record QuorumChange(QuorumSafety before, QuorumSafety after, List<String>
     }
 
     /** Compares two configurations. */
-    public static QuorumChange of(Configuration before, Configuration after, Predicate<NodeId> isSound) {
+    public static QuorumChange of(Configuration before, Configuration after, Predicate<NodeId> isHealthy) {
         return new QuorumChange(
-                QuorumSafety.of(before.voters(), isSound),
-                QuorumSafety.of(after.voters(), isSound),
+                QuorumSafety.of(before.voters(), isHealthy),
+                QuorumSafety.of(after.voters(), isHealthy),
                 after.voters().stream().map(Member::name).toList());
     }
 

@@ -7,25 +7,25 @@ import java.util.function.Predicate;
 /**
  * How many voters a cluster can lose.
  *
- * @param sound voters that answer, are caught up and have free disk space
- * @param full voters that would be sound if they had free disk space
+ * @param healthy voters that answer, are caught up and have free disk space
+ * @param full voters that would be healthy if they had free disk space
  * @param tolerance how many more voters can fail before the quorum is lost; negative if it is lost
  */
-public record QuorumSafety(int voters, int majority, int sound, int full, int tolerance) {
-    public static QuorumSafety of(Collection<Member> voters, Predicate<NodeId> isSound) {
-        return of(voters, isSound, id -> false);
+public record QuorumSafety(int voters, int majority, int healthy, int full, int tolerance) {
+    public static QuorumSafety of(Collection<Member> voters, Predicate<NodeId> isHealthy) {
+        return of(voters, isHealthy, id -> false);
     }
 
-    static QuorumSafety of(Collection<Member> voters, Predicate<NodeId> isSound, Predicate<NodeId> isFull) {
+    static QuorumSafety of(Collection<Member> voters, Predicate<NodeId> isHealthy, Predicate<NodeId> isFull) {
         int majority = majorityOf(voters.size());
-        int sound = (int) voters.stream().map(Member::id).filter(isSound).count();
+        int healthy = (int) voters.stream().map(Member::id).filter(isHealthy).count();
         int full = (int) voters.stream().map(Member::id).filter(isFull).count();
-        return new QuorumSafety(voters.size(), majority, sound, full, sound - majority);
+        return new QuorumSafety(voters.size(), majority, healthy, full, healthy - majority);
     }
 
     /** Whether a majority takes part. Voters with full disks count: they refuse pushes, but are not lost. */
     public boolean hasMajority() {
-        return sound + full >= majority;
+        return healthy + full >= majority;
     }
 
     /** The size of a majority. */
@@ -34,8 +34,8 @@ public record QuorumSafety(int voters, int majority, int sound, int full, int to
     }
 
     /** A summary for operators. */
-    public String words() {
-        String counts = voters + (voters == 1 ? " voter, " : " voters, ") + sound + " healthy: ";
+    public String describe() {
+        String counts = voters + (voters == 1 ? " voter, " : " voters, ") + healthy + " healthy: ";
         if (tolerance < 0) {
             return counts
                     + (hasMajority() ? "too few have disk space for pushes" : "no majority, nothing can be stored");

@@ -6,7 +6,7 @@ import dev.quorumgate.storage.folder.DataFolder;
 import dev.quorumgate.storage.folder.NodeIdentity;
 import java.io.IOException;
 
-/** Answers greetings of starting members, and remembers the data folder of each. Calls may overlap. @see FirstStart */
+/** Answers greetings of starting members, and remembers the data folder of each. Thread-safe. @see FirstStart */
 public final class BootstrapHandshake {
     private final NodeIdentity own;
     private volatile boolean isConfirmed;

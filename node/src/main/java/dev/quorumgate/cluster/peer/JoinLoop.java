@@ -22,7 +22,7 @@ public final class JoinLoop {
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration BETWEEN_QUESTIONS = Duration.ofSeconds(1);
     private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(10);
-    private static final long LOOK_MILLIS = 100;
+    private static final long CHECK_MILLIS = 100;
 
     private final List<String> addresses;
     private final Member self;
@@ -72,7 +72,7 @@ public final class JoinLoop {
                 ask(true, progress);
                 nextQuestion = System.nanoTime() + BETWEEN_QUESTIONS.toNanos();
             }
-            Thread.sleep(LOOK_MILLIS);
+            Thread.sleep(CHECK_MILLIS);
         }
         own.become(DataFolder.Identity::founding);
     }
@@ -86,7 +86,7 @@ public final class JoinLoop {
     public void refuseIfForeign() throws IOException, InterruptedException {
         long end = System.nanoTime() + CHECK_TIMEOUT.toNanos();
         while (askAll(false).isEmpty() && end - System.nanoTime() > 0) {
-            Thread.sleep(LOOK_MILLIS);
+            Thread.sleep(CHECK_MILLIS);
         }
     }
 

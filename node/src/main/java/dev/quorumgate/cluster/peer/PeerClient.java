@@ -48,7 +48,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Sends requests to other nodes. Calls may overlap. */
+/** Sends requests to other nodes. Thread-safe. */
 public final class PeerClient implements PeerLink {
     private static final Duration SIGN_OF_A_DEAD_LINK = Duration.ofSeconds(2);
 

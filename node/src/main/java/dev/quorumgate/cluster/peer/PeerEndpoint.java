@@ -51,7 +51,7 @@ import org.jspecify.annotations.Nullable;
 /** Answers the requests of other nodes. */
 public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase implements Closeable {
     private static final int PROPOSING_THREADS = 4;
-    private static final long PATIENCE_MILLIS_MAX = 60_000;
+    private static final long TIMEOUT_MILLIS_MAX = 60_000;
     private static final long ANSWER_MILLIS = 100;
     private static final int DIGESTS_AT_A_TIME = 4;
 
@@ -110,13 +110,13 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase impl
                     new Proposal.Id(request.getClientId(), request.getCallId()),
                     request.getEntry().toByteArray());
             Context call = Context.current();
-            Duration patience = patience();
+            Duration timeout = timeout();
             CompletableFuture<ProposeResult> proposed = CompletableFuture.completedFuture(proposal)
                     .thenComposeAsync(
                             each -> call.isCancelled()
                                     ? CompletableFuture.completedFuture(
                                             new ProposeResult.NotAppended("the caller has given up"))
-                                    : requests.propose(each, request.getMayHandOn() ? patience : Duration.ZERO),
+                                    : requests.propose(each, request.getMayHandOn() ? timeout : Duration.ZERO),
                             // if the caller gives up, this node also cancels a forwarded batch
                             Context.currentContextExecutor(proposing));
             Futures.whenDone(
@@ -185,7 +185,7 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase impl
                 notifications.compared(request.getHoldsTheSame(), request.getComparedIndex());
             }
             Futures.whenDone(
-                    reports.at(request.getAppliedIndex(), request.getWithRefusedPushes(), patience()),
+                    reports.at(request.getAppliedIndex(), request.getWithRefusedPushes(), timeout()),
                     (report, failure) -> answer(observer, report == null ? null : report.message(), failure));
         }
     }
@@ -239,10 +239,10 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase impl
     }
 
     /** Slightly less time than the caller has. */
-    private static Duration patience() {
+    private static Duration timeout() {
         Deadline deadline = Context.current().getDeadline();
         long millis = deadline == null ? 0 : deadline.timeRemaining(TimeUnit.MILLISECONDS) - ANSWER_MILLIS;
-        return Duration.ofMillis(Math.max(0, Math.min(millis, PATIENCE_MILLIS_MAX)));
+        return Duration.ofMillis(Math.max(0, Math.min(millis, TIMEOUT_MILLIS_MAX)));
     }
 
     private boolean isForeign(String callersCluster, StreamObserver<?> observer) {

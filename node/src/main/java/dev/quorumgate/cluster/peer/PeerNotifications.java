@@ -2,7 +2,7 @@ package dev.quorumgate.cluster.peer;
 
 import dev.quorumgate.storage.folder.NodeId;
 
-/** Receives what other nodes send with their requests for a report. Calls may overlap. */
+/** Receives what other nodes send with their requests for a report. Thread-safe. */
 public interface PeerNotifications {
     /** Receives whether the leader of {@code term} refuses pushes for lack of space. */
     void pushesRefused(boolean refused, long term);

@@ -70,9 +70,9 @@ final class ReturnCheck {
         await(all, FURTHER_ANSWERS);
     }
 
-    private static void await(CompletableFuture<?> future, Duration patience) throws InterruptedException {
+    private static void await(CompletableFuture<?> future, Duration timeout) throws InterruptedException {
         try {
-            future.get(patience.toMillis(), TimeUnit.MILLISECONDS);
+            future.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             // absent or slow members do not delay the start
         }

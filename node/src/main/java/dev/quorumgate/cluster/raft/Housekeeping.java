@@ -99,7 +99,7 @@ final class Housekeeping implements AutoCloseable {
         if (senders.needsNewLeader(isChanging, membership.beingAdded())) {
             leadership.beginNewTerm(isChanging);
         }
-        removal.look();
+        removal.check();
         snapshots.maintain();
         if (++rounds % ROUNDS_PER_WRITE == 0) {
             stateMachine.snapshotWriter().updateStore();
@@ -119,7 +119,7 @@ final class Housekeeping implements AutoCloseable {
      * first case forever, in the second case until there is another leader.
      */
     private void checkWhyItWaits() {
-        removal.look();
+        removal.check();
         roundsOutside++;
         if (roundsOutside > ROUNDS_OUTSIDE_MAX) {
             removal.report(

@@ -3,8 +3,8 @@ package dev.quorumgate.cluster.raft;
 import dev.quorumgate.cluster.log.CommandLog;
 import dev.quorumgate.cluster.log.GroupsReader;
 import dev.quorumgate.cluster.log.ReadUnavailableException;
-import dev.quorumgate.cluster.model.Claim;
 import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.ForeignMembership;
 import dev.quorumgate.cluster.model.GroupDigest;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.Membership;
@@ -12,7 +12,7 @@ import dev.quorumgate.cluster.model.NoQuorumException;
 import dev.quorumgate.cluster.model.NodeException;
 import dev.quorumgate.cluster.model.NotLeaderException;
 import dev.quorumgate.cluster.model.RaftStatus;
-import dev.quorumgate.cluster.model.ReplicationFigures;
+import dev.quorumgate.cluster.model.ReplicationStatistics;
 import dev.quorumgate.cluster.model.WaitingNode;
 import dev.quorumgate.cluster.raft.base.NodeFaults;
 import dev.quorumgate.cluster.raft.base.PeerLink;
@@ -49,7 +49,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The Raft part of a node: replicates commands, provides linearizable views and answers other members. Calls may overlap and may come
+ * The Raft part of a node: replicates commands, provides linearizable views and answers other members. Thread-safe. Calls may come
  * before {@link #start}. Commands and reads then wait, as they do during an election. Its only state is
  * whether Raft has been started.
  */
@@ -62,7 +62,7 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
     private final WriteAdmission admission;
     private final Consumer<Groups> afterUnloading;
     private final Supplier<String> whyNotStarted;
-    private final Claim claim;
+    private final ForeignMembership foreignMembership;
     private final LeaderPath leaderPath;
     private final Batcher batcher;
     private final CompletableFuture<RunningRaft> started = new CompletableFuture<>();
@@ -90,13 +90,17 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
         this.admission = admission;
         this.afterUnloading = afterUnloading;
         this.whyNotStarted = whyNotStarted;
-        this.claim = new Claim(
+        this.foreignMembership = new ForeignMembership(
                 settings.self(),
                 () -> settings.beganEmpty() && configuration().all().size() <= 1,
                 System::nanoTime);
         this.leaderPath = new LeaderPath(link, whyNotStarted);
         this.batcher = new Batcher(
-                settings.commandBytesMax(), settings.pushTimeout(), Moment::now, claim::refusal, leaderPath);
+                settings.commandBytesMax(),
+                settings.pushTimeout(),
+                Moment::now,
+                foreignMembership::refusal,
+                leaderPath);
     }
 
     /**
@@ -132,8 +136,8 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
     }
 
     /** Whether another cluster has this node as a member. The {@link #commandLog} refuses commands meanwhile. */
-    public Claim claim() {
-        return claim;
+    public ForeignMembership foreignMembership() {
+        return foreignMembership;
     }
 
     /** The log that takes pushes. */
@@ -164,8 +168,8 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
     }
 
     /** The statistics of Raft, for metrics; empty before the start. */
-    public Optional<ReplicationFigures> figures() {
-        return running().map(RunningRaft::figures);
+    public Optional<ReplicationStatistics> statistics() {
+        return running().map(RunningRaft::statistics);
     }
 
     @Override
@@ -179,15 +183,15 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
     }
 
     /** As {@link dev.quorumgate.cluster.model.ClusterAdmin#confirmedLeader}. */
-    public CompletableFuture<Member> confirmedLeader(Duration patience) {
+    public CompletableFuture<Member> confirmedLeader(Duration maxWait) {
         if (isJoining() && leader().isEmpty()) {
             // That says nothing about the cluster.
             return CompletableFuture.failedFuture(
                     new NodeException("this node waits to be added to a cluster and knows no leader; ask a member"));
         }
         long begun = System.nanoTime();
-        return whenRunning(patience, reason -> new NoQuorumException(reason, 0, List.of()))
-                .thenCompose(raft -> raft.search.find(patience.minusNanos(System.nanoTime() - begun)))
+        return whenRunning(maxWait, reason -> new NoQuorumException(reason, 0, List.of()))
+                .thenCompose(raft -> raft.search.find(maxWait.minusNanos(System.nanoTime() - begun)))
                 .thenApply(LeaderSearch.Leader::member);
     }
 
@@ -246,8 +250,8 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
      * @param allowStale whether the newest existing snapshot is sufficient if none can be taken
      * @throws IOException if there is no snapshot, or the disk refuses access; the message says why
      */
-    public PinnedSnapshot pinSnapshot(Duration patience, boolean allowStale) throws IOException, InterruptedException {
-        return running().orElseThrow(() -> new IOException(whyNotStarted.get())).pinSnapshot(patience, allowStale);
+    public PinnedSnapshot pinSnapshot(Duration maxWait, boolean allowStale) throws IOException, InterruptedException {
+        return running().orElseThrow(() -> new IOException(whyNotStarted.get())).pinSnapshot(maxWait, allowStale);
     }
 
     @Override
@@ -271,22 +275,22 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
     }
 
     /** Whether this node applies a log index before the timeout; completes on any thread. */
-    public CompletableFuture<Boolean> reached(long index, Duration patience) {
+    public CompletableFuture<Boolean> reached(long index, Duration maxWait) {
         return running()
-                .map(raft -> raft.barrier.reached(index, patience))
+                .map(raft -> raft.barrier.reached(index, maxWait))
                 .orElseGet(() -> CompletableFuture.completedFuture(false));
     }
 
     /** Takes a snapshot, unless the newest one is as new as the state. Returns the log index of the newest one. */
-    public CompletableFuture<Long> takeSnapshot(Duration patience) {
-        return ifRunning(raft -> raft.snapshots.take(patience), NodeException::new);
+    public CompletableFuture<Long> takeSnapshot(Duration maxWait) {
+        return ifRunning(raft -> raft.snapshots.take(maxWait), NodeException::new);
     }
 
     /**
      * Takes a snapshot and deletes the log before it, even if a member still needs that log. Returns the last deleted index.
      */
-    public CompletableFuture<Long> shortenLog(Duration patience) {
-        return ifRunning(raft -> raft.snapshots.shortenLog(patience), NodeException::new);
+    public CompletableFuture<Long> shortenLog(Duration maxWait) {
+        return ifRunning(raft -> raft.snapshots.shortenLog(maxWait), NodeException::new);
     }
 
     /** The size of the largest log entry that this node can store. */
@@ -339,13 +343,13 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
     }
 
     /** Like {@link dev.quorumgate.cluster.model.ClusterAdmin#transferLeadership}. */
-    public CompletableFuture<Member> transferLeadership(NodeId to, Duration patience) {
-        return ifRunning(raft -> raft.leadership.transfer(to, patience), NotLeaderException::new);
+    public CompletableFuture<Member> transferLeadership(NodeId to, Duration maxWait) {
+        return ifRunning(raft -> raft.leadership.transfer(to, maxWait), NotLeaderException::new);
     }
 
     /** Like {@link dev.quorumgate.cluster.model.ClusterAdmin#stepDown}. */
-    public CompletableFuture<Member> stepDown(Duration patience) {
-        return ifRunning(raft -> raft.leadership.stepDown(patience), NotLeaderException::new);
+    public CompletableFuture<Member> stepDown(Duration maxWait) {
+        return ifRunning(raft -> raft.leadership.stepDown(maxWait), NotLeaderException::new);
     }
 
     @Override

@@ -2,7 +2,7 @@ package dev.quorumgate.cluster.raft;
 
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NotLeaderException;
-import dev.quorumgate.cluster.model.ReplicationFigures;
+import dev.quorumgate.cluster.model.ReplicationStatistics;
 import dev.quorumgate.cluster.raft.apply.CommonFormat;
 import dev.quorumgate.cluster.raft.apply.GroupStateMachine;
 import dev.quorumgate.cluster.raft.base.NodeFaults;
@@ -44,7 +44,7 @@ import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A running Ratis server and the objects that work with it. Calls may overlap. */
+/** A running Ratis server and the objects that work with it. Thread-safe. */
 final class RunningRaft implements Closeable {
     /** How long a voter may take to return its term. */
     private static final Duration TERM_TIMEOUT = Duration.ofSeconds(1);
@@ -114,7 +114,7 @@ final class RunningRaft implements Closeable {
                 division::reconnect,
                 System::nanoTime,
                 connections::run);
-        connections.every(watch::periodMillis, watch::look);
+        connections.every(watch::periodMillis, watch::check);
         connections.later(QUICK_START_MILLIS, () -> RatisProperties.endQuickStart(server.getProperties(), settings));
         removal.begin(division);
     }
@@ -142,9 +142,9 @@ final class RunningRaft implements Closeable {
         }
     }
 
-    ReplicationFigures figures() {
+    ReplicationStatistics statistics() {
         LogSyncTimes syncs = division.logSyncTimes();
-        return new ReplicationFigures(
+        return new ReplicationStatistics(
                 stateMachine.elections(),
                 division.followers(),
                 appender.commits(),
@@ -158,9 +158,9 @@ final class RunningRaft implements Closeable {
     }
 
     /** Like {@link RaftNode#pinSnapshot}. */
-    PinnedSnapshot pinSnapshot(Duration patience, boolean allowStale) throws IOException, InterruptedException {
+    PinnedSnapshot pinSnapshot(Duration timeout, boolean allowStale) throws IOException, InterruptedException {
         try {
-            snapshots.take(patience).get();
+            snapshots.take(timeout).get();
         } catch (ExecutionException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
             if (!allowStale || stateMachine.getLatestSnapshot() == null) {

@@ -86,7 +86,7 @@ final class FolderSwap {
         try {
             Files.move(folder, copy(), StandardCopyOption.ATOMIC_MOVE);
         } catch (FileSystemException e) {
-            throw cannotBeMoved(FileFailure.words(e));
+            throw cannotBeMoved(FileFailure.describe(e));
         }
         try {
             Files.move(prepared(), folder, StandardCopyOption.ATOMIC_MOVE);

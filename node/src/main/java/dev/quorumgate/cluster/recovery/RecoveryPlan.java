@@ -40,7 +40,7 @@ public record RecoveryPlan(
                         .map(FolderSummary::configuration)
                         .max(Comparator.comparingLong(Configuration::index))
                         .orElse(Configuration.NONE);
-        Set<NodeId> sound = surveys.stream()
+        Set<NodeId> healthy = surveys.stream()
                 .filter(survey -> survey.damage().isEmpty())
                 .map(survey -> survey.identity().id())
                 .collect(Collectors.toCollection(TreeSet::new));
@@ -49,10 +49,10 @@ public record RecoveryPlan(
                 best,
                 configuration,
                 configuration.allVoters().stream()
-                        .filter(voter -> sound.contains(voter.id()))
+                        .filter(voter -> healthy.contains(voter.id()))
                         .toList(),
                 configuration.allVoters().stream()
-                        .filter(voter -> !sound.contains(voter.id()))
+                        .filter(voter -> !healthy.contains(voter.id()))
                         .toList());
     }
 

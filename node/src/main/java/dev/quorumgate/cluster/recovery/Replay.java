@@ -85,7 +85,7 @@ final class Replay implements Closeable, OfflineLog.Entries {
             } catch (IOException e) {
                 store.ifPresent(GroupStore::close);
                 throw new IOException(
-                        "cannot read snapshot '" + snapshot.path() + "': " + FileFailure.words(e)
+                        "cannot read snapshot '" + snapshot.path() + "': " + FileFailure.describe(e)
                                 + "; its content is unknown. Solve that problem, or use a copy of the folder; if the"
                                 + " snapshot can never be read again, move it away",
                         e);

@@ -63,7 +63,7 @@ public final class SurvivingFolders implements Closeable {
         } catch (IOException e) {
             throw new IOException(
                     "data folder '" + path + "' is not writable, which is necessary to read it: "
-                            + FileFailure.words(e.getCause() instanceof IOException cause ? cause : e)
+                            + FileFailure.describe(e.getCause() instanceof IOException cause ? cause : e)
                             + ". Solve that problem, or copy the folder to another disk and use the copy",
                     e);
         }

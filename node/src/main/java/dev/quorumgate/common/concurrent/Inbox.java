@@ -5,7 +5,7 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Collects items for a thread that wants to wake up only when there are enough of them. Calls may overlap.
+ * Collects items for a thread that wants to wake up only when there are enough of them. Thread-safe.
  *
  * <p>With 64 busy clients, this saves about 10 µs against a wake-up for each command, which is 5 % of a push.
  */

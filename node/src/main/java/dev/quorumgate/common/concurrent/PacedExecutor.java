@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * takes one task after the other.
  *
  * <p>Tasks may still block. While tasks wait, a timer ends the current round after 10 ms. The threads of that round end after their current task,
- * and new ones take over. A task that has waited for a whole round goes to the pool directly. Calls may overlap.
+ * and new ones take over. A task that has waited for a whole round goes to the pool directly. Thread-safe.
  */
 public final class PacedExecutor implements Executor {
     private static final long ROUND_MILLIS = 10;

@@ -6,11 +6,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Detects pauses of this process for longer than a second, by a signal or with the whole machine. Requests that are read
- * right after a pause may have waited in its sockets all that time, and their senders may have given up. Calls may overlap.
+ * right after a pause may have waited in its sockets all that time, and their senders may have given up. Thread-safe.
  */
 public final class PauseWatch {
     private static final Duration PAUSE_MIN = Duration.ofSeconds(1);
-    private static final long LOOK_MILLIS = 250;
+    private static final long CHECK_MILLIS = 250;
 
     private static final PauseWatch OF_THIS_PROCESS = started();
 
@@ -28,7 +28,7 @@ public final class PauseWatch {
 
     private static PauseWatch started() {
         PauseWatch watch = new PauseWatch(Moment::now);
-        new OwnerThread("pause-watch").every(LOOK_MILLIS, watch::look);
+        new OwnerThread("pause-watch").every(CHECK_MILLIS, watch::check);
         return watch;
     }
 
@@ -39,11 +39,11 @@ public final class PauseWatch {
 
     /** Whether a pause ended within this time. This call also checks, so the result is right immediately after a pause. */
     public synchronized boolean endedWithin(Duration time) {
-        Moment now = look();
+        Moment now = check();
         return end != null && end.until(now).compareTo(time) <= 0;
     }
 
-    private synchronized Moment look() {
+    private synchronized Moment check() {
         Moment now = clock.get();
         if (lastLook.until(now).compareTo(PAUSE_MIN) > 0) {
             end = now;

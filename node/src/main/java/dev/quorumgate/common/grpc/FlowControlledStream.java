@@ -11,7 +11,7 @@ import java.util.concurrent.CancellationException;
  * thread.
  */
 public final class FlowControlledStream<A> {
-    private static final long LOOK_MILLIS = 1000;
+    private static final long CHECK_MILLIS = 1000;
 
     private final ServerCallStreamObserver<A> receiver;
     /** The deadline of the call may differ from that of the receiver, which may have none. */
@@ -38,7 +38,7 @@ public final class FlowControlledStream<A> {
                 if (isAbandoned()) {
                     throw new NobodyListensException();
                 }
-                changes.wait(LOOK_MILLIS);
+                changes.wait(CHECK_MILLIS);
             }
         }
         receiver.onNext(answer);

@@ -16,17 +16,17 @@ public final class PortCheck {
      * Why this machine cannot connect to the port; empty if it can.
      *
      * @param address as {@code HOST:PORT}
-     * @param patience for the DNS lookup, and as much for the connection
+     * @param timeout for the DNS lookup, and as much for the connection
      */
-    public static CompletableFuture<Optional<String>> problem(String address, Duration patience) {
-        return CompletableFuture.supplyAsync(() -> connect(address, patience), task -> onThread(address, task))
+    public static CompletableFuture<Optional<String>> problem(String address, Duration timeout) {
+        return CompletableFuture.supplyAsync(() -> connect(address, timeout), task -> onThread(address, task))
                 .completeOnTimeout(
-                        Optional.of("the DNS lookup took longer than " + patience.toMillis() + " ms"),
-                        2 * patience.toMillis(),
+                        Optional.of("the DNS lookup took longer than " + timeout.toMillis() + " ms"),
+                        2 * timeout.toMillis(),
                         TimeUnit.MILLISECONDS);
     }
 
-    private static Optional<String> connect(String address, Duration patience) {
+    private static Optional<String> connect(String address, Duration timeout) {
         InetSocketAddress target;
         try {
             int colon = address.lastIndexOf(':');
@@ -39,7 +39,7 @@ public final class PortCheck {
             return Optional.of("no host '" + target.getHostString() + "' is known here");
         }
         try (Socket socket = new Socket()) {
-            socket.connect(target, Math.max(1, (int) patience.toMillis()));
+            socket.connect(target, Math.max(1, (int) timeout.toMillis()));
             return Optional.empty();
         } catch (IOException e) {
             return Optional.of("no connection: " + e.getMessage());

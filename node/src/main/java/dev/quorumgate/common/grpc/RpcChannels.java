@@ -20,7 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLHandshakeException;
 
-/** One channel per address, shared by all callers. Calls may overlap. */
+/** One channel per address, shared by all callers. Thread-safe. */
 public final class RpcChannels implements Closeable {
     private static final int REPLY_BYTES_MAX = 64 << 20;
     private static final int CONNECT_TIMEOUT_MILLIS = 2000;

@@ -12,7 +12,7 @@ public final class FileFailure {
     private FileFailure() {}
 
     /** Such as {@code '/data/identity': permission denied}. */
-    public static String words(IOException failure) {
+    public static String describe(IOException failure) {
         if (failure instanceof FileSystemException of && of.getReason() == null) {
             return "'" + of.getFile() + "': " + kind(of);
         }

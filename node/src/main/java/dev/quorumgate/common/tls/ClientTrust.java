@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** Checks client certificates. Calls may overlap. */
+/** Checks client certificates. Thread-safe. */
 public final class ClientTrust extends TrustManagerAdapter {
     private final Optional<X509ExtendedTrustManager> verifier;
     private final Set<String> allowedNames;

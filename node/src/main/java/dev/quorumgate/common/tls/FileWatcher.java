@@ -11,7 +11,7 @@ import java.util.Map;
  * compared: modification times are too coarse, and they stay the same when Kubernetes swaps links. Used by one thread.
  */
 public final class FileWatcher {
-    /** How often to {@link #look}. */
+    /** How often to {@link #check}. */
     public static final long PERIOD_MILLIS = 500;
 
     private final Runnable reload;
@@ -29,7 +29,7 @@ public final class FileWatcher {
     }
 
     /** Compares the files with what they were at the last look, and reloads them if necessary. */
-    public void look() {
+    public void check() {
         Map<Path, String> now = new HashMap<>(read);
         now.replaceAll((file, before) -> SmallFile.fingerprint(file));
         if (!now.equals(seen)) {

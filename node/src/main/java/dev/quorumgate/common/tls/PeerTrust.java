@@ -13,7 +13,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
  * Accepts certificates that are signed by an authority in a file, as the file is now, and says in words why it rejects one.
- * Calls may overlap.
+ * Thread-safe.
  *
  * <p>The AdvancedTlsX509TrustManager of gRPC cannot replace it. That class refuses to check a certificate outside of a
  * handshake, as is necessary for files that were just read and for resumed sessions.

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The current certificate, its key, and the authorities for the certificates of others. Changed files apply to new
- * connections. If the new files are unusable, the old content stays in use. Calls may overlap.
+ * connections. If the new files are unusable, the old content stays in use. Thread-safe.
  */
 public final class ReloadingTls implements Closeable {
     private static final Logger logger = LoggerFactory.getLogger(ReloadingTls.class);
@@ -78,7 +78,7 @@ public final class ReloadingTls implements Closeable {
 
     /** Watches for changes until it is closed. */
     public void follow() {
-        thread.every(FileWatcher.PERIOD_MILLIS, this::look);
+        thread.every(FileWatcher.PERIOD_MILLIS, this::check);
         thread.every(WARN_MILLIS, this::warnOfItsEnd);
     }
 
@@ -88,8 +88,8 @@ public final class ReloadingTls implements Closeable {
     }
 
     /** Checks for changes once. */
-    void look() {
-        watcher.look();
+    void check() {
+        watcher.check();
     }
 
     private void reload() {

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Logs connections that fail because of certificates, at WARN, with the client and the reason. It logs the same host and
- * reason once in ten seconds. Calls may overlap.
+ * reason once in ten seconds. Thread-safe.
  */
 public final class TlsRefusals {
     private static final Logger logger = LoggerFactory.getLogger(TlsRefusals.class);

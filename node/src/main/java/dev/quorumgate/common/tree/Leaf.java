@@ -54,7 +54,7 @@ public final class Leaf<K, V> extends Node<K, V> {
     /**
      * Returns the result of {@code compute} for this leaf, and keeps it for later calls.
      *
-     * <p>A leaf keeps one value of each type, and {@code compute} must depend on the leaf alone. Calls may overlap: one of them
+     * <p>A leaf keeps one value of each type, and {@code compute} must depend on the leaf alone. Of concurrent calls, one
      * computes, and the others wait for it. If all computed the same value, they would need the memory several times.
      */
     public <T> T derived(Class<T> type, Function<? super Leaf<K, V>, ? extends T> compute) {

@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Limits the memory that all requests use together. Some is reserved for small requests, and a request that is alone may use twice the limit, or
- * it could never succeed. Calls may overlap.
+ * it could never succeed. Thread-safe.
  */
 public final class MemoryBudget {
     private static final int HEAP_PART = 4;

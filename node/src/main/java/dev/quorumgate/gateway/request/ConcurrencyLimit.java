@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 
 /**
  * Limits how many requests do expensive work at the same time, so that some threads, processors and memory remain for others. Requests that
- * wait need no thread. Calls may overlap.
+ * wait need no thread. Thread-safe.
  */
 public final class ConcurrencyLimit {
     private final int atOnce;

@@ -65,7 +65,7 @@ final class Block {
         return entry;
     }
 
-    /** Visits the families that are exposed: those without earlier rivals. */
+    /** Visits the families that are exposed: those without earlier duplicates. */
     void forEach(Consumer<MetricFamily> action) {
         allMatch(family -> {
             action.accept(family);

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps rendered blocks for later scrapes, within a budget. Scrapes take one piece at a time, so everything can be dropped at any moment,
- * however slow their clients are. Calls may overlap.
+ * however slow their clients are. Thread-safe.
  *
  * <p>A full cache takes no more, and evicts nothing that is valid. Each scrape reads all blocks in the same order, so the least recently
  * used one is the next one that is needed.

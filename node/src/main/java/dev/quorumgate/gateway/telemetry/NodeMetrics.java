@@ -3,7 +3,7 @@ package dev.quorumgate.gateway.telemetry;
 import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RaftStatus;
-import dev.quorumgate.cluster.model.ReplicationFigures;
+import dev.quorumgate.cluster.model.ReplicationStatistics;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.state.view.Groups;
@@ -25,7 +25,7 @@ import java.util.function.ToDoubleFunction;
 
 /**
  * The metrics of a node about itself. Those of the Pushgateway have the same names, labels and HELP texts, with {@code jvm_*}
- * instead of {@code go_*}. Calls may overlap.
+ * instead of {@code go_*}. Thread-safe.
  */
 public final class NodeMetrics {
     private static final List<String> REFUSALS = List.of(
@@ -65,7 +65,7 @@ public final class NodeMetrics {
     }
 
     /** The values of the gauges for the store. */
-    public record StoreFigures(long groups, long series, long familyNames, long withheldFamilies, long trashBytes) {}
+    public record StoreStatistics(long groups, long series, long familyNames, long withheldFamilies, long trashBytes) {}
 
     /**
      * Creates the metrics of this node.
@@ -123,8 +123,9 @@ public final class NodeMetrics {
     }
 
     /** Adds the state and the counters of replication, as soon as they exist. */
-    public void showReplication(Supplier<Optional<RaftStatus>> status, Supplier<Optional<ReplicationFigures>> figures) {
-        new ReplicationMetrics(registry, figures).register();
+    public void showReplication(
+            Supplier<Optional<RaftStatus>> status, Supplier<Optional<ReplicationStatistics>> statistics) {
+        new ReplicationMetrics(registry, statistics).register();
         gauge(
                 "quorumgate_raft_is_leader",
                 "1 on the leader.",
@@ -161,7 +162,7 @@ public final class NodeMetrics {
                 .help("On the leader: how many more voters may fail before the majority is lost. Voters that have not"
                         + " answered for 10 s count as failed.")
                 .callback(callback -> status.get()
-                        .flatMap(now -> figures.get().flatMap(done -> FaultTolerance.of(now, done.followers())))
+                        .flatMap(now -> statistics.get().flatMap(done -> FaultTolerance.of(now, done.followers())))
                         .ifPresent(callback::call))
                 .register(registry);
     }
@@ -183,26 +184,26 @@ public final class NodeMetrics {
     }
 
     /** Adds the size of the store. */
-    public void showStore(Supplier<StoreFigures> figures) {
-        Supplier<Optional<StoreFigures>> present = () -> Optional.of(figures.get());
-        gauge("quorumgate_store_groups", "Stored groups.", present, StoreFigures::groups);
+    public void showStore(Supplier<StoreStatistics> statistics) {
+        Supplier<Optional<StoreStatistics>> present = () -> Optional.of(statistics.get());
+        gauge("quorumgate_store_groups", "Stored groups.", present, StoreStatistics::groups);
         gauge(
                 "quorumgate_store_series",
                 "Stored series, including the two time series of each group.",
                 present,
-                StoreFigures::series);
-        gauge("quorumgate_store_families", "Stored metric names.", present, StoreFigures::familyNames);
+                StoreStatistics::series);
+        gauge("quorumgate_store_families", "Stored metric names.", present, StoreStatistics::familyNames);
         gauge(
                 "quorumgate_store_withheld_families",
                 "Stored families that scrapes leave out, because they contradict earlier ones. Only after pushes"
                         + " without the consistency check.",
                 present,
-                StoreFigures::withheldFamilies);
+                StoreStatistics::withheldFamilies);
         gauge(
                 "quorumgate_store_trash_bytes",
                 "Estimated size of the deleted groups that are kept to be restored.",
                 present,
-                StoreFigures::trashBytes);
+                StoreStatistics::trashBytes);
     }
 
     public RuleMetrics showRules(Supplier<Groups> latest) {

@@ -13,7 +13,7 @@ import org.HdrHistogram.Histogram;
 
 /**
  * A summary by HTTP method, with the quantiles of the last ten minutes as in the Pushgateway. They are accurate to 1 % of their value. The
- * summary of the metrics library sorts its observations, which took a twentieth of the processor time of a push. Calls may overlap.
+ * summary of the metrics library sorts its observations, which took a twentieth of the processor time of a push. Thread-safe.
  */
 final class PushSummary implements Collector {
     private static final double[] QUANTILES = {0.1, 0.5, 0.9};

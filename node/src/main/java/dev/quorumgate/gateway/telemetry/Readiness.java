@@ -5,8 +5,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /**
- * Whether this node is ready for requests, by its own knowledge. The code that starts and stops the node sets it. Calls may
- * overlap, so the last step of a start does not take back a stop.
+ * Whether this node is ready for requests, by its own knowledge. The code that starts and stops the node sets it.
+ * Its calls may overlap, so the last step of a start does not take back a stop.
  */
 public final class Readiness {
     private static final String DRAINED =

@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /**
  * The pushes that this node has refused most recently, in memory. A client that repeats its mistake takes one place, and a job only a few, so that
- * one broken job does not hide the others. Calls may overlap.
+ * one broken job does not hide the others. Thread-safe.
  */
 public final class RefusalLog {
     private static final int ENTRIES_MAX = 200;

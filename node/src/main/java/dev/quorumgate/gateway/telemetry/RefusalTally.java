@@ -7,7 +7,7 @@ import java.util.Map;
 
 /**
  * Counts the pushes that this node has refused since its start, by job. The number of jobs is limited: a new job replaces the one
- * with the fewest refusals. Calls may overlap.
+ * with the fewest refusals. Thread-safe.
  */
 public final class RefusalTally {
     private static final int JOBS_MAX = 1000;

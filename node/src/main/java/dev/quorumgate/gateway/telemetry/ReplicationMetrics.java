@@ -2,7 +2,7 @@ package dev.quorumgate.gateway.telemetry;
 
 import static java.util.stream.Collectors.toMap;
 
-import dev.quorumgate.cluster.model.ReplicationFigures;
+import dev.quorumgate.cluster.model.ReplicationStatistics;
 import dev.quorumgate.proto.admin.NodeReport.Follower;
 import dev.quorumgate.storage.folder.NodeId;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
@@ -22,22 +22,22 @@ final class ReplicationMetrics {
     private static final double MILLIS_PER_SECOND = 1e3;
 
     private final PrometheusRegistry registry;
-    private final Supplier<Optional<ReplicationFigures>> figures;
+    private final Supplier<Optional<ReplicationStatistics>> statistics;
 
-    ReplicationMetrics(PrometheusRegistry registry, Supplier<Optional<ReplicationFigures>> figures) {
+    ReplicationMetrics(PrometheusRegistry registry, Supplier<Optional<ReplicationStatistics>> statistics) {
         this.registry = registry;
-        this.figures = figures;
+        this.statistics = statistics;
     }
 
     void register() {
         counter(
                 "quorumgate_raft_elections_total",
                 "Number of times that this node has got a new leader, including the first one after its start.",
-                ReplicationFigures::elections);
+                ReplicationStatistics::elections);
         counter(
                 "quorumgate_raft_log_syncs_total",
                 "Writes to the Raft log that the disk has confirmed.",
-                ReplicationFigures::logSyncs);
+                ReplicationStatistics::logSyncs);
         gauge(
                 "quorumgate_raft_longest_apply_seconds",
                 "Longest time that this node took to apply one log entry in the last five minutes. Pushes and scrapes wait meanwhile.",
@@ -71,24 +71,25 @@ final class ReplicationMetrics {
         SummaryWithCallback.builder()
                 .name("quorumgate_raft_commit_seconds")
                 .help("Time from proposing a log entry on this node as the leader until it was applied.")
-                .callback(callback -> figures.get()
+                .callback(callback -> statistics
+                        .get()
                         .ifPresent(now -> callback.call(now.commits(), seconds(now.commitTime()), Quantiles.EMPTY)))
                 .register(registry);
     }
 
-    private void counter(String name, String help, ToDoubleFunction<ReplicationFigures> value) {
+    private void counter(String name, String help, ToDoubleFunction<ReplicationStatistics> value) {
         CounterWithCallback.builder()
                 .name(name)
                 .help(help)
-                .callback(callback -> figures.get().ifPresent(now -> callback.call(value.applyAsDouble(now))))
+                .callback(callback -> statistics.get().ifPresent(now -> callback.call(value.applyAsDouble(now))))
                 .register(registry);
     }
 
-    private void gauge(String name, String help, Function<ReplicationFigures, Optional<Double>> value) {
+    private void gauge(String name, String help, Function<ReplicationStatistics, Optional<Double>> value) {
         GaugeWithCallback.builder()
                 .name(name)
                 .help(help)
-                .callback(callback -> figures.get().flatMap(value).ifPresent(callback::call))
+                .callback(callback -> statistics.get().flatMap(value).ifPresent(callback::call))
                 .register(registry);
     }
 
@@ -97,7 +98,8 @@ final class ReplicationMetrics {
                 .name(name)
                 .help(help)
                 .labelNames("member")
-                .callback(callback -> figures.get()
+                .callback(callback -> statistics
+                        .get()
                         .ifPresent(now -> now.followers().stream()
                                 // Two members have the same name while one replaces the other. One of them is used.
                                 .collect(toMap(

@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Counts refused passwords, and warns about them at most once a minute. Calls may overlap. */
+/** Counts refused passwords, and warns about them at most once a minute. Thread-safe. */
 final class FailedLogins {
     private static final Logger logger = LoggerFactory.getLogger(FailedLogins.class);
 

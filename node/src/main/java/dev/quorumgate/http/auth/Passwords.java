@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks passwords against bcrypt hashes. By design, a check takes about 50 ms of a core. So only some of the cores do it, equal checks
- * share their result, and results are cached. Calls may overlap.
+ * share their result, and results are cached. Thread-safe.
  *
  * <p>Guessing must not lock out users who know their password. Existing users are checked first. Each user has a queue for each client address,
  * and the queues take turns. Too many guesses at unknown users are refused without a check, after the time that a check would have taken.

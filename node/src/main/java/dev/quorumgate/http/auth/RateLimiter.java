@@ -3,7 +3,7 @@ package dev.quorumgate.http.auth;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
-/** A token bucket: a token is added after each interval, up to a maximum. Calls may overlap. */
+/** A token bucket: a token is added after each interval, up to a maximum. Thread-safe. */
 final class RateLimiter {
     private final long intervalNanos;
     private final long fullNanos;

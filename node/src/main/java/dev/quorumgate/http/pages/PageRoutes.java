@@ -162,7 +162,7 @@ public final class PageRoutes {
                     seen.groups(),
                     cluster.id().get(),
                     cluster.report().get(),
-                    cluster.figures().get(),
+                    cluster.statistics().get(),
                     web.telemetryPath());
             PageAnswer.send(ctx, 200, Pages.status(views.frame(ctx, Frame.Tab.STATUS, seen), page));
         });

@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
 public final class PageViews {
     private static final Logger logger = LoggerFactory.getLogger(PageViews.class);
 
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final String THEME = "quorumgate-theme";
 
     private final String nodeName;
@@ -102,7 +102,7 @@ public final class PageViews {
         }
         return reader.linearizable()
                 .thenApply(groups -> new Read(groups, Optional.empty()))
-                .orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+                .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> stale(doubt(Futures.cause(failure))));
     }
 
@@ -111,7 +111,7 @@ public final class PageViews {
             // The others may be silent, or this node may be slow to follow them.
             return new Doubt(
                     "Not confirmed.",
-                    "Within " + PATIENCE.toMillis() + " ms no majority has confirmed that this node is current.");
+                    "Within " + TIMEOUT.toMillis() + " ms no majority has confirmed that this node is current.");
         }
         if (!(cause instanceof ReadUnavailableException)) {
             logger.error("a read for a web page failed unexpectedly", cause);

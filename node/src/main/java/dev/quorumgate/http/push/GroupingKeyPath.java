@@ -107,7 +107,7 @@ public final class GroupingKeyPath {
     }
 
     private String job() {
-        return jobIsBase64 ? fromBase64(jobComponent, sound -> "in job name " + quote(sound)) : jobComponent;
+        return jobIsBase64 ? fromBase64(jobComponent, valid -> "in job name " + quote(valid)) : jobComponent;
     }
 
     private void addPairs(Map<String, String> labels) {
@@ -133,7 +133,7 @@ public final class GroupingKeyPath {
             }
             labels.put(
                     name.get(),
-                    base64 ? fromBase64(value, sound -> "for label " + inWords(written) + "=" + quote(value)) : value);
+                    base64 ? fromBase64(value, valid -> "for label " + asText(written) + "=" + quote(value)) : value);
         }
         if (hasHole) {
             throw new RequestException(Reason.MALFORMED, "improper label string " + quotedPairs() + EMPTY_VALUE_ADVICE);
@@ -163,16 +163,16 @@ public final class GroupingKeyPath {
         while (end > 0 && component.charAt(end - 1) == '=') {
             end--;
         }
-        int sound = 0;
-        while (sound < end && (BASE64_ALPHABET + "\r\n").indexOf(component.charAt(sound)) >= 0) {
-            sound++;
+        int valid = 0;
+        while (valid < end && (BASE64_ALPHABET + "\r\n").indexOf(component.charAt(valid)) >= 0) {
+            valid++;
         }
-        String digits = component.substring(0, sound).replace("\r", "").replace("\n", "");
-        if (sound < end || digits.length() % 4 == 1) {
+        String digits = component.substring(0, valid).replace("\r", "").replace("\n", "");
+        if (valid < end || digits.length() % 4 == 1) {
             throw new RequestException(
                     Reason.MALFORMED,
                     "invalid base64 encoding " + where.apply(decode(digits.substring(0, digits.length() / 4 * 4)))
-                            + ": illegal base64 data at input byte " + Math.min(sound, end - 1) + BASE64_ADVICE);
+                            + ": illegal base64 data at input byte " + Math.min(valid, end - 1) + BASE64_ADVICE);
         }
         return decode(digits);
     }
@@ -182,7 +182,7 @@ public final class GroupingKeyPath {
     }
 
     /** For a name whose bytes are known to be UTF-8. */
-    private static String inWords(String name) {
+    private static String asText(String name) {
         return new String(name.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
     }
 

@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** Measures pushes, and counts and logs those that are refused, by whichever route they arrive. Calls may overlap. */
+/** Measures pushes, and counts and logs those that are refused, by whichever route they arrive. Thread-safe. */
 public final class PushMonitor {
     private static final Logger logger = LoggerFactory.getLogger(PushMonitor.class);
 

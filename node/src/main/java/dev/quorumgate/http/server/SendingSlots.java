@@ -13,7 +13,7 @@ import org.eclipse.jetty.util.NanoTime;
 
 /**
  * Limits how many long responses are sent at a time, each of which occupies a thread. When there is no slot left, the response with the slowest
- * client is aborted if that client is too slow, so that it does not delay others. Calls may overlap.
+ * client is aborted if that client is too slow, so that it does not delay others. Thread-safe.
  */
 public final class SendingSlots {
     /** How far a client may fall behind a good connection before its response may be aborted. */

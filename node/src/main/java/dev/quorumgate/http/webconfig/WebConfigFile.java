@@ -85,7 +85,7 @@ public final class WebConfigFile implements Closeable {
     /** Watches for changes until it is closed. */
     public void follow() {
         if (file.isPresent()) {
-            thread.every(FileWatcher.PERIOD_MILLIS, watcher::look);
+            thread.every(FileWatcher.PERIOD_MILLIS, watcher::check);
         }
     }
 

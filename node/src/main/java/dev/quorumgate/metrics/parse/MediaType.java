@@ -29,20 +29,20 @@ record MediaType(String name, Map<String, String> parameters) {
         Optional<MediaType> parse() {
             skipBlanks();
             int start = position;
-            boolean sound = readName();
+            boolean isValid = readName();
             String name = header.substring(start, position).toLowerCase(Locale.ROOT);
             Map<String, String> parameters = new HashMap<>();
             skipBlanks();
-            while (sound && at(';')) {
+            while (isValid && at(';')) {
                 skip();
                 skipBlanks();
                 if (position == header.length()) {
                     break;
                 }
-                sound = readParameter(parameters);
+                isValid = readParameter(parameters);
                 skipBlanks();
             }
-            return sound && position == header.length()
+            return isValid && position == header.length()
                     ? Optional.of(new MediaType(name, Map.copyOf(parameters)))
                     : Optional.empty();
         }

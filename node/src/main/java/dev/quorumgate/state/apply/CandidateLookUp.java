@@ -51,7 +51,7 @@ final class CandidateLookUp {
     /** A group that has the family, and may have one of the series. */
     private static final class Candidate {
         final SeriesFinder finder;
-        boolean isRival;
+        boolean isDuplicate;
 
         Candidate(SeriesFinder finder) {
             this.finder = finder;
@@ -78,9 +78,9 @@ final class CandidateLookUp {
     }
 
     /** Returns the sorted keys of the groups that have one of the series so far. */
-    List<GroupingKey> rivals() {
+    List<GroupingKey> duplicates() {
         return candidates.entrySet().stream()
-                .filter(each -> each.getValue().isRival)
+                .filter(each -> each.getValue().isDuplicate)
                 .map(Map.Entry::getKey)
                 .toList();
     }
@@ -99,8 +99,8 @@ final class CandidateLookUp {
                 candidateOfSet[i] = candidate(sets.get(i).keyFrom(labels));
             }
             Candidate candidate = candidateOfSet[i];
-            if (candidate != null && !candidate.isRival) {
-                candidate.isRival = candidate.finder.has(series);
+            if (candidate != null && !candidate.isDuplicate) {
+                candidate.isDuplicate = candidate.finder.has(series);
                 work += candidate.finder.takeWork();
             }
         }

@@ -23,13 +23,13 @@ final class ConflictMessages {
     private final GroupsDelta groups;
     private final boolean untypedFits;
     private final SortedTree<String, SharedFamily> byName;
-    private final DuplicateSearch rivals;
+    private final DuplicateSearch duplicates;
 
     ConflictMessages(GroupsDelta groups) {
         this.groups = groups;
         this.untypedFits = groups.names().untypedFits();
         this.byName = groups.names().byName();
-        this.rivals = new DuplicateSeries(groups, groups.work());
+        this.duplicates = new DuplicateSeries(groups, groups.work());
     }
 
     /** Returns the conflict of a family that a group has and that is not exposed. */
@@ -41,10 +41,10 @@ final class ConflictMessages {
         GroupFamily held = groups.held(key, family.name());
         MetricType first = named.holders().get(0).type();
         boolean isOfRightType = untypedFits ? named.exposes(family.type()) : first == family.type();
-        if (isOfRightType && (named.isWithheld() || named.earlierRivals(key) > 0)) {
+        if (isOfRightType && (named.isWithheld() || named.earlierDuplicates(key) > 0)) {
             return named.isWithheld() ? collision(named) : sharedSeries(named, key, held);
         }
-        List<GroupingKey> twins = untypedFits ? rivals.ofOtherTypes(named, key, held, false) : List.of();
+        List<GroupingKey> twins = untypedFits ? duplicates.ofOtherTypes(named, key, held, false) : List.of();
         return twins.isEmpty()
                 ? otherType(family, contradicting(named, family.type()))
                 : collectedBefore(family, twins.get(0));
@@ -64,10 +64,10 @@ final class ConflictMessages {
     }
 
     private String sharedSeries(SharedFamily named, GroupingKey key, GroupFamily held) {
-        for (GroupingKey rival : rivals.ofSameType(named, key, held, false)) {
-            GroupFamily other = groups.held(rival, named.name());
+        for (GroupingKey duplicate : duplicates.ofSameType(named, key, held, false)) {
+            GroupFamily other = groups.held(duplicate, named.name());
             if (other.heldSince() < held.heldSince()) {
-                return collectedBefore(held.family(), rival);
+                return collectedBefore(held.family(), duplicate);
             }
         }
         throw new IllegalStateException("no group holds a series of '" + named.name() + "' of " + key + " for longer");

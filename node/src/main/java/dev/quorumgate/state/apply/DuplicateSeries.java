@@ -70,7 +70,7 @@ final class DuplicateSeries extends DuplicateSearch {
         private final long headStart;
         private final boolean isOnlyScanned;
         private final CandidateLookUp lookUp;
-        private final List<GroupingKey> scannedRivals = new ArrayList<>();
+        private final List<GroupingKey> scannedDuplicates = new ArrayList<>();
         private long scanWork;
 
         Search(SortedTree<GroupingKey, Integer> holders, GroupingKey key, GroupFamily held, boolean isLimited) {
@@ -88,8 +88,8 @@ final class DuplicateSeries extends DuplicateSearch {
             work.spendExcused(READ_STEPS, 0);
             String job = key.job();
             holders.visitFrom(
-                    GroupingKey.ofJob(job), (other, rivals) -> other.job().equals(job) && visit(other));
-            return lookUp.isComplete() ? lookUp.rivals() : scannedRivals;
+                    GroupingKey.ofJob(job), (other, duplicates) -> other.job().equals(job) && visit(other));
+            return lookUp.isComplete() ? lookUp.duplicates() : scannedDuplicates;
         }
 
         /** Returns whether the scan has to continue. */
@@ -103,7 +103,7 @@ final class DuplicateSeries extends DuplicateSearch {
                 spend(lookUp.work() - before, isLimited && lookUp.work() > headStart);
             }
             if (!lookUp.isComplete() && sharesSeries(groups.held(other, held.name()))) {
-                scannedRivals.add(other);
+                scannedDuplicates.add(other);
             }
             return !lookUp.isComplete();
         }

@@ -86,9 +86,9 @@ final class LegacyDuplicateSearch extends DuplicateSearch {
         WorkBudget trial = new WorkBudget(Math.max(
                 TRIAL_STEPS_MIN,
                 SERIES_STEPS * ((long) holders.size() + held.family().metricCount())));
-        List<GroupingKey> rivals = byLookUp(holders, ownNames, held, trial);
+        List<GroupingKey> duplicates = byLookUp(holders, ownNames, held, trial);
         total.spend(trial.spent(), 0);
-        return rivals == null ? byScan(holders, key, held, total) : rivals;
+        return duplicates == null ? byScan(holders, key, held, total) : duplicates;
     }
 
     /** Looks up each group that can have one of the series. Returns null if that is too much work. */
@@ -119,13 +119,13 @@ final class LegacyDuplicateSearch extends DuplicateSearch {
                 }
             }
         }
-        List<GroupingKey> rivals = new ArrayList<>();
+        List<GroupingKey> duplicates = new ArrayList<>();
         seriesByCandidate.forEach((candidate, series) -> {
             if (holdsAny(groups.held(candidate, held.name()).family(), series, trial)) {
-                rivals.add(candidate);
+                duplicates.add(candidate);
             }
         });
-        return trial.isExceeded() ? null : rivals;
+        return trial.isExceeded() ? null : duplicates;
     }
 
     private List<GroupingKey> byScan(
@@ -135,7 +135,7 @@ final class LegacyDuplicateSearch extends DuplicateSearch {
             total.spend(SERIES_STEPS, labelBytes(metric));
             series.add(encodedLabels(metric));
         }
-        List<GroupingKey> rivals = new ArrayList<>();
+        List<GroupingKey> duplicates = new ArrayList<>();
         for (Leaf<GroupingKey, Integer> leaf : holders) {
             if (total.isExceeded()) {
                 break;
@@ -143,11 +143,11 @@ final class LegacyDuplicateSearch extends DuplicateSearch {
             IntFunction<MetricFamily> others = seriesIn(leaf, held.name());
             for (int i = 0; i < leaf.size(); i++) {
                 if (!leaf.key(i).equals(key) && holdsAny(others.apply(i), series, total)) {
-                    rivals.add(leaf.key(i));
+                    duplicates.add(leaf.key(i));
                 }
             }
         }
-        return rivals;
+        return duplicates;
     }
 
     /**

@@ -30,7 +30,7 @@ final class NameIndexDelta {
     private SortedTree<String, SharedFamily> byName;
     private long hashChange;
     private final DuplicateSearch usualSearch;
-    private DuplicateSearch rivals;
+    private DuplicateSearch duplicates;
 
     /** The result of the latest search, as a hint for the next one. The names of a push are often neighbours. */
     private @Nullable TreePath<String, ?> lastName;
@@ -39,13 +39,13 @@ final class NameIndexDelta {
     private final List<MetricFamily> unexposed = new ArrayList<>();
 
     /** Families of other groups that a write has hidden. They may be exposed again since. */
-    private final List<FamilyId> outrivaled = new ArrayList<>();
+    private final List<FamilyId> displaced = new ArrayList<>();
 
     /** Identifies a family of a group. */
     record FamilyId(GroupingKey key, String name) {}
 
     /** Another group with an equal series. */
-    private record Rival(GroupingKey key, FamilyMetadata metadata) {}
+    private record Duplicate(GroupingKey key, FamilyMetadata metadata) {}
 
     /** Everything that {@link #restore} restores. */
     record Savepoint(SortedTree<String, SharedFamily> byName, long hashChange) {}
@@ -56,7 +56,7 @@ final class NameIndexDelta {
         this.byName = byName;
         this.untypedFits = untypedFits;
         this.usualSearch = new DuplicateSeries(groups, groups.work());
-        this.rivals = usualSearch;
+        this.duplicates = usualSearch;
     }
 
     boolean untypedFits() {
@@ -77,16 +77,16 @@ final class NameIndexDelta {
      * {@link #isTooMuchToCompare}, and restore the delta if it is true.
      */
     void limitComparisons(boolean limited) {
-        rivals = limited && !groups.work().isBounded() ? new LegacyDuplicateSearch(groups) : usualSearch;
+        duplicates = limited && !groups.work().isBounded() ? new LegacyDuplicateSearch(groups) : usualSearch;
     }
 
     /** Returns whether the families that were added since the command began need too many comparisons. */
     boolean isTooMuchToCompare() {
-        return rivals.isExceeded();
+        return duplicates.isExceeded();
     }
 
     Savepoint savepoint() {
-        outrivaled.clear();
+        displaced.clear();
         unexposed.clear();
         return new Savepoint(byName, hashChange);
     }
@@ -110,10 +110,10 @@ final class NameIndexDelta {
 
     /** Returns the families of other groups that were exposed at {@code savepoint} and are withheld now. */
     List<FamilyId> newlyWithheld(Savepoint savepoint) {
-        if (outrivaled.isEmpty()) {
+        if (displaced.isEmpty()) {
             return List.of();
         }
-        return outrivaled.stream()
+        return displaced.stream()
                 .filter(id -> Groups.isWithheld(byName, id.key, id.name)
                         && !Groups.isWithheld(savepoint.byName, id.key, id.name))
                 .distinct()
@@ -128,7 +128,7 @@ final class NameIndexDelta {
     /** Returns whether the family of the group is exposed with this metadata. New values for its series then do not concern the index. */
     boolean exposes(GroupingKey key, FamilyMetadata metadata) {
         SharedFamily named = named(metadata.name());
-        return named.isExposedAs(metadata) && named.earlierRivals(key) == 0;
+        return named.isExposedAs(metadata) && named.earlierDuplicates(key) == 0;
     }
 
     /** Replaces {@code old} by {@code next}, and records whether it is not exposed. */
@@ -144,7 +144,7 @@ final class NameIndexDelta {
                     old == null ? before : relinquished(before, key, old, next), key, next, untypedFits, sequence);
         }
         SharedFamily put = putNamed(before, after.described(next.metadata()));
-        if (put.earlierRivals(key) > 0
+        if (put.earlierDuplicates(key) > 0
                 || put.isWithheld()
                 || !isExposed(put, next.metadata().type())
                 || (untypedFits && put.isTornApartSince(before))) {
@@ -191,21 +191,22 @@ final class NameIndexDelta {
     private SharedFamily claimed(
             SharedFamily named, GroupingKey key, GroupFamily held, boolean limitsTwins, long sequence) {
         spendOnHolder(key);
-        List<GroupingKey> found = rivals.ofSameType(named, key, held, true);
-        List<Rival> later = later(found, held);
-        return outrival(named, later, +1)
-                .withTwins(rivals.ofOtherTypes(named, key, held, limitsTwins).size())
+        List<GroupingKey> found = duplicates.ofSameType(named, key, held, true);
+        List<Duplicate> later = later(found, held);
+        return countAsEarlier(named, later, +1)
+                .withTwins(
+                        duplicates.ofOtherTypes(named, key, held, limitsTwins).size())
                 .with(key, held.metadata(), found.size() - later.size(), sequence);
     }
 
     /** Removes the claims of {@code old} on its series. */
     private SharedFamily unclaimed(SharedFamily named, GroupingKey key, GroupFamily old) {
         spendOnHolder(key);
-        if (!rivals.isNeededToRemoveFrom(named)) {
+        if (!duplicates.isNeededToRemoveFrom(named)) {
             return named;
         }
-        return outrival(named, later(rivals.ofSameType(named, key, old, false), old), -1)
-                .withTwins(-rivals.ofOtherTypes(named, key, old, false).size());
+        return countAsEarlier(named, later(duplicates.ofSameType(named, key, old, false), old), -1)
+                .withTwins(-duplicates.ofOtherTypes(named, key, old, false).size());
     }
 
     /** Removes the claims of {@code old}, which {@code next} is about to replace if it has the same type. */
@@ -216,24 +217,25 @@ final class NameIndexDelta {
     }
 
     /** Returns the groups in {@code found} that have had a series of {@code held} for a shorter time. */
-    private List<Rival> later(List<GroupingKey> found, GroupFamily held) {
-        List<Rival> later = new ArrayList<>();
-        for (GroupingKey rival : found) {
-            GroupFamily other = groups.held(rival, held.name());
+    private List<Duplicate> later(List<GroupingKey> found, GroupFamily held) {
+        List<Duplicate> later = new ArrayList<>();
+        for (GroupingKey duplicate : found) {
+            GroupFamily other = groups.held(duplicate, held.name());
             if (other.heldSince() >= held.heldSince()) {
-                later.add(new Rival(rival, other.metadata()));
+                later.add(new Duplicate(duplicate, other.metadata()));
             }
         }
         return later;
     }
 
-    /** Adds (+1) or removes (-1) an earlier rival for each of these groups. */
-    private SharedFamily outrival(SharedFamily named, List<Rival> later, int change) {
+    /** Adds (+1) or removes (-1) an earlier duplicate for each of these groups. */
+    private SharedFamily countAsEarlier(SharedFamily named, List<Duplicate> later, int change) {
         SharedFamily adjusted = named;
-        for (Rival rival : later) {
-            spendOnHolder(rival.key);
-            adjusted = adjusted.with(rival.key, rival.metadata, adjusted.earlierRivals(rival.key) + change, 0);
-            outrivaled.add(new FamilyId(rival.key, rival.metadata.name()));
+        for (Duplicate duplicate : later) {
+            spendOnHolder(duplicate.key);
+            adjusted = adjusted.with(
+                    duplicate.key, duplicate.metadata, adjusted.earlierDuplicates(duplicate.key) + change, 0);
+            displaced.add(new FamilyId(duplicate.key, duplicate.metadata.name()));
         }
         return adjusted;
     }

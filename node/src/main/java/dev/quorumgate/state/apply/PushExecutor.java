@@ -47,7 +47,7 @@ final class PushExecutor {
         }
         return Objects.requireNonNull(delta.group(push.key()))
                 .sources()
-                .rival()
+                .otherHost()
                 .filter(any -> aggregationOf(push).isEmpty())
                 .<Outcome>map(host -> new Outcome.Accepted(0, Optional.of(new Hint.AlternatingSources(host))))
                 .orElse(outcome);

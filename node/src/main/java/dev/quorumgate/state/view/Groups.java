@@ -168,7 +168,7 @@ public final class Groups {
 
     public static boolean isWithheld(SortedTree<String, SharedFamily> byName, GroupingKey key, String name) {
         SharedFamily named = byName.get(name);
-        return named != null && named.earlierRivals(key) > 0;
+        return named != null && named.earlierDuplicates(key) > 0;
     }
 
     /**

@@ -36,7 +36,7 @@ public record RecentPushers(String last, String before, int returns) {
     }
 
     /** Returns the other host, if both have replaced the group in turn several times. */
-    public Optional<String> rival() {
+    public Optional<String> otherHost() {
         return returns >= SUSPICIOUS ? Optional.of(before) : Optional.empty();
     }
 

@@ -24,25 +24,26 @@ public final class SharedFamily {
      *
      * @param since sequence number of the command that introduced the type
      * @param byKey for each of these groups, the number of other groups that have had one of its series for longer. A family with such
-     *     rivals is withheld, which happens only after unchecked pushes. The tree is empty only while a store is being loaded
-     * @param rivalled number of these groups that have such rivals
+     *     duplicates is withheld, which happens only after unchecked pushes. The tree is empty only while a store is being loaded
+     * @param withDuplicates number of these groups that have such duplicates
      */
-    public record Holders(MetricType type, long since, SortedTree<GroupingKey, Integer> byKey, int rivalled) {
+    public record Holders(MetricType type, long since, SortedTree<GroupingKey, Integer> byKey, int withDuplicates) {
         public static Holders none(MetricType type, long since) {
             return new Holders(type, since, SortedTree.empty(Comparator.naturalOrder()), 0);
         }
 
-        Holders with(GroupingKey key, int rivals) {
+        Holders with(GroupingKey key, int duplicates) {
             TreePath<GroupingKey, Integer> slot = byKey.slot(key);
-            return new Holders(type, since, slot.with(rivals), rivalled - count(slot.value()) + count(rivals));
+            return new Holders(
+                    type, since, slot.with(duplicates), withDuplicates - count(slot.value()) + count(duplicates));
         }
 
         Holders without(GroupingKey key) {
-            return new Holders(type, since, byKey.without(key), rivalled - count(byKey.get(key)));
+            return new Holders(type, since, byKey.without(key), withDuplicates - count(byKey.get(key)));
         }
 
-        private static int count(@Nullable Integer rivals) {
-            return rivals != null && rivals > 0 ? 1 : 0;
+        private static int count(@Nullable Integer duplicates) {
+            return duplicates != null && duplicates > 0 ? 1 : 0;
         }
     }
 
@@ -155,7 +156,7 @@ public final class SharedFamily {
     public long withheldCount() {
         long withheld = 0;
         for (Holders each : holders) {
-            withheld += isWithheld() || !exposes(each.type) ? each.byKey.size() : each.rivalled;
+            withheld += isWithheld() || !exposes(each.type) ? each.byKey.size() : each.withDuplicates;
         }
         return withheld;
     }
@@ -167,7 +168,7 @@ public final class SharedFamily {
     /** Returns whether two groups have the same series, with one type or with types that fit. */
     public boolean hasDuplicateSeries() {
         for (Holders each : holders) {
-            if (each.rivalled > 0) {
+            if (each.withDuplicates > 0) {
                 return true;
             }
         }
@@ -175,11 +176,11 @@ public final class SharedFamily {
     }
 
     /** Returns the number of other groups that have had a series of this group for longer. */
-    public int earlierRivals(GroupingKey key) {
+    public int earlierDuplicates(GroupingKey key) {
         for (Holders each : holders) {
-            Integer rivals = each.rivalled == 0 ? null : each.byKey.get(key);
-            if (rivals != null) {
-                return rivals;
+            Integer duplicates = each.withDuplicates == 0 ? null : each.byKey.get(key);
+            if (duplicates != null) {
+                return duplicates;
             }
         }
         return 0;
@@ -197,18 +198,18 @@ public final class SharedFamily {
     }
 
     /**
-     * Returns a copy in which the group has the name, with this number of earlier rivals. If it had the name before, the type must be the same.
+     * Returns a copy in which the group has the name, with this number of earlier duplicates. If it had the name before, the type must be the same.
      *
      * @param sequence becomes {@link Holders#since} if the type is new
      */
-    public SharedFamily with(GroupingKey key, FamilyMetadata metadata, int rivals, long sequence) {
+    public SharedFamily with(GroupingKey key, FamilyMetadata metadata, int duplicates, long sequence) {
         List<Holders> next = new ArrayList<>(holders);
         int position = positionOf(metadata.type());
         if (position < 0) {
             position = next.size();
             next.add(Holders.none(metadata.type(), sequence));
         }
-        next.set(position, next.get(position).with(key, rivals));
+        next.set(position, next.get(position).with(key, duplicates));
         return new SharedFamily(name, help, unit, List.copyOf(next), twins, earlierCollisions, metadata);
     }
 

@@ -33,7 +33,7 @@ public final class DataFolder implements Closeable {
     /** Follows the process id in the lock file. */
     private static final String STOPPING = " stopping";
 
-    private static final long LOOK_MILLIS = 50;
+    private static final long CHECK_MILLIS = 50;
 
     private final Path path;
     private final FileChannel lock;
@@ -58,24 +58,24 @@ public final class DataFolder implements Closeable {
      *
      * @param progress called once with what it waits for
      */
-    public static DataFolder openAfterStop(Path path, Duration patience, Consumer<String> progress)
+    public static DataFolder openAfterStop(Path path, Duration timeout, Consumer<String> progress)
             throws IOException, InterruptedException {
         long begun = System.nanoTime();
         Optional<DataFolder> folder = openUnlessInUse(path);
         if (folder.isEmpty() && isHolderStopping(path)) {
             progress.accept("waiting for process " + holder(path) + " to stop; it uses data folder '" + path + "'");
         }
-        while (folder.isEmpty() && isHolderStopping(path) && System.nanoTime() - begun < patience.toNanos()) {
-            TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+        while (folder.isEmpty() && isHolderStopping(path) && System.nanoTime() - begun < timeout.toNanos()) {
+            TimeUnit.MILLISECONDS.sleep(CHECK_MILLIS);
             folder = openUnlessInUse(path);
         }
         return folder.orElseThrow(() -> inUse(path));
     }
 
     /** Checks that no process uses the folder. Waits like {@link #openAfterStop}, and creates nothing. */
-    public static void requireLeft(Path path, Duration patience) throws IOException, InterruptedException {
+    public static void requireLeft(Path path, Duration timeout) throws IOException, InterruptedException {
         if (Files.exists(DataLayout.lock(path))) {
-            openAfterStop(path, patience, waiting -> {}).close();
+            openAfterStop(path, timeout, waiting -> {}).close();
         }
     }
 
@@ -240,7 +240,7 @@ public final class DataFolder implements Closeable {
             throw new IOException("data folder '" + path + "' is not a folder; choose another --storage.path", e);
         } catch (IOException e) {
             throw new IOException(
-                    "cannot use data folder '" + path + "': " + FileFailure.words(e)
+                    "cannot use data folder '" + path + "': " + FileFailure.describe(e)
                             + "; choose another --storage.path",
                     e);
         }

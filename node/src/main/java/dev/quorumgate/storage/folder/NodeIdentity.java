@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 
-/** The identity of this node, and the data folders by which it knows the other members. Kept in memory and on disk. Calls may overlap. */
+/** The identity of this node, and the data folders by which it knows the other members. Kept in memory and on disk. Thread-safe. */
 public final class NodeIdentity {
     private final DataFolder folder;
     private DataFolder.Identity identity;

@@ -62,12 +62,12 @@ final class StoreRecords {
     static MetaRecord meta(byte[] value) throws InvalidProtocolBufferException {
         MetaRecord meta = MetaRecord.parseFrom(value);
         int end = Math.max(0, value.length - CHECKSUM_BYTES);
-        boolean sound = meta.hasChecksum()
+        boolean isValid = meta.hasChecksum()
                 ? Arrays.equals(checksum(Arrays.copyOf(value, end)), Arrays.copyOfRange(value, end, value.length))
                 // An earlier version writes no checksum, and none of the newer fields. If there are such fields, the
                 // checksum is damaged.
                 : meta.getUnknownFields().asMap().isEmpty();
-        if (!sound) {
+        if (!isValid) {
             throw new IllegalStateException("the meta record has a wrong checksum");
         }
         return meta;

@@ -68,8 +68,7 @@ class BackupCallsTest {
                         new AdminServiceGrpc.AdminServiceImplBase() {
                             @Override
                             public void saveBackup(SaveBackupRequest request, StreamObserver<BackupPart> observer) {
-                                budget.streamLong(
-                                        observer, (patience, out) -> calls.save(request.getAllowStale(), out));
+                                budget.streamLong(observer, (timeout, out) -> calls.save(request.getAllowStale(), out));
                             }
                         },
                         new Deadlines(

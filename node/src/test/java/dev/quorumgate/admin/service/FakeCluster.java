@@ -53,12 +53,12 @@ public final class FakeCluster implements ClusterAdmin {
     }
 
     @Override
-    public CompletableFuture<Long> mark(Duration patience) {
+    public CompletableFuture<Long> mark(Duration timeout) {
         return CompletableFuture.completedFuture(++index);
     }
 
     @Override
-    public CompletableFuture<NodeReport> reportOf(Member member, long appliedIndex, Duration patience) {
+    public CompletableFuture<NodeReport> reportOf(Member member, long appliedIndex, Duration timeout) {
         if (silent.contains(member.name())) {
             return CompletableFuture.failedFuture(new IOException(member.name() + " is silent"));
         }
@@ -73,7 +73,7 @@ public final class FakeCluster implements ClusterAdmin {
     }
 
     @Override
-    public Iterator<GroupDigest> digestsOf(Member member, long at, Duration patience) throws IOException {
+    public Iterator<GroupDigest> digestsOf(Member member, long at, Duration timeout) throws IOException {
         if (forgetful) {
             throw new IOException(member.name() + " does not keep what it had at log index " + at);
         }
@@ -144,19 +144,19 @@ public final class FakeCluster implements ClusterAdmin {
     }
 
     @Override
-    public CompletableFuture<Member> confirmedLeader(Duration patience) {
+    public CompletableFuture<Member> confirmedLeader(Duration timeout) {
         return 2 * silent.size() < held.size()
                 ? CompletableFuture.completedFuture(self())
                 : CompletableFuture.failedFuture(new IOException("there is no majority"));
     }
 
     @Override
-    public CompletableFuture<Member> transferLeadership(NodeId to, Duration patience) {
+    public CompletableFuture<Member> transferLeadership(NodeId to, Duration timeout) {
         throw new UnsupportedOperationException();
     }
 
     @Override
-    public CompletableFuture<Member> stepDown(Duration patience) {
+    public CompletableFuture<Member> stepDown(Duration timeout) {
         throw new UnsupportedOperationException();
     }
 
@@ -171,7 +171,7 @@ public final class FakeCluster implements ClusterAdmin {
     }
 
     @Override
-    public CompletableFuture<Long> snapshot(Duration patience) {
+    public CompletableFuture<Long> snapshot(Duration timeout) {
         throw new UnsupportedOperationException();
     }
 

@@ -50,58 +50,58 @@ class DiskWatchTest {
 
     @Test
     void truncatesTheLogBeforeSpaceRunsOut() {
-        look(2 * RESERVE, 1);
-        look(2 * RESERVE - 1, 1);
+        check(2 * RESERVE, 1);
+        check(2 * RESERVE - 1, 1);
         assertThat(acts).isEmpty();
 
-        look(2 * RESERVE - 1, 3);
-        look(2 * RESERVE, 3);
-        look(2 * RESERVE - 1, 3);
+        check(2 * RESERVE - 1, 3);
+        check(2 * RESERVE, 3);
+        check(2 * RESERVE - 1, 3);
 
         assertThat(acts).containsExactly("shortens the log");
         assertThat(board.all()).isEmpty();
 
-        look(2 * RESERVE - 1, 114);
+        check(2 * RESERVE - 1, 114);
         assertThat(acts).hasSize(1);
-        look(2 * RESERVE - 1, 1);
+        check(2 * RESERVE - 1, 1);
         assertThat(acts).hasSize(2);
 
-        look(3 * RESERVE, 1);
-        look(2 * RESERVE - 1, 2);
+        check(3 * RESERVE, 1);
+        check(2 * RESERVE - 1, 2);
 
         assertThat(acts).hasSize(3);
     }
 
     @Test
     void raisesTheAlarmBelowTheReserveAndClearsItWhenSpaceStaysFree() {
-        look(RESERVE, 1);
+        check(RESERVE, 1);
         assertThat(board.all()).isEmpty();
 
-        look(RESERVE - 1, 1);
-        look(12L << 20, 1);
+        check(RESERVE - 1, 1);
+        check(12L << 20, 1);
         assertThat(board.all()).singleElement().satisfies(alarm -> {
             assertThat(alarm.kind()).isEqualTo(Alarm.Kind.NOSPACE);
             assertThat(alarm.member()).isEqualTo("n1");
             assertThat(alarm.detail()).startsWith("12 MiB are free on the disk of '/data', 64 MiB are to be kept free");
         });
 
-        look(RESERVE * 3 / 2 - 1, 9);
-        look(RESERVE * 3 / 2, 3);
+        check(RESERVE * 3 / 2 - 1, 9);
+        check(RESERVE * 3 / 2, 3);
         assertThat(board.all()).hasSize(1);
 
-        look(RESERVE * 3 / 2, 1);
+        check(RESERVE * 3 / 2, 1);
         assertThat(board.all()).isEmpty();
     }
 
     @Test
     void stopsTheNodeOnceWhenSpaceStaysAtTheMinimum() {
-        look(RESERVE / 4, 20);
-        look(RESERVE / 4 - 1, 15);
-        look(RESERVE / 4, 1);
-        look(RESERVE / 4 - 1, 15);
+        check(RESERVE / 4, 20);
+        check(RESERVE / 4 - 1, 15);
+        check(RESERVE / 4, 1);
+        check(RESERVE / 4 - 1, 15);
         assertThat(acts).isEmpty();
 
-        look(RESERVE / 4 - 1, 40);
+        check(RESERVE / 4 - 1, 40);
 
         assertThat(acts)
                 .singleElement()
@@ -114,7 +114,7 @@ class DiskWatchTest {
     @Test
     void keepsTheNodeRunningWhilePushesAreRefusedAnyway() {
         takesPushes = false;
-        look(0, 50);
+        check(0, 50);
 
         assertThat(acts).isEmpty();
         assertThat(board.has(Alarm.Kind.NOSPACE, "n1")).isTrue();
@@ -132,21 +132,21 @@ class DiskWatchTest {
 
     @Test
     void checksLessOftenOnlyWhileThereIsPlentyOfSpace() {
-        look(100L << 30, 1);
+        check(100L << 30, 1);
         assertThat(watch.periodMillis()).isEqualTo(1000);
 
-        look(4L << 30, 1);
+        check(4L << 30, 1);
         assertThat(watch.periodMillis()).isEqualTo(250);
 
-        look(RESERVE - 1, 1);
-        look(100L << 30, 1);
+        check(RESERVE - 1, 1);
+        check(100L << 30, 1);
         assertThat(watch.periodMillis()).as("until the alarm is cleared").isEqualTo(250);
     }
 
-    private void look(long freeBytes, int times) {
+    private void check(long freeBytes, int times) {
         free = freeBytes;
         for (int i = 0; i < times; i++) {
-            watch.look();
+            watch.check();
         }
     }
 }

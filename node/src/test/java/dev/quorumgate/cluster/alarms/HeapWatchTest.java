@@ -38,10 +38,10 @@ class HeapWatchTest {
     @Test
     void isRaisedWhenTwoCollectionsFreeNothing() {
         used = 80;
-        look(2);
+        check(2);
         assertThat(isRaised()).isFalse();
 
-        look(1);
+        check(1);
 
         assertThat(isRaised()).isTrue();
         assertThat(alarms).isOne();
@@ -52,10 +52,10 @@ class HeapWatchTest {
     @Test
     void theAlarmShowsHowMuchIsLeftToDelete() {
         used = 85;
-        look(12);
+        check(12);
         used = 78;
 
-        look(240);
+        check(240);
 
         assertThat(board.all())
                 .singleElement()
@@ -70,7 +70,7 @@ class HeapWatchTest {
         used = 30;
         for (int i = 0; i < 240; i++) {
             garbage = i % 10 == 9 ? 55 : garbage;
-            look(1);
+            check(1);
         }
 
         assertThat(isRaised()).isFalse();
@@ -81,10 +81,10 @@ class HeapWatchTest {
     void checksMoreOftenWhenTheHeapIsNearlyFull() {
         used = 30;
         garbage = 55;
-        look(2);
+        check(2);
         used = 90;
 
-        look(6);
+        check(6);
 
         assertThat(isRaised()).isTrue();
     }
@@ -94,13 +94,13 @@ class HeapWatchTest {
         used = 70;
         series = 7000;
         garbage = 12;
-        look(2);
+        check(2);
         used = 80;
         series = 8000;
 
-        look(2);
+        check(2);
         assertThat(watch.periodMillis()).isEqualTo(50);
-        look(1);
+        check(1);
 
         assertThat(isRaised()).isTrue();
         assertThat(watch.periodMillis()).isEqualTo(250);
@@ -121,12 +121,12 @@ class HeapWatchTest {
         HeapWatch large =
                 new HeapWatch(() -> used + garbage, () -> series, 1000L << 20, this::collect, reads, "n1", board);
         garbage = 850L << 20;
-        large.look();
+        large.check();
         for (int second = 0; second < 30; second++) {
-            large.look();
+            large.check();
         }
         garbage = 850L << 20;
-        large.look();
+        large.check();
 
         assertThat(collections).isEqualTo(2);
     }
@@ -135,9 +135,9 @@ class HeapWatchTest {
     @Test
     void aSingleRequestRaisesNoAlarm() {
         used = 85;
-        look(2);
+        check(2);
         used = 40;
-        look(2);
+        check(2);
 
         assertThat(isRaised()).isFalse();
     }
@@ -147,7 +147,7 @@ class HeapWatchTest {
         used = 70;
         cached = 12;
 
-        look(10);
+        check(10);
 
         assertThat(isRaised()).isFalse();
         assertThat(cached).isZero();
@@ -160,7 +160,7 @@ class HeapWatchTest {
         cached = 12;
         garbage = 45;
 
-        look(10);
+        check(10);
 
         assertThat(cached).isEqualTo(12);
     }
@@ -169,25 +169,25 @@ class HeapWatchTest {
     void oldViewsNeitherRaiseTheAlarmNorProlongIt() {
         used = 78;
         heldByReads = 6;
-        look(240);
+        check(240);
         assertThat(isRaised()).isFalse();
 
         used = 85;
-        look(10);
+        check(10);
         assertThat(isRaised()).isTrue();
 
         used = 72;
-        look(20);
+        check(20);
         assertThat(isRaised()).isFalse();
     }
 
     @Test
     void clearsWhenGroupsAreDeleted() {
         used = 85;
-        look(3);
+        check(3);
         used = 20;
         garbage = 58; // until somebody collects it
-        look(4);
+        check(4);
 
         assertThat(isRaised()).isFalse();
     }
@@ -195,20 +195,20 @@ class HeapWatchTest {
     @Test
     void collectsLessOftenWhileTheAlarmLasts() {
         used = 85;
-        look(3 + 240);
+        check(3 + 240);
         assertThat(collections).isEqualTo(2 + 5);
 
         used = 79;
-        look(240);
+        check(240);
         assertThat(isRaised()).isTrue();
         used = 74;
-        look(1);
+        check(1);
         assertThat(isRaised()).isFalse();
     }
 
-    private void look(int times) {
+    private void check(int times) {
         for (int i = 0; i < times; i++) {
-            watch.look();
+            watch.check();
         }
     }
 

@@ -85,7 +85,7 @@ class LeaderWatchTest {
         for (int i = 0; i < count; i++) {
             inEach.run();
             nanos += TimeUnit.SECONDS.toNanos(1);
-            watch.look(leader, voters);
+            watch.check(leader, voters);
         }
     }
 

@@ -81,7 +81,7 @@ class FirstStartTest {
                     identity::clusterId,
                     handshake,
                     new NotTakingPart(),
-                    (index, withRefusedPushes, patience) ->
+                    (index, withRefusedPushes, timeout) ->
                             CompletableFuture.failedFuture(new IOException("not asked here")),
                     new PeerNotifications() {
                         @Override

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class PeerClientTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @Test
     void aNodeLearnsTheResultEvenAfterTheCallerHasItsAnswer() throws Exception {
@@ -39,13 +39,13 @@ class PeerClientTest {
             Member told = new Member("n2", "127.0.0.1", 1, server.port());
             Context.CancellableContext call = Context.current().withCancellation();
 
-            CompletableFuture<NodeReport> answer = call.call(() -> client.sendComparison(told, true, 7, PATIENCE));
+            CompletableFuture<NodeReport> answer = call.call(() -> client.sendComparison(told, true, 7, TIMEOUT));
             StreamObserver<dev.quorumgate.proto.admin.NodeReport> observer =
-                    asked.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                    asked.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             call.cancel(null);
             observer.onError(Status.NOT_FOUND.asRuntimeException());
 
-            assertThatThrownBy(() -> answer.get(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+            assertThatThrownBy(() -> answer.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .hasMessageContaining("NOT_FOUND");
         }
     }

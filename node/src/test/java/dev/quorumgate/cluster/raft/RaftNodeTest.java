@@ -10,7 +10,7 @@ import dev.quorumgate.cluster.model.Configuration;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.Members;
 import dev.quorumgate.cluster.model.RaftStatus;
-import dev.quorumgate.cluster.model.ReplicationFigures;
+import dev.quorumgate.cluster.model.ReplicationStatistics;
 import dev.quorumgate.cluster.raft.base.ProposeResult;
 import dev.quorumgate.cluster.raft.base.RaftSettings;
 import dev.quorumgate.cluster.raft.snapshot.PinnedSnapshot;
@@ -102,18 +102,18 @@ class RaftNodeTest {
         restart(20);
         fill(4);
         await().until(() -> status().snapshotIndex() > 0);
-        await().until(() -> node.figures().orElseThrow().storeBytes() > 0);
+        await().until(() -> node.statistics().orElseThrow().storeBytes() > 0);
 
-        ReplicationFigures figures = node.figures().orElseThrow();
+        ReplicationStatistics statistics = node.statistics().orElseThrow();
 
-        assertThat(figures.elections()).isEqualTo(1);
-        assertThat(figures.followers()).isEmpty();
-        assertThat(figures.commits()).isPositive();
-        assertThat(figures.commitTime()).isPositive();
-        assertThat(figures.logSyncs()).isPositive();
-        assertThat(figures.logSyncMedian()).isPositive();
-        assertThat(figures.logSyncP99()).isGreaterThanOrEqualTo(figures.logSyncMedian());
-        assertThat(figures.snapshotMillis()).isPresent();
+        assertThat(statistics.elections()).isEqualTo(1);
+        assertThat(statistics.followers()).isEmpty();
+        assertThat(statistics.commits()).isPositive();
+        assertThat(statistics.commitTime()).isPositive();
+        assertThat(statistics.logSyncs()).isPositive();
+        assertThat(statistics.logSyncMedian()).isPositive();
+        assertThat(statistics.logSyncP99()).isGreaterThanOrEqualTo(statistics.logSyncMedian());
+        assertThat(statistics.snapshotMillis()).isPresent();
     }
 
     @Test

@@ -70,9 +70,9 @@ class ReloadingTlsTest {
         X509Certificate before = tls.certificate();
 
         authority.sign(30, "n1");
-        tls.look();
+        tls.check();
         X509Certificate whileTheyMayStillBeWritten = tls.certificate();
-        tls.look();
+        tls.check();
 
         assertThat(whileTheyMayStillBeWritten).isEqualTo(before);
         assertThat(tls.certificate()).isNotEqualTo(before);
@@ -85,13 +85,13 @@ class ReloadingTlsTest {
         X509Certificate before = tls.certificate();
 
         copy(authority.files("n2").certificate(), files.certificate());
-        lookTwice(tls);
+        checkTwice(tls);
         assertThat(tls.certificate()).isEqualTo(before);
         assertThat(tls.problem())
                 .hasValueSatisfying(problem -> assertThat(problem).contains("private key"));
 
         copy(authority.files("n2").key(), files.key());
-        lookTwice(tls);
+        checkTwice(tls);
         assertThat(tls.problem()).isEmpty();
         assertThat(tls.certificate().getSubjectX500Principal().getName()).isEqualTo("CN=n2");
     }
@@ -112,7 +112,7 @@ class ReloadingTlsTest {
 
         Files.writeString(
                 files.authorities(), Files.readString(files.authorities()) + Files.readString(another.authorities()));
-        lookTwice(tls);
+        checkTwice(tls);
 
         assertThatCode(() -> managers.trust().checkClientTrusted(stranger, "UNKNOWN"))
                 .doesNotThrowAnyException();
@@ -127,7 +127,7 @@ class ReloadingTlsTest {
         X509Certificate before = tls.certificate();
 
         authority.sign(30, "n1");
-        lookTwice(tls);
+        checkTwice(tls);
         String next = managers.keys().chooseEngineClientAlias(new String[] {"RSA", "EC"}, null, null);
 
         assertThat(next).isNotEqualTo(begun);
@@ -137,9 +137,9 @@ class ReloadingTlsTest {
         assertThat(managers.keys().getCertificateChain(next)).containsExactly(tls.certificate());
     }
 
-    private static void lookTwice(ReloadingTls tls) {
-        tls.look();
-        tls.look();
+    private static void checkTwice(ReloadingTls tls) {
+        tls.check();
+        tls.check();
     }
 
     private static void copy(Path from, Path to) throws IOException {

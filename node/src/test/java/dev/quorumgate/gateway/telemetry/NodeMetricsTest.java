@@ -6,7 +6,7 @@ import com.google.protobuf.CodedInputStream;
 import dev.quorumgate.cluster.model.Configuration;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.RaftStatus;
-import dev.quorumgate.cluster.model.ReplicationFigures;
+import dev.quorumgate.cluster.model.ReplicationStatistics;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.proto.admin.NodeReport.Follower;
 import dev.quorumgate.proto.client.Metric;
@@ -67,7 +67,7 @@ class NodeMetricsTest {
                 .toList();
         Configuration configuration = new Configuration(1, members.subList(0, voters), members.subList(voters, 4));
         RaftStatus status = new RaftStatus(role, Optional.of("n1"), 1, 7, 7, -1, configuration);
-        ReplicationFigures figures = new ReplicationFigures(
+        ReplicationStatistics statistics = new ReplicationStatistics(
                 1,
                 List.of(followers),
                 0,
@@ -79,7 +79,7 @@ class NodeMetricsTest {
                 OptionalLong.empty(),
                 0);
         NodeMetrics metrics = new NodeMetrics(new BuildInfo("test"), Optional.empty());
-        metrics.showReplication(() -> Optional.of(status), () -> Optional.of(figures));
+        metrics.showReplication(() -> Optional.of(status), () -> Optional.of(statistics));
         return only(metrics, TOLERANCE).map(metric -> metric.getGauge().getValue());
     }
 

@@ -54,7 +54,7 @@ class BodiesTest extends SharedServer {
         assertThat(logs.events()).isEmpty();
     }
 
-    static Stream<Arguments> sound() {
+    static Stream<Arguments> valid() {
         byte[] gzip = Bytes.gzip(BODY);
         byte[] protobuf = Bytes.delimited(MetricFamily.newBuilder()
                 .setName("m")
@@ -94,7 +94,7 @@ class BodiesTest extends SharedServer {
         assertThat(pushed()).contains("m{instance=\"\",job=\"a\"} 1\n");
     }
 
-    static Stream<Arguments> unsound() {
+    static Stream<Arguments> invalid() {
         byte[] gzip = Bytes.gzip(BODY);
         byte[] wrongSum = gzip.clone();
         wrongSum[gzip.length - 8] ^= 1;
@@ -266,7 +266,7 @@ class BodiesTest extends SharedServer {
     @ValueSource(strings = {"m 1\n", "m 1\nn", ""})
     void storesNothingOfABodyThatIsBrokenOff(String part) throws IOException {
         try (RawConnection connection = server.connect()) {
-            // The cut may fall on a line end: what came is then a sound body.
+            // The cut may fall on a line end: what came is then a valid body.
             connection.send(RawConnection.head("PUT", GROUP, "Content-Length: 100") + part);
             connection.endSending();
 
@@ -546,7 +546,7 @@ class BodiesTest extends SharedServer {
         }
     }
 
-    /** A sound body of so many bytes. */
+    /** A valid body of so many bytes. */
     private static byte[] comment(int length) {
         byte[] comment = new byte[length];
         Arrays.fill(comment, (byte) '#');

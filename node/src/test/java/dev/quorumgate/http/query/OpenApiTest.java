@@ -170,11 +170,11 @@ class OpenApiTest extends SharedServer {
         assertThat(problems(file.at("/components/schemas/Pushes"), good)).isEmpty();
         ask("POST", "/push", "?dry_run=true", good, 200);
         ask("POST", "/push", "", good, 200);
-        String rival =
+        String duplicate =
                 "{\"pushes\":[{\"labels\":{\"job\":\"c\"},\"method\":\"PUT\",\"body\":\"# TYPE m summary\\nm 1\\n\"}]}";
-        JsonNode refused = ask("POST", "/push", "?dry_run=true", rival, 200);
+        JsonNode refused = ask("POST", "/push", "?dry_run=true", duplicate, 200);
         assertThat(refused.get("accepted").asBoolean()).isFalse();
-        ask("POST", "/push", "", rival, 400);
+        ask("POST", "/push", "", duplicate, 400);
         ask("POST", "/push", "", "{}", 400);
         ask("POST", "/push", "", "{\"pushes\":\"" + "x".repeat(TestServer.BODY_BYTES_MAX) + "\"}", 413);
         check("POST", "/push", server.post(BASE + "/push", good), 415);

@@ -68,7 +68,7 @@ class HostileBodiesTest {
                     random);
             NameRules rules = random.nextBoolean() ? NameRules.LEGACY : NameRules.UTF8;
             try {
-                assertSound(TextParser.parse(body, body.length, rules));
+                assertValid(TextParser.parse(body, body.length, rules));
             } catch (MalformedPushException e) {
                 assertThat(e).hasMessageMatching("(?s)text format parsing error in line \\d+: .*");
             }
@@ -82,7 +82,7 @@ class HostileBodiesTest {
         for (int i = 0; i < 5_000; i++) {
             byte[] body = mutate(PROTOBUF, new byte[] {0, 1, 8, 0x0A, 0x12, 0x7F, -1, (byte) 0x80}, random);
             try {
-                assertSound(ProtobufParser.parse(body, body.length, NameRules.UTF8));
+                assertValid(ProtobufParser.parse(body, body.length, NameRules.UTF8));
             } catch (MalformedPushException e) {
                 assertThat(e.getMessage()).isNotEmpty();
             }
@@ -90,7 +90,7 @@ class HostileBodiesTest {
     }
 
     /** Accepted data must be readable for later stages. */
-    private static void assertSound(List<PushedFamily> families) {
+    private static void assertValid(List<PushedFamily> families) {
         assertThat(Shown.lines(families)).isNotNull();
         assertThat(families).extracting(PushedFamily::name).doesNotHaveDuplicates();
     }

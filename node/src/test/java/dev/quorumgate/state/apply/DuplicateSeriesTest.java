@@ -90,7 +90,7 @@ class DuplicateSeriesTest {
                         rejected -> assertThat(rejected.reason()).contains("group " + held + " holds this series"));
     }
 
-    /** With many series and few groups, the search for rivals looks at all groups, also at the one that is losing the family. */
+    /** With many series and few groups, the search for duplicates looks at all groups, also at the one that is losing the family. */
     @Test
     void aPushRemovesAFamilyWithManySeries() {
         GroupingKey key = TestPushes.key("a", "kind", "of its own");

@@ -133,9 +133,9 @@ class GroupsHistoryTest {
         AtomicLong withheld = new AtomicLong();
         groups.byName()
                 .forEachEntry((name, named) -> named.holders()
-                        .forEach(holders -> holders.byKey().forEachEntry((key, rivals) -> {
+                        .forEach(holders -> holders.byKey().forEachEntry((key, duplicates) -> {
                             boolean isExposed =
-                                    !named.isWithheld() && named.exposed().contains(holders) && rivals == 0;
+                                    !named.isWithheld() && named.exposed().contains(holders) && duplicates == 0;
                             withheld.addAndGet(isExposed ? 0 : 1);
                         })));
         return withheld.get();

@@ -37,7 +37,7 @@ public final class RandomLog {
     private final int uncheckedPercent;
     private final boolean untypedFits;
 
-    /** Whether some pushes are large. Their groups are stored in another way, and their rivals are found in another way. */
+    /** Whether some pushes are large. Their groups are stored in another way, and their duplicates are found in another way. */
     private final boolean hasLargePushes;
 
     /** With an odd seed, the pushes of the log let untyped families fit others. */

@@ -32,13 +32,13 @@ class RecentPushersTest {
 
     @ParameterizedTest(name = "pushes by {0}")
     @MethodSource("histories")
-    void detectsHostsThatReplaceEachOthersGroup(String pushes, String rival) {
+    void detectsHostsThatReplaceEachOthersGroup(String pushes, String otherHost) {
         RecentPushers sources = RecentPushers.NONE;
         for (int i = 0; i < pushes.length(); i++) {
             sources = sources.with(pushes.charAt(i) + ":" + i);
         }
 
-        assertThat(sources.rival().orElse("")).isEqualTo(rival);
+        assertThat(sources.otherHost().orElse("")).isEqualTo(otherHost);
     }
 
     @Test

@@ -22,11 +22,12 @@ public final class Views {
                     + named.earlierCollisions());
             for (SharedFamily.Holders holders : named.holders()) {
                 lines.add("  " + holders.type() + " since " + holders.since());
-                holders.byKey().forEachEntry((key, rivals) -> {
+                holders.byKey().forEachEntry((key, duplicates) -> {
                     GroupFamily held = groups.family(key, name).orElseThrow();
-                    lines.add("    " + key + " " + held.heldSince() + " " + held.pushedAtNanos() + " rivals=" + rivals
-                            + " " + held.family().metadata() + " "
-                            + Arrays.toString(held.family().metrics()));
+                    lines.add(
+                            "    " + key + " " + held.heldSince() + " " + held.pushedAtNanos() + " rivals=" + duplicates
+                                    + " " + held.family().metadata() + " "
+                                    + Arrays.toString(held.family().metrics()));
                 });
             }
         });
@@ -45,8 +46,8 @@ public final class Views {
         groups.byName().forEachEntry((name, named) -> {
             if (!named.isWithheld()) {
                 for (SharedFamily.Holders holders : named.exposed()) {
-                    holders.byKey().forEachEntry((key, rivals) -> {
-                        if (rivals == 0
+                    holders.byKey().forEachEntry((key, duplicates) -> {
+                        if (duplicates == 0
                                 && (!groups.isPartial() || groups.byKey().get(key) != null)) {
                             addSeries(series, groups.family(key, name).orElseThrow(), named.type());
                         }

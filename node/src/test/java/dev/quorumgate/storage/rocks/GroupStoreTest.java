@@ -222,10 +222,10 @@ class GroupStoreTest {
     @Test
     void detectsEachDamagedByteOfItsMetadata() throws Exception {
         fill(folder.resolve("live"), new RandomLog(5, 0).batches(40), folder.resolve("checkpoint"));
-        byte[] sound = meta(Optional.empty());
+        byte[] valid = meta(Optional.empty());
 
-        for (int at = 0; at < sound.length; at++) {
-            byte[] damaged = sound.clone();
+        for (int at = 0; at < valid.length; at++) {
+            byte[] damaged = valid.clone();
             damaged[at] ^= (byte) (1 << at % 7);
             meta(Optional.of(damaged));
 

@@ -67,7 +67,7 @@ public final class BackupSaveVerb extends OnlineVerb {
     private Duration total = Duration.ZERO;
 
     @Override
-    protected Duration patience() {
+    protected Duration maxWait() {
         return total;
     }
 

@@ -53,11 +53,11 @@ public final class Endpoints implements AutoCloseable {
     private String answering = "";
 
     /**
-     * @param patience the time for the whole command
+     * @param timeout the time for the whole command
      * @param attempt the time for one attempt to connect; a command that may wait for hours must not wait that long for a frozen node
      * @param tls empty for none
      */
-    Endpoints(List<String> addresses, Duration patience, Duration attempt, Optional<MutualTls> tls) {
+    Endpoints(List<String> addresses, Duration timeout, Duration attempt, Optional<MutualTls> tls) {
         this.attempt = attempt;
         this.tls = tls;
         this.addresses = addresses.stream()
@@ -65,7 +65,7 @@ public final class Endpoints implements AutoCloseable {
                 .map(each -> each.matches(".*:\\d+") ? each : each + ":" + DEFAULT_PORT)
                 .distinct()
                 .toList();
-        this.deadlineNanos = System.nanoTime() + patience.toNanos();
+        this.deadlineNanos = System.nanoTime() + timeout.toNanos();
     }
 
     /**
@@ -154,9 +154,9 @@ public final class Endpoints implements AutoCloseable {
                 return connected;
             }
         }
-        long patience = System.nanoTime() - begun;
+        long timeout = System.nanoTime() - begun;
         List<CliException> failures = new ArrayList<>();
-        candidates.forEach((address, candidate) -> failures.add(whyNot(candidate, address, patience)));
+        candidates.forEach((address, candidate) -> failures.add(whyNot(candidate, address, timeout)));
         candidates.values().forEach(ManagedChannel::shutdownNow);
         throw worst(failures);
     }
@@ -224,11 +224,11 @@ public final class Endpoints implements AutoCloseable {
     }
 
     /** A status call has no effect, and on a failed channel it returns the reason at once. */
-    private CliException whyNot(ManagedChannel candidate, String address, long patienceNanos) {
+    private CliException whyNot(ManagedChannel candidate, String address, long timeoutNanos) {
         if (candidate.getState(false) != ConnectivityState.TRANSIENT_FAILURE) {
             return new CliException(
                     ExitCode.UNREACHABLE,
-                    address + ": no connection within " + TimeUnit.NANOSECONDS.toMillis(patienceNanos) + " ms");
+                    address + ": no connection within " + TimeUnit.NANOSECONDS.toMillis(timeoutNanos) + " ms");
         }
         try {
             ClientCalls.blockingUnaryCall(

@@ -44,7 +44,7 @@ public abstract class OnlineVerb extends Verb {
     protected abstract ExitCode run(Endpoints endpoints) throws Exception;
 
     /** The timeout of the whole command. A command that waits for something adds its own time. */
-    protected Duration patience() {
+    protected Duration maxWait() {
         return timeout;
     }
 
@@ -60,8 +60,8 @@ public abstract class OnlineVerb extends Verb {
     @Override
     protected final ExitCode run() throws Exception {
         long begun = System.nanoTime();
-        Watchdog watchdog = Watchdog.after(patience(), err());
-        try (Endpoints connected = new Endpoints(endpoints, patience(), timeout, tls.tls())) {
+        Watchdog watchdog = Watchdog.after(maxWait(), err());
+        try (Endpoints connected = new Endpoints(endpoints, maxWait(), timeout, tls.tls())) {
             ExitCode code = run(connected);
             if (isVerbose) {
                 say("answered by " + connected.answering() + " in " + (System.nanoTime() - begun) / 1_000_000 + " ms");

@@ -34,7 +34,7 @@ public final class ServerErrors {
                         "no answer in time; it is unknown whether the command had an effect. Check that before you repeat "
                                 + "it with a longer --timeout");
             case FAILED_PRECONDITION ->
-                refusal.map(each -> new CliException(ExitCode.REFUSED, words(text, each)))
+                refusal.map(each -> new CliException(ExitCode.REFUSED, describe(text, each)))
                         .orElseGet(() -> new CliException(ExitCode.FAILED, text));
             case UNAVAILABLE -> unavailable(failure, text);
             case UNIMPLEMENTED ->
@@ -87,11 +87,11 @@ public final class ServerErrors {
                                 + "command had an effect"));
     }
 
-    private static String words(String text, Refusal refusal) {
+    private static String describe(String text, Refusal refusal) {
         StringBuilder words = new StringBuilder("refused: ").append(text);
         if (refusal.hasQuorum()) {
-            words.append("\n  now    ").append(words(refusal.getQuorum().getBefore()));
-            words.append("\n  after  ").append(words(refusal.getQuorum().getAfter()));
+            words.append("\n  now    ").append(describe(refusal.getQuorum().getBefore()));
+            words.append("\n  after  ").append(describe(refusal.getQuorum().getAfter()));
             int tolerance = refusal.getQuorum().getAfter().getTolerance();
             words.append(
                     tolerance < 0
@@ -109,7 +109,7 @@ public final class ServerErrors {
         return words.toString();
     }
 
-    static String words(QuorumSafety safety) {
+    static String describe(QuorumSafety safety) {
         return safety.getVoters() + (safety.getVoters() == 1 ? " voter, " : " voters, ") + safety.getSoundVoters()
                 + " healthy, tolerance " + safety.getTolerance();
     }

@@ -8,15 +8,15 @@ import java.time.Duration;
 /** Cancels a long call when nothing has arrived for some time. */
 public final class StallGuard implements AutoCloseable {
     private final Context.CancellableContext context = Context.current().withCancellation();
-    private final Duration patience;
+    private final Duration timeout;
     private final String stall;
     private final Thread thread;
     private volatile long deadline;
     private volatile boolean broken;
 
-    private StallGuard(Duration first, Duration patience, String stall) {
+    private StallGuard(Duration first, Duration timeout, String stall) {
         this.deadline = System.nanoTime() + first.toNanos();
-        this.patience = patience;
+        this.timeout = timeout;
         this.stall = stall;
         this.thread = new Thread(this::watch, "stall-guard");
         thread.setDaemon(true);
@@ -27,16 +27,16 @@ public final class StallGuard implements AutoCloseable {
      * Starts to watch.
      *
      * @param first how long the first progress may take
-     * @param patience how long each further progress may take
+     * @param timeout how long each further progress may take
      * @param stall message for the case that nothing came
      */
-    public static StallGuard of(Duration first, Duration patience, String stall) {
-        return new StallGuard(first, patience, stall);
+    public static StallGuard of(Duration first, Duration timeout, String stall) {
+        return new StallGuard(first, timeout, stall);
     }
 
     /** Reports progress. */
     public void progress() {
-        deadline = System.nanoTime() + patience.toNanos();
+        deadline = System.nanoTime() + timeout.toNanos();
     }
 
     /** Calls made in it are guarded. */

@@ -24,11 +24,11 @@ public final class Texts {
         data.put("majority", safety.getMajority());
         data.put("sound_voters", safety.getSoundVoters());
         data.put("tolerance", safety.getTolerance());
-        return Cell.of(data, words(safety)).in(mood(safety));
+        return Cell.of(data, describe(safety)).in(mood(safety));
     }
 
-    static String words(QuorumSafety safety) {
-        return model(safety).words();
+    static String describe(QuorumSafety safety) {
+        return model(safety).describe();
     }
 
     public static dev.quorumgate.cluster.model.QuorumSafety model(QuorumSafety safety) {
@@ -69,7 +69,7 @@ public final class Texts {
     }
 
     static String uptime(long seconds) {
-        return Cell.words(Duration.ofSeconds(seconds));
+        return Cell.describe(Duration.ofSeconds(seconds));
     }
 
     public static String joined(String separator, String... parts) {

@@ -14,12 +14,12 @@ final class Watchdog {
     }
 
     /** Watches until it is stopped. */
-    static Watchdog after(Duration patience, PrintWriter err) {
+    static Watchdog after(Duration timeout, PrintWriter err) {
         Thread thread = new Thread(
                 () -> {
                     try {
-                        Thread.sleep(patience.plus(GRACE).toMillis());
-                        err.println("quorumgate: not finished after " + patience.toSeconds() + " s; it is "
+                        Thread.sleep(timeout.plus(GRACE).toMillis());
+                        err.println("quorumgate: not finished after " + timeout.toSeconds() + " s; it is "
                                 + "unknown whether the command had an effect");
                         err.flush();
                         Runtime.getRuntime().halt(ExitCode.UNKNOWN.number());

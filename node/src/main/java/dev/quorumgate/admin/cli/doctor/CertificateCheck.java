@@ -15,11 +15,11 @@ final class CertificateCheck {
         Duration left = Duration.between(now, end);
         if (left.isNegative()) {
             findings.error(
-                    "certificates", where, which + ": it expired " + Cell.words(left.negated()) + " ago", ADVICE);
+                    "certificates", where, which + ": it expired " + Cell.describe(left.negated()) + " ago", ADVICE);
         } else if (left.compareTo(URGENT) < 0) {
-            findings.error("certificates", where, which + ": it ends in " + Cell.words(left), ADVICE);
+            findings.error("certificates", where, which + ": it ends in " + Cell.describe(left), ADVICE);
         } else if (left.compareTo(advised) < 0) {
-            findings.warning("certificates", where, which + ": it ends in " + Cell.words(left), ADVICE);
+            findings.warning("certificates", where, which + ": it ends in " + Cell.describe(left), ADVICE);
         } else {
             findings.ok("certificates", where, which + ": " + left.toDays() + " days to go");
         }

@@ -77,7 +77,7 @@ public final class DoctorVerb extends OnlineVerb {
         Optional<RuntimeException> unanswered = Optional.empty();
         try {
             status = Optional.of(endpoints.stub().status(StatusRequest.getDefaultInstance()));
-            look(endpoints, status.get(), findings);
+            check(endpoints, status.get(), findings);
         } catch (CliException | StatusRuntimeException e) {
             unanswered = Optional.of(e); // show the results so far first
         }
@@ -96,7 +96,7 @@ public final class DoctorVerb extends OnlineVerb {
         return findings.hasError() ? ExitCode.FAILED : ExitCode.DONE;
     }
 
-    private void look(Endpoints endpoints, StatusReply status, Findings findings) {
+    private void check(Endpoints endpoints, StatusReply status, Findings findings) {
         ClusterCheck.run(status, findings);
         List<String> names = status.getMembersList().stream()
                 .map(StatusReply.Row::getReport)

@@ -16,13 +16,13 @@ public final class EndpointCheck {
     /**
      * Connects to all of them at the same time.
      *
-     * @param patience for the DNS lookup, and the same for the connection
+     * @param timeout for the DNS lookup, and the same for the connection
      * @return those that accept connections
      */
-    public static List<String> run(List<String> endpoints, Duration patience, Findings findings) {
+    public static List<String> run(List<String> endpoints, Duration timeout, Findings findings) {
         Map<String, CompletableFuture<Optional<String>>> problems = new LinkedHashMap<>();
         for (String endpoint : endpoints) {
-            problems.put(endpoint, PortCheck.problem(endpoint, patience));
+            problems.put(endpoint, PortCheck.problem(endpoint, timeout));
         }
         List<String> open = new ArrayList<>();
         problems.forEach((endpoint, asked) -> {

@@ -22,15 +22,15 @@ public final class HttpCheck {
      * @param url {@code http://host:port}, with a path if there is one
      * @param trust for {@code https}
      */
-    public static void run(String url, SSLContext trust, Duration patience, Findings findings)
+    public static void run(String url, SSLContext trust, Duration maxWait, Findings findings)
             throws InterruptedException {
         String asked = url.replaceAll("/+$", "") + "/-/ready";
         try {
             HttpRequest request =
-                    HttpRequest.newBuilder(URI.create(asked)).timeout(patience).build();
+                    HttpRequest.newBuilder(URI.create(asked)).timeout(maxWait).build();
             HttpResponse<String> answer = HttpClient.newBuilder()
                     .sslContext(trust)
-                    .connectTimeout(patience)
+                    .connectTimeout(maxWait)
                     .build()
                     .send(request, BodyHandlers.ofString());
             if (answer.statusCode() == OK) {

@@ -74,7 +74,8 @@ public final class NodeCheck {
                 findings.error(
                         "clocks",
                         name + " and " + reach.getMember(),
-                        "the clock of " + reach.getMember() + " is " + Cell.words(Duration.ofMillis(Math.abs(millis)))
+                        "the clock of " + reach.getMember() + " is "
+                                + Cell.describe(Duration.ofMillis(Math.abs(millis)))
                                 + (millis > 0 ? " ahead" : " behind"),
                         "synchronize both with NTP; push times come from the leader's clock");
             }
@@ -89,13 +90,13 @@ public final class NodeCheck {
         NodeReport report = reply.getReport();
         long free = report.getDiskFreeBytes();
         long reserve = report.getDiskReserveBytes();
-        String room = Cell.byteWords(free) + " of " + Cell.byteWords(report.getDiskTotalBytes()) + " are free at '"
-                + reply.getStoragePath() + "' (" + reply.getStorageKind() + ")";
+        String room = Cell.describeBytes(free) + " of " + Cell.describeBytes(report.getDiskTotalBytes())
+                + " are free at '" + reply.getStoragePath() + "' (" + reply.getStorageKind() + ")";
         String advice = "free some space, or stop the node and move the data to a larger disk (--storage.path)";
         if (free < reserve) {
             findings.error("disk", name, room + ", less than --storage.reserve", advice);
         } else if (free < 4 * reserve) {
-            findings.warning("disk", name, room + "; below " + Cell.byteWords(reserve) + " pushes end", advice);
+            findings.warning("disk", name, room + "; below " + Cell.describeBytes(reserve) + " pushes end", advice);
         }
         if (IN_MEMORY.contains(reply.getStorageKind())) {
             findings.error(

@@ -63,7 +63,7 @@ public final class ScrapeConfigCheck {
         try {
             file = new Yaml(new SafeConstructor(new LoaderOptions())).load(text);
         } catch (YAMLException e) {
-            findings.error(CHECK, "file", "it is not valid YAML: " + words(e), "promtool check config FILE");
+            findings.error(CHECK, "file", "it is not valid YAML: " + describe(e), "promtool check config FILE");
             return;
         }
         List<ScrapeJob> jobs = file instanceof Map<?, ?> map
@@ -88,7 +88,7 @@ public final class ScrapeConfigCheck {
     }
 
     /** The message without the quoted lines, which may contain passwords. */
-    private static String words(YAMLException failure) {
+    private static String describe(YAMLException failure) {
         return failure instanceof MarkedYAMLException marked && marked.getProblemMark() != null
                 ? "line " + (marked.getProblemMark().getLine() + 1) + ": " + marked.getProblem()
                 : failure.getClass().getSimpleName();

@@ -41,7 +41,7 @@ public final class GroupDeleteVerb extends OnlineVerb {
     private boolean isSure;
 
     @Override
-    protected Duration patience() {
+    protected Duration maxWait() {
         return isDryRun ? timeout() : timeout().plus(STEPS);
     }
 

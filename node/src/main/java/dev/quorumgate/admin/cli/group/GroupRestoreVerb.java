@@ -50,7 +50,7 @@ public final class GroupRestoreVerb extends OnlineVerb {
     private boolean isDryRun;
 
     @Override
-    protected Duration patience() {
+    protected Duration maxWait() {
         return isDryRun ? timeout() : timeout().plus(STEPS);
     }
 

@@ -94,7 +94,7 @@ public final class JobListVerb extends OnlineVerb {
         long seconds = job.getIntervalSeconds();
         return seconds == 0
                 ? new Cell(null, "too few runs", Mood.PLAIN)
-                : Cell.of(seconds, job.getRegular() ? Cell.words(Duration.ofSeconds(seconds)) : "irregular");
+                : Cell.of(seconds, job.getRegular() ? Cell.describe(Duration.ofSeconds(seconds)) : "irregular");
     }
 
     /** People get the beginning, and {@code job refused} has the rest. */

@@ -22,7 +22,7 @@ public final class WipeVerb extends OnlineVerb {
     private boolean isDryRun;
 
     @Override
-    protected Duration patience() {
+    protected Duration maxWait() {
         return isDryRun ? timeout() : timeout().plus(STEPS);
     }
 

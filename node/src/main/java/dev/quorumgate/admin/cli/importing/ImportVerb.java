@@ -76,7 +76,7 @@ public final class ImportVerb extends OnlineVerb {
     private long spokenNanos = System.nanoTime();
 
     @Override
-    protected Duration patience() {
+    protected Duration maxWait() {
         return totalTimeout;
     }
 

@@ -25,24 +25,24 @@ public final class Source {
 
     private final SourceAddress address;
     private final SourceRequests requests;
-    private final Duration patience;
+    private final Duration timeout;
     private String version = "";
     private String telemetryPath = "/metrics";
 
-    private Source(SourceAddress address, Duration patience) {
+    private Source(SourceAddress address, Duration timeout) {
         this.address = address;
-        this.requests = new SourceRequests(address, patience);
-        this.patience = patience;
+        this.requests = new SourceRequests(address, timeout);
+        this.timeout = timeout;
     }
 
     /**
      * Connects to a gateway.
      *
-     * @param patience for the beginning of each response, and for each pause in it
+     * @param timeout for the beginning of each response, and for each pause in it
      * @throws CliException if it does not answer, or is not a Pushgateway
      */
-    public static Source open(SourceAddress address, Duration patience) throws InterruptedException {
-        Source source = new Source(address, patience);
+    public static Source open(SourceAddress address, Duration timeout) throws InterruptedException {
+        Source source = new Source(address, timeout);
         source.readData("/api/v1/status", source::takeStatus);
         return source;
     }
@@ -75,7 +75,7 @@ public final class Source {
                     telemetryPath + " answers " + answer.statusCode() + ", " + type + SourceRequests.told(answer));
             return ScrapeIndex.empty();
         }
-        try (InputStream body = new BufferedInputStream(new UnstalledStream(answer.body(), patience))) {
+        try (InputStream body = new BufferedInputStream(new UnstalledStream(answer.body(), timeout))) {
             return ScrapeIndex.read(body);
         } catch (IOException e) {
             losses.add(Loss.SCRAPE, telemetryPath + ": " + e.getMessage());

@@ -23,20 +23,20 @@ final class SourceRequests {
     private static final int SHOWN_MAX = 300;
 
     private final SourceAddress address;
-    private final Duration patience;
+    private final Duration maxWait;
     private final HttpClient client;
 
     /**
-     * @param patience for the beginning of each response, and for each pause in it
+     * @param maxWait for the beginning of each response, and for each pause in it
      */
-    SourceRequests(SourceAddress address, Duration patience) {
+    SourceRequests(SourceAddress address, Duration maxWait) {
         this.address = address;
-        this.patience = patience;
+        this.maxWait = maxWait;
         HttpClient.Builder builder = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
                 // a redirect would send the password to another server
                 .followRedirects(HttpClient.Redirect.NEVER)
-                .connectTimeout(patience);
+                .connectTimeout(maxWait);
         address.tls().ifPresent(builder::sslContext);
         client = builder.build();
     }
@@ -46,7 +46,7 @@ final class SourceRequests {
         HttpResponse<InputStream> answer = ask(path, "*/*");
         int status = answer.statusCode();
         if (status == OK) {
-            return new UnstalledStream(answer.body(), patience);
+            return new UnstalledStream(answer.body(), maxWait);
         }
         String told = address + path + " answers " + status + told(answer);
         if (status == UNAUTHORIZED || status == FORBIDDEN) {
@@ -58,7 +58,7 @@ final class SourceRequests {
     /** Sends a request and accepts any status. */
     HttpResponse<InputStream> ask(String path, String accept) throws InterruptedException {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(address.base() + path))
-                .timeout(patience)
+                .timeout(maxWait)
                 .header("Accept", accept);
         address.authorization().ifPresent(value -> request.header("Authorization", value));
         try {
@@ -66,7 +66,7 @@ final class SourceRequests {
         } catch (HttpTimeoutException e) {
             throw new CliException(
                     ExitCode.UNREACHABLE,
-                    address + path + ": no answer within " + patience.toMillis() + " ms; --timeout allows more time");
+                    address + path + ": no answer within " + maxWait.toMillis() + " ms; --timeout allows more time");
         } catch (SSLException e) {
             throw new CliException(
                     ExitCode.AUTHENTICATION,

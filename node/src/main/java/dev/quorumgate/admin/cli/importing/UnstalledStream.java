@@ -14,16 +14,16 @@ import java.util.concurrent.TimeoutException;
  * A response that may take long as a whole but must not stall. It only supports reads of several bytes. Used by one thread.
  */
 final class UnstalledStream extends FilterInputStream {
-    private final Duration patience;
+    private final Duration timeout;
     private final ExecutorService reader = Executors.newSingleThreadExecutor(task -> {
         Thread thread = new Thread(task, "source");
         thread.setDaemon(true);
         return thread;
     });
 
-    UnstalledStream(InputStream in, Duration patience) {
+    UnstalledStream(InputStream in, Duration timeout) {
         super(in);
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     @Override
@@ -35,9 +35,9 @@ final class UnstalledStream extends FilterInputStream {
     @Override
     public int read(byte[] bytes, int offset, int length) throws IOException {
         try {
-            return reader.submit(() -> in.read(bytes, offset, length)).get(patience.toMillis(), TimeUnit.MILLISECONDS);
+            return reader.submit(() -> in.read(bytes, offset, length)).get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            throw new IOException("nothing arrived for " + patience.toMillis() + " ms; use a longer --timeout", e);
+            throw new IOException("nothing arrived for " + timeout.toMillis() + " ms; use a longer --timeout", e);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof IOException failure ? failure : new IOException(e.getCause());
         } catch (InterruptedException e) {

@@ -60,7 +60,7 @@ public final class DrainVerb extends OnlineVerb {
     private String printed = "";
 
     @Override
-    protected Duration patience() {
+    protected Duration maxWait() {
         return timeout().plus(wait.orElse(Duration.ZERO));
     }
 

@@ -62,7 +62,7 @@ abstract class MembershipVerb extends OnlineVerb {
 
         /** Catching up takes time. The leader cancels the change if the node receives nothing. */
         @Override
-        protected Duration patience() {
+        protected Duration maxWait() {
             return force().isDryRun() ? timeout() : waitForNode().plus(CATCHING_UP);
         }
 
@@ -79,7 +79,7 @@ abstract class MembershipVerb extends OnlineVerb {
                 last = messages.next();
                 hasBegun |= last.getPhase() == MemberProgress.Phase.CATCHING_UP
                         || last.getPhase() == MemberProgress.Phase.COMMITTING;
-                String text = words(last);
+                String text = describe(last);
                 if (!text.equals(printed) && !force().isDryRun()) {
                     say(text);
                     printed = text;
@@ -94,7 +94,7 @@ abstract class MembershipVerb extends OnlineVerb {
             return hasBegun;
         }
 
-        private static String words(MemberProgress progress) {
+        private static String describe(MemberProgress progress) {
             String name = progress.getMember().getName();
             return switch (progress.getPhase()) {
                 case AWAITED ->

@@ -44,12 +44,12 @@ public record Cell(@Nullable Object data, String text, Mood mood) {
 
     /** A number; nothing if it is negative. */
     public static Cell millis(long millis) {
-        return millis < 0 ? nothing() : of(millis, words(Duration.ofMillis(millis)));
+        return millis < 0 ? nothing() : of(millis, describe(Duration.ofMillis(millis)));
     }
 
     /** A number; nothing if it is negative. */
     public static Cell bytes(long bytes) {
-        return bytes < 0 ? nothing() : of(bytes, byteWords(bytes));
+        return bytes < 0 ? nothing() : of(bytes, describeBytes(bytes));
     }
 
     /** A state hash or the like. */
@@ -64,7 +64,7 @@ public record Cell(@Nullable Object data, String text, Mood mood) {
         }
         String data = DateTimeFormatter.ISO_INSTANT.format(time.truncatedTo(ChronoUnit.MILLIS));
         Duration ago = Duration.between(time, now);
-        return of(data, ago.isNegative() ? "in " + words(ago.negated()) : words(ago) + " ago");
+        return of(data, ago.isNegative() ? "in " + describe(ago.negated()) : describe(ago) + " ago");
     }
 
     public Cell in(Mood other) {
@@ -72,7 +72,7 @@ public record Cell(@Nullable Object data, String text, Mood mood) {
     }
 
     /** Such as {@code 3.2 GiB}. */
-    public static String byteWords(long bytes) {
+    public static String describeBytes(long bytes) {
         double value = bytes;
         int unit = 0;
         while (value >= 1024 && unit < UNITS.length - 1) {
@@ -83,7 +83,7 @@ public record Cell(@Nullable Object data, String text, Mood mood) {
     }
 
     /** A duration in its two largest units, such as {@code 3m 20s}. */
-    public static String words(Duration time) {
+    public static String describe(Duration time) {
         if (time.toMillis() < 1000) {
             return time.toMillis() + "ms";
         }

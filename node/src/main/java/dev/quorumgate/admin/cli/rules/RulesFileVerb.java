@@ -29,7 +29,7 @@ abstract class RulesFileVerb extends OnlineVerb {
     private int limit;
 
     @Override
-    protected final Duration patience() {
+    protected final Duration maxWait() {
         return timeout().plus(STEPS);
     }
 

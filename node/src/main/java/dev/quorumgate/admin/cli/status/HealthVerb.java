@@ -35,7 +35,7 @@ public final class HealthVerb extends OnlineVerb {
     private Optional<Duration> wait = Optional.empty();
 
     @Override
-    protected Duration patience() {
+    protected Duration maxWait() {
         return timeout().plus(wait.orElse(Duration.ZERO));
     }
 

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 /** Runs calls on the leader or on a certain member. A node that receives a forwarded call runs it or refuses it, and never forwards it again. */
 public final class Forwarding {
     /** Time to find a leader that a majority confirms. An election is shorter. */
-    private static final Duration LEADER_PATIENCE = Duration.ofSeconds(3);
+    private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(3);
 
     private static final long PAUSE_MILLIS = 50;
 
@@ -113,7 +113,7 @@ public final class Forwarding {
         while (true) {
             Member leader = isForwarded
                     ? admin.leader().orElseThrow(Forwarding::changed)
-                    : deadline.await(admin.confirmedLeader(deadline.upTo(LEADER_PATIENCE)));
+                    : deadline.await(admin.confirmedLeader(deadline.upTo(LEADER_TIMEOUT)));
             boolean isHere = leader.id().equals(admin.self().id());
             if (isForwarded && !isHere) {
                 throw changed();

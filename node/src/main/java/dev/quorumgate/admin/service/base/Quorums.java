@@ -11,7 +11,7 @@ public final class Quorums {
         return dev.quorumgate.proto.admin.QuorumSafety.newBuilder()
                 .setVoters(safety.voters())
                 .setMajority(safety.majority())
-                .setSoundVoters(safety.sound())
+                .setSoundVoters(safety.healthy())
                 .setFullVoters(safety.full())
                 .setTolerance(safety.tolerance())
                 .build();

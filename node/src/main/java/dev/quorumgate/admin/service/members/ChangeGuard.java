@@ -56,8 +56,8 @@ final class ChangeGuard {
      */
     QuorumChange judge(String action, Configuration from, Configuration to, Optional<NodeId> added)
             throws RefusedException {
-        Predicate<NodeId> isSound = id -> added.filter(id::equals).isPresent() || isSound(id);
-        QuorumChange change = QuorumChange.of(from, to, isSound);
+        Predicate<NodeId> isHealthy = id -> added.filter(id::equals).isPresent() || isHealthy(id);
+        QuorumChange change = QuorumChange.of(from, to, isHealthy);
         boolean passes = change.verdict() == QuorumChange.Verdict.SAFE || (isForced && change.mayBeForced());
         if (!passes) {
             throw new RefusedException(
@@ -69,7 +69,7 @@ final class ChangeGuard {
     private static String refusal(String action, QuorumChange change) {
         return action + " leaves " + count(change.after().voters(), "voter")
                 + (change.votersAfter().isEmpty() ? "" : " (" + String.join(", ", change.votersAfter()) + ")")
-                + ", of which " + change.after().sound() + (change.after().sound() == 1 ? " is" : " are")
+                + ", of which " + change.after().healthy() + (change.after().healthy() == 1 ? " is" : " are")
                 + " healthy; a majority is " + change.after().majority();
     }
 
@@ -78,11 +78,11 @@ final class ChangeGuard {
     }
 
     private String instead(Configuration from, QuorumChange change) {
-        Optional<Member> unsound =
-                from.voters().stream().filter(voter -> !isSound(voter.id())).findFirst();
-        if (unsound.isPresent() && from.voters().size() > 2) {
-            return "repair " + unsound.get().name() + " first, or put another node in its place: quorumgate member"
-                    + " replace " + unsound.get().name() + " NAME=HOST:RAFTPORT:ADMINPORT";
+        Optional<Member> unhealthy =
+                from.voters().stream().filter(voter -> !isHealthy(voter.id())).findFirst();
+        if (unhealthy.isPresent() && from.voters().size() > 2) {
+            return "repair " + unhealthy.get().name() + " first, or put another node in its place: quorumgate member"
+                    + " replace " + unhealthy.get().name() + " NAME=HOST:RAFTPORT:ADMINPORT";
         }
         return change.after().voters() == 0
                 ? "add another member and promote it first"
@@ -90,8 +90,8 @@ final class ChangeGuard {
     }
 
     /** Whether a voter counts for the majority: its admin port says so, and its Raft port answers this leader. */
-    boolean isSound(NodeId id) {
-        return view.isSound(id)
+    boolean isHealthy(NodeId id) {
+        return view.isHealthy(id)
                 && (id.equals(admin.self().id())
                         || silence(id)
                                 .filter(each -> each.compareTo(CONTACT_MAX) <= 0)
@@ -102,11 +102,11 @@ final class ChangeGuard {
      * Checks one step of a larger change. It may reduce the fault tolerance to zero, but must not lose the quorum: then the next steps would be
      * impossible.
      *
-     * @param added a new member, which counts as sound before it is in the configuration, because it catches up first
+     * @param added a new member, which counts as healthy before it is in the configuration, because it catches up first
      */
     void requireMajority(Configuration from, Configuration to, Member added) throws RefusedException {
         QuorumChange step =
-                QuorumChange.of(from, to, id -> isSound(id) || (id.equals(added.id()) && !from.has(added.id())));
+                QuorumChange.of(from, to, id -> isHealthy(id) || (id.equals(added.id()) && !from.has(added.id())));
         if (step.verdict() == QuorumChange.Verdict.LOSES && !(isForced && step.mayBeForced())) {
             throw new RefusedException(
                     refusal("removing the old member first", step),
@@ -119,7 +119,7 @@ final class ChangeGuard {
 
     /** Checks, during a replacement, that the new member has completed the previous step. */
     void requireSettled(Member added, Configuration now) throws RefusedException {
-        if (now.isVoter(added.id()) && !isSound(added.id())) {
+        if (now.isVoter(added.id()) && !isHealthy(added.id())) {
             throw new RefusedException(
                     added.name() + " has got a vote but is not healthy, so the old member stays for now",
                     Optional.empty(),
@@ -209,6 +209,6 @@ final class ChangeGuard {
 
     /** The best voter to replace the leader. */
     Optional<NodeId> nextLeader(Member removed) {
-        return view.candidates(removed.id()).stream().filter(this::isSound).findFirst();
+        return view.candidates(removed.id()).stream().filter(this::isHealthy).findFirst();
     }
 }

@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 final class NewNodes {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
     private static final Pattern ADDRESS = Pattern.compile("(?:\\[[^\\]]+\\]|[^:\\[\\]]+):\\d{1,5}");
-    private static final long LOOK_MILLIS = 100;
+    private static final long CHECK_MILLIS = 100;
     private static final int RANDOM = 4;
 
     private final Membership membership;
@@ -120,7 +120,7 @@ final class NewNodes {
             if (end - System.nanoTime() <= 0 || deadline.isOver()) {
                 throw Errors.notFound(notFound(wanted, members));
             }
-            TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+            TimeUnit.MILLISECONDS.sleep(CHECK_MILLIS);
         }
     }
 

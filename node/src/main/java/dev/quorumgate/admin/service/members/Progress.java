@@ -56,7 +56,7 @@ final class Progress {
                 .setLeaderIndex(-1)
                 .setMemberIndex(-1)
                 .setNothingToDo(true)
-                .setQuorum(Quorums.message(QuorumChange.of(members, members, guard::isSound)))
+                .setQuorum(Quorums.message(QuorumChange.of(members, members, guard::isHealthy)))
                 .setNote(
                         members.isVoter(member.id())
                                 ? ""

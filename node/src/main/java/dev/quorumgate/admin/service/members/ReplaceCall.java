@@ -32,7 +32,7 @@ final class ReplaceCall {
     private static final int VOTERS_MIN_FOR_SAME_NAME = 3;
 
     private static final long SETTLING_SECONDS = 10;
-    private static final long LOOK_MILLIS = 200;
+    private static final long CHECK_MILLIS = 200;
     private static final Duration CONNECT_MAX = Duration.ofSeconds(2);
 
     private final ClusterAdmin admin;
@@ -59,7 +59,7 @@ final class ReplaceCall {
         if (!hasSameName && oldMember.isPresent() && there.isPresent()) {
             requireHalfDone(oldMember.get(), there.get(), before);
         }
-        boolean isInPlace = there.filter(member -> guard.isSound(member.id())).isPresent();
+        boolean isInPlace = there.filter(member -> guard.isHealthy(member.id())).isPresent();
         if (isInPlace && (hasSameName || (oldMember.isEmpty() && !lacksItsVote(there.get(), before, guard)))) {
             out.send(Progress.nothingToDo(there.get(), before, guard));
             return;
@@ -145,7 +145,7 @@ final class ReplaceCall {
         if (now.isVoter(member.id())) {
             return false;
         }
-        QuorumChange promotion = QuorumChange.of(now, now.promoting(member), guard::isSound);
+        QuorumChange promotion = QuorumChange.of(now, now.promoting(member), guard::isHealthy);
         return promotion.after().tolerance() > promotion.before().tolerance();
     }
 
@@ -232,7 +232,7 @@ final class ReplaceCall {
                 return now.index();
             }
             ChangeGuard guard = settled(plan.newMember(), now, forceClusterId, deadline);
-            Configuration next = plan.next(now, guard::isSound).orElse(now);
+            Configuration next = plan.next(now, guard::isHealthy).orElse(now);
             guard.requireMajority(now, next, plan.newMember());
             Optional<Member> oldMember = plan.oldMember().filter(old -> now.has(old.id()));
             if (oldMember.isPresent()
@@ -268,7 +268,7 @@ final class ReplaceCall {
                     throw e;
                 }
             }
-            TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+            TimeUnit.MILLISECONDS.sleep(CHECK_MILLIS);
         }
     }
 }

@@ -24,7 +24,7 @@ import java.util.function.Predicate;
  */
 record Replacement(Optional<Member> oldMember, Member newMember, boolean votes) {
     /** The next configuration; empty if there is nothing left to do. */
-    Optional<Configuration> next(Configuration now, Predicate<NodeId> isSound) {
+    Optional<Configuration> next(Configuration now, Predicate<NodeId> isHealthy) {
         boolean isIn = now.has(newMember.id());
         boolean mustVote = votes && !now.isVoter(newMember.id());
         Optional<Member> old = oldMember.filter(member -> now.has(member.id()));
@@ -35,7 +35,7 @@ record Replacement(Optional<Member> oldMember, Member newMember, boolean votes) 
         }
         if (isIn) {
             return Optional.of(
-                    mustVote && isSound.test(old.get().id()) ? now.promoting(newMember) : now.without(old.get()));
+                    mustVote && isHealthy.test(old.get().id()) ? now.promoting(newMember) : now.without(old.get()));
         }
         if (!votes) {
             return Optional.of(now.replacing(old.get(), newMember));

@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Sends requests to other nodes. Calls may overlap. Each future completes within {@code timeout}, on any thread. It fails if the
+ * Sends requests to other nodes. Thread-safe. Each future completes within {@code timeout}, on any thread. It fails if the
  * other node cannot be reached or does not answer.
  */
 public interface PeerLink {

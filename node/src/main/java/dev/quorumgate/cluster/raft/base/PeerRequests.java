@@ -11,7 +11,7 @@ import java.util.Iterator;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Answers the requests of other nodes. Calls may overlap; any thread may complete the futures. */
+/** Answers the requests of other nodes. Thread-safe; any thread may complete the futures. */
 public interface PeerRequests {
     NodeId id();
 

@@ -1,6 +1,6 @@
 package dev.quorumgate.cluster.raft.base;
 
-import dev.quorumgate.cluster.model.Claim;
+import dev.quorumgate.cluster.model.ForeignMembership;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.Members;
 import dev.quorumgate.common.tls.MutualTls;
@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param founders the members that the cluster is created with, including this node; empty for a node that joins. Ignored once the data
  *     folder has a configuration
  * @param joinState whether the node is a member, by its data folder
- * @param beganEmpty whether the node created its cluster alone and without data, so that it is subject to a {@link Claim}
+ * @param beganEmpty whether the node created its cluster alone and without data, so that it is subject to a {@link ForeignMembership}
  * @param listenHost address to bind for Raft
  * @param listenPort port to bind for Raft
  * @param tls TLS between members; empty for none

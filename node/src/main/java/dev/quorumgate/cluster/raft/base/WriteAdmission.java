@@ -2,7 +2,7 @@ package dev.quorumgate.cluster.raft.base;
 
 import java.util.Optional;
 
-/** What the members can store, which a leader must know before it appends an entry. Calls may overlap. */
+/** What the members can store, which a leader must know before it appends an entry. Thread-safe. */
 public interface WriteAdmission {
     /** Why no pushes can be stored; empty if they can, or if this node does not lead. */
     Optional<String> refusesPushesBecause();

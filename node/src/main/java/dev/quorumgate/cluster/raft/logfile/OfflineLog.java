@@ -210,7 +210,8 @@ public final class OfflineLog {
             try {
                 bytes.read(segment.path());
             } catch (IOException e) {
-                throw new IOException("cannot read log segment '" + segment.path() + "': " + FileFailure.words(e), e);
+                throw new IOException(
+                        "cannot read log segment '" + segment.path() + "': " + FileFailure.describe(e), e);
             }
         }
 

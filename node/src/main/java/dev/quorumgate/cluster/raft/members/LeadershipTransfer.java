@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Transfers leadership from this node to another voter. Calls may overlap. */
+/** Transfers leadership from this node to another voter. Thread-safe. */
 public final class LeadershipTransfer implements AutoCloseable {
     private static final Logger logger = LoggerFactory.getLogger(LeadershipTransfer.class);
 
@@ -41,7 +41,7 @@ public final class LeadershipTransfer implements AutoCloseable {
     /** Ratis refuses every write until the other node leads or this time is over. */
     private static final Duration WITHOUT_WRITES_MAX = Duration.ofSeconds(3);
 
-    private static final long LOOK_MILLIS = 20;
+    private static final long CHECK_MILLIS = 20;
 
     private final RaftServer server;
     private final Division division;
@@ -69,17 +69,17 @@ public final class LeadershipTransfer implements AutoCloseable {
     }
 
     /** Transfers leadership to the voter that has most of the log; completes as {@link #transfer}. */
-    private CompletableFuture<Member> transferToNext(Duration patience) {
+    private CompletableFuture<Member> transferToNext(Duration timeout) {
         return candidates().stream()
                 .findFirst()
-                .map(next -> transfer(next, patience))
+                .map(next -> transfer(next, timeout))
                 .orElseGet(() ->
                         CompletableFuture.failedFuture(new NodeException("there is no other voter that could lead")));
     }
 
     /** Makes this node step down, so that the voters elect a leader; completes as {@link #transfer}. They may elect this node again. */
-    public CompletableFuture<Member> stepDown(Duration patience) {
-        return transfer(null, patience);
+    public CompletableFuture<Member> stepDown(Duration timeout) {
+        return transfer(null, timeout);
     }
 
     /** If this node leads, tries one voter after the other until one of them is the leader. Blocks. */
@@ -122,21 +122,21 @@ public final class LeadershipTransfer implements AutoCloseable {
      * @return the new leader; completes exceptionally with {@link NotLeaderException}, {@link NoQuorumException} or {@link
      *     NodeException}
      */
-    public CompletableFuture<Member> transfer(@Nullable NodeId to, Duration patience) {
+    public CompletableFuture<Member> transfer(@Nullable NodeId to, Duration timeout) {
         if (!division.isReadyLeader()) {
             return CompletableFuture.failedFuture(new NotLeaderException("this node does not lead"));
         }
         if (division.self().equals(to)) {
             return CompletableFuture.completedFuture(division.leader().orElseThrow());
         }
-        long deadline = System.nanoTime() + patience.toNanos();
+        long deadline = System.nanoTime() + timeout.toNanos();
         TransferLeadershipRequest request = new TransferLeadershipRequest(
                 clientId,
                 division.id(),
                 division.groupId(),
                 CallId.getAndIncrement(),
                 to == null ? null : RatisPeers.ratis(to),
-                Math.min(patience.toMillis(), WITHOUT_WRITES_MAX.toMillis()));
+                Math.min(timeout.toMillis(), WITHOUT_WRITES_MAX.toMillis()));
         CompletableFuture<Member> done = new CompletableFuture<>();
         Futures.whenDone(submit(request), (reply, failure) -> {
             Throwable cause = reply == null ? failure : reply.getException();
@@ -175,7 +175,7 @@ public final class LeadershipTransfer implements AutoCloseable {
         if (leader.isPresent() && (wanted == null || isLeader(wanted))) {
             done.complete(leader.get());
         } else if (deadline - System.nanoTime() <= 0
-                || !thread.later(LOOK_MILLIS, () -> awaitLeader(wanted, deadline, done))) {
+                || !thread.later(CHECK_MILLIS, () -> awaitLeader(wanted, deadline, done))) {
             done.completeExceptionally(new NoQuorumException(
                     "no leader was elected in time", division.voters().size(), List.of()));
         }

@@ -63,7 +63,7 @@ public final class RemovalWatch implements NodeFaults {
     }
 
     /** Called about once a second, by one thread. */
-    public void look() {
+    public void check() {
         Division now = division.get();
         hasBeenMember |= now != null && now.isMember();
         if (now == null || hearsLeader(now)) {

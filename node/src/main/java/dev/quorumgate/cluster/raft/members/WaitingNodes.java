@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 
 /**
  * The leader's list of nodes that wait to be added. Such a node asks about once a second and leaves the list when it stops
- * asking, so the list is not stored. Calls may overlap.
+ * asking, so the list is not stored. Thread-safe.
  */
 public final class WaitingNodes {
     private static final Duration KEPT_FOR = Duration.ofSeconds(10);

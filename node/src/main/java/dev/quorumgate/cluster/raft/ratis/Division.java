@@ -39,7 +39,7 @@ import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.LifeCycle;
 
-/** The Raft group of this node in Ratis. Calls may overlap. */
+/** The Raft group of this node in Ratis. Thread-safe. */
 public final class Division implements Leadership, LeaderLog {
     private volatile LogSyncTimes syncTimes = LogSyncTimes.NONE;
     private final RaftServer server;
@@ -266,15 +266,15 @@ public final class Division implements Leadership, LeaderLog {
      * The other members, each with whether Ratis has not heard from it for this time although it should. A leader hears from
      * all others, and the others hear from the leader.
      */
-    public Map<Member, Boolean> othersWithSilence(Duration patience) {
+    public Map<Member, Boolean> othersWithSilence(Duration timeout) {
         Predicate<NodeId> isInContact = isReadyLeader()
                 ? followers().stream()
-                        .filter(each -> each.getSilenceMillis() <= patience.toMillis())
+                        .filter(each -> each.getSilenceMillis() <= timeout.toMillis())
                         .map(each -> NodeId.of(each.getPeerId()))
                         .collect(Collectors.toSet())::contains
                 : id -> !info().isLeader()
                         && leaderSilence()
-                                .filter(silence -> silence.compareTo(patience) <= 0)
+                                .filter(silence -> silence.compareTo(timeout) <= 0)
                                 .isPresent();
         return members().all().stream()
                 .filter(member -> !member.id().equals(self()))

@@ -17,7 +17,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 
 /**
  * Finds the leader and has a majority confirm it. Reads and operators' commands both start with this. Asks the leader that this
- * node knows for a read index, and tries again until the time is up, because another node may lead by then. Calls may overlap.
+ * node knows for a read index, and tries again until the time is up, because another node may lead by then. Thread-safe.
  */
 public final class LeaderSearch implements AutoCloseable {
     private static final long PAUSE_MILLIS = 20;

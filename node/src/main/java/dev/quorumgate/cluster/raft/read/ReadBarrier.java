@@ -98,13 +98,13 @@ public final class ReadBarrier implements GroupsReader, AutoCloseable {
     }
 
     /** Whether this node applies {@code index} before the timeout; completes as soon as that is known. */
-    public CompletableFuture<Boolean> reached(long index, Duration patience) {
+    public CompletableFuture<Boolean> reached(long index, Duration maxWait) {
         CompletableFuture<Void> reached = applied.reached(index);
         CompletableFuture<Boolean> result = new CompletableFuture<>();
         Futures.whenDone(reached, (done, failure) -> result.complete(failure == null));
         if (!reached.isDone()) {
-            requests.repeatUntil(index, System.nanoTime() + patience.toNanos());
-            thread.later(patience.toMillis(), () -> reached.cancel(false));
+            requests.repeatUntil(index, System.nanoTime() + maxWait.toNanos());
+            thread.later(maxWait.toMillis(), () -> reached.cancel(false));
         }
         return result;
     }

@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Takes snapshots on the thread {@code raft-snapshots}, and deletes the log that they replace. Ratis would take them on its apply thread, and
- * pushes would wait. Calls may overlap.
+ * pushes would wait. Thread-safe.
  */
 public final class SnapshotRequests implements AutoCloseable {
     private final Division division;
@@ -73,7 +73,7 @@ public final class SnapshotRequests implements AutoCloseable {
      *
      * @return the log index of the newest snapshot; fails with an {@link IOException} if none could be taken
      */
-    public CompletableFuture<Long> take(Duration patience) {
+    public CompletableFuture<Long> take(Duration timeout) {
         if (!division.isRunning()) {
             return CompletableFuture.failedFuture(new IOException("this node is not a running member of a cluster"));
         }
@@ -81,11 +81,11 @@ public final class SnapshotRequests implements AutoCloseable {
             return CompletableFuture.completedFuture(0L); // the first entry only lists the members
         }
         return enqueue()
-                .orTimeout(patience.toMillis(), TimeUnit.MILLISECONDS)
+                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         failure instanceof TimeoutException
                                 ? new IOException(
-                                        "it is not done after " + patience.toSeconds() + " s; is the disk slow?")
+                                        "it is not done after " + timeout.toSeconds() + " s; is the disk slow?")
                                 : failure));
     }
 
@@ -105,8 +105,8 @@ public final class SnapshotRequests implements AutoCloseable {
     }
 
     /** Like {@link #take}, but then deletes the log before it, even if a member still needs that log. */
-    public CompletableFuture<Long> shortenLog(Duration patience) {
-        return take(patience).thenCompose(index -> division.forgetLog(index).thenApply(purged -> index));
+    public CompletableFuture<Long> shortenLog(Duration timeout) {
+        return take(timeout).thenCompose(index -> division.forgetLog(index).thenApply(purged -> index));
     }
 
     private void forgetLog(long index) {

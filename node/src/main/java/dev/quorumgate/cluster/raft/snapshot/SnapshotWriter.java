@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the applied state to the store and to snapshots, and reads it back. Calls may overlap. One lock covers a whole snapshot, so that the store
+ * Writes the applied state to the store and to snapshots, and reads it back. Thread-safe. One lock covers a whole snapshot, so that the store
  * does not get ahead of it. Updates of the store are skipped meanwhile.
  */
 public final class SnapshotWriter {

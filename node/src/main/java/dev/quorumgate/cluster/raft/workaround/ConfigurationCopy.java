@@ -51,7 +51,7 @@ public final class ConfigurationCopy {
             try {
                 DurableFile.replace(file, latest.toByteArray());
             } catch (IOException e) {
-                throw new IOException("cannot write the members to '" + file + "': " + FileFailure.words(e), e);
+                throw new IOException("cannot write the members to '" + file + "': " + FileFailure.describe(e), e);
             }
             saved = latest;
         }

@@ -30,8 +30,8 @@ public final class ConnectionWatch {
     private static final Logger logger = LoggerFactory.getLogger(ConnectionWatch.class);
 
     private static final Duration PAUSE = Duration.ofSeconds(1);
-    private static final Duration FIRST_PATIENCE = Duration.ofSeconds(3);
-    private static final Duration PATIENCE_MAX = Duration.ofMinutes(1);
+    private static final Duration FIRST_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration TIMEOUT_MAX = Duration.ofMinutes(1);
 
     private final Supplier<Map<Member, Boolean>> others;
     private final Function<Member, CompletableFuture<Boolean>> connects;
@@ -48,7 +48,7 @@ public final class ConnectionWatch {
         /** The beginning of its silence, or the time of its new connections. */
         long sinceNanos;
         /** How long a reachable member may be silent before it gets new connections. */
-        Duration patience = FIRST_PATIENCE;
+        Duration timeout = FIRST_TIMEOUT;
 
         Suspect(long now) {
             nextCheckNanos = now;
@@ -75,20 +75,20 @@ public final class ConnectionWatch {
         this.thread = thread;
     }
 
-    /** The time until the next {@link #look}: short only while a member is silent or unreachable. */
+    /** The time until the next {@link #check}: short only while a member is silent or unreachable. */
     public long periodMillis() {
         return suspects.isEmpty() ? PAUSE.toMillis() : PAUSE.toMillis() / 4;
     }
 
     /** Called on that thread. */
-    public void look() {
+    public void check() {
         Map<Member, Boolean> now = others.get();
-        now.forEach(this::look);
+        now.forEach(this::check);
         Set<NodeId> members = now.keySet().stream().map(Member::id).collect(Collectors.toSet());
         suspects.keySet().retainAll(members);
     }
 
-    private void look(Member member, boolean isSilent) {
+    private void check(Member member, boolean isSilent) {
         long now = nanoTime.getAsLong();
         Suspect suspect = suspects.get(member.id());
         if (suspect == null && isSilent) {
@@ -101,11 +101,11 @@ public final class ConnectionWatch {
         if (!isSilent && !suspect.wasOutOfReach) {
             suspects.remove(member.id());
         } else if (now - suspect.nextCheckNanos >= 0) {
-            check(member, suspect);
+            probe(member, suspect);
         }
     }
 
-    private void check(Member member, Suspect suspect) {
+    private void probe(Member member, Suspect suspect) {
         suspect.isBeingChecked = true;
         Futures.whenDone(
                 connects.apply(member),
@@ -120,16 +120,16 @@ public final class ConnectionWatch {
             return;
         }
         suspect.nextCheckNanos = now + PAUSE.toNanos();
-        boolean isTooSilent = now - suspect.sinceNanos >= suspect.patience.toNanos();
+        boolean isTooSilent = now - suspect.sinceNanos >= suspect.timeout.toNanos();
         if (suspect.wasOutOfReach || isTooSilent) {
             logger.info(
                     suspect.wasOutOfReach
                             ? "{} can be reached again; reconnecting"
                             : "{} can be reached, but does not answer; reconnecting",
                     id.name());
-            if (!suspect.wasOutOfReach && suspect.patience.compareTo(PATIENCE_MAX) < 0) {
-                suspect.patience =
-                        suspect.patience.multipliedBy(2); // it may have been shut down, and each attempt would wait
+            if (!suspect.wasOutOfReach && suspect.timeout.compareTo(TIMEOUT_MAX) < 0) {
+                suspect.timeout =
+                        suspect.timeout.multipliedBy(2); // it may have been shut down, and each attempt would wait
             }
             suspect.wasOutOfReach = false;
             suspect.sinceNanos = now;

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Corrects Ratis's index of the last entry on disk while entries are being dropped. When a new leader replaces uncommitted
  * entries, the new ones are in Ratis's cache immediately. But Ratis lowers the index only when its writer has dropped the
- * old ones, and until then the new entries would seem to be on disk. Calls may overlap.
+ * old ones, and until then the new entries would seem to be on disk. Thread-safe.
  */
 public final class DroppedEntries {
     private static final long NONE = Long.MAX_VALUE;

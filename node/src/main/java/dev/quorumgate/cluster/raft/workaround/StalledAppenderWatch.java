@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 public final class StalledAppenderWatch {
     private static final Logger logger = LoggerFactory.getLogger(StalledAppenderWatch.class);
 
-    private static final int LOOKS = 5;
+    private static final int CHECKS = 5;
 
     private final Division division;
     private int missed;
@@ -53,7 +53,7 @@ public final class StalledAppenderWatch {
         List<NodeId> neglected = expected.filter(id -> !id.equals(division.self()) && !sentTo.contains(id))
                 .toList();
         missed = neglected.isEmpty() ? 0 : missed + 1;
-        if (missed < LOOKS) {
+        if (missed < CHECKS) {
             return false;
         }
         missed = 0;

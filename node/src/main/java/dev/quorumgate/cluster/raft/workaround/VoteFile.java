@@ -136,7 +136,7 @@ public final class VoteFile implements RaftStorageMetadataFile {
                     "cannot write term {} to '{}': {}; this node neither votes nor follows a leader until it can",
                     vote.getTerm(),
                     file,
-                    FileFailure.words(failure));
+                    FileFailure.describe(failure));
         }
         LockSupport.parkNanos(PAUSE_NANOS);
     }

@@ -54,7 +54,7 @@ public final class Batcher implements CommandLog, AutoCloseable {
     private final int commandBytesMax;
     private final Duration timeout;
     private final Supplier<Moment> clock;
-    private final Supplier<Optional<String>> claim;
+    private final Supplier<Optional<String>> foreignMembership;
     private final Sender sender;
     private final ByteString clientId = Proposal.newClientId();
     private final HeldLimit held = new HeldLimit();
@@ -81,7 +81,7 @@ public final class Batcher implements CommandLog, AutoCloseable {
         void endOverdue(CompletableFuture<ProposeResult> attempt);
 
         /** Ends hopeless attempts. Called several times a second while there are commands. */
-        void look();
+        void check();
 
         /** How long this node has known no leader; zero if it knows one. */
         Duration leaderless();
@@ -91,20 +91,20 @@ public final class Batcher implements CommandLog, AutoCloseable {
      * @param commandBytesMax size of the largest command, encoded
      * @param timeout how long a command is held and retried
      * @param clock for the deadlines of commands
-     * @param claim why this node must not store anything, because another cluster has it as a member; usually empty
+     * @param foreignMembership why this node must not store anything, because another cluster has it as a member; usually empty
      */
     public Batcher(
             int commandBytesMax,
             Duration timeout,
             Supplier<Moment> clock,
-            Supplier<Optional<String>> claim,
+            Supplier<Optional<String>> foreignMembership,
             Sender sender) {
         this.commandBytesMax = commandBytesMax;
         this.timeout = timeout;
         this.clock = clock;
-        this.claim = claim;
+        this.foreignMembership = foreignMembership;
         this.sender = sender;
-        this.waiting = new CommandQueue(timeout, sender::leaderless, claim);
+        this.waiting = new CommandQueue(timeout, sender::leaderless, foreignMembership);
     }
 
     @Override
@@ -119,7 +119,7 @@ public final class Batcher implements CommandLog, AutoCloseable {
         HeldCommand arrived = new HeldCommand(
                 encoded,
                 clock.get(),
-                () -> claim.get().isEmpty() && isWanted.getAsBoolean(),
+                () -> foreignMembership.get().isEmpty() && isWanted.getAsBoolean(),
                 new CompletableFuture<>(),
                 alone);
         held.hold(arrived);
@@ -270,7 +270,7 @@ public final class Batcher implements CommandLog, AutoCloseable {
         Moment now = clock.get();
         waiting.expireLate(now);
         batches.forEach(batch -> batch.sweep(sender, now));
-        sender.look();
+        sender.check();
         sendMore();
     }
 

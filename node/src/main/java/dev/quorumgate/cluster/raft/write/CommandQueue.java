@@ -27,16 +27,16 @@ final class CommandQueue {
 
     private final Duration timeout;
     private final Supplier<Duration> leaderless;
-    private final Supplier<Optional<String>> claim;
+    private final Supplier<Optional<String>> foreignMembership;
     private final Deque<HeldCommand> waiting = new ArrayDeque<>();
 
     /** Why the latest batch was not stored; empty if a later one was. */
     private String lastRefusal = "";
 
-    CommandQueue(Duration timeout, Supplier<Duration> leaderless, Supplier<Optional<String>> claim) {
+    CommandQueue(Duration timeout, Supplier<Duration> leaderless, Supplier<Optional<String>> foreignMembership) {
         this.timeout = timeout;
         this.leaderless = leaderless;
-        this.claim = claim;
+        this.foreignMembership = foreignMembership;
     }
 
     int size() {
@@ -75,7 +75,7 @@ final class CommandQueue {
             if (next.isLate(now, waitMax)) {
                 failLate(next, now);
             } else if (!next.isWanted().getAsBoolean()) {
-                next.fail(claim.get().map(NotAppendedException::new).orElseGet(AbandonedException::new));
+                next.fail(foreignMembership.get().map(NotAppendedException::new).orElseGet(AbandonedException::new));
             } else {
                 bytes += next.command().size();
                 batch.add(next);

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Appends batches to the log of this leader, in three steps: it admits a batch if it passes the {@link LeaderChecks}, joins the
  * batches of all members that arrive at about the same time, and appends them as one entry. An entry costs about as much as
- * ten pushes. Ratis replicates the entry, and hands it to the next step of a push, {@link GroupStateMachine}. Calls may overlap.
+ * ten pushes. Ratis replicates the entry, and hands it to the next step of a push, {@link GroupStateMachine}. Thread-safe.
  *
  * <p>Each batch is applied once, however often it is sent. If it was applied recently or is under way, it gets the results of that attempt.
  * After a failure that leaves open whether an entry is in the log, its batches are not appended again in the same term. The leader of a later

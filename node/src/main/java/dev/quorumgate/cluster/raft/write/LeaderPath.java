@@ -96,7 +96,7 @@ public final class LeaderPath implements Batcher.Sender {
      * cancels batches that were forwarded, once there is a leader again.
      */
     @Override
-    public void look() {
+    public void check() {
         Local raft = local;
         if (raft == null || underWay.isEmpty()) {
             return;

@@ -13,7 +13,7 @@ import org.apache.ratis.rpc.CallId;
 
 /**
  * Appends marks to the log: entries without a command. A mark that can be committed shows that the cluster works. Each node keeps its view as
- * of the last mark, so views can be compared while pushes continue. Calls may overlap.
+ * of the last mark, so views can be compared while pushes continue. Thread-safe.
  */
 public final class Markers {
     private static final byte[] MARK = CommandCodec.encode(List.of());

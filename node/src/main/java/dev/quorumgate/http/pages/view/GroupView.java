@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * @param lastFailure the last refused push, even if a later one succeeded
  * @param times the two metrics that the gateway adds
  * @param lastSource host that replaced the group last; empty if unknown
- * @param rival another host that keeps replacing the group
+ * @param otherHost another host that keeps replacing the group
  * @param families the families shown
  * @param text the group in the text format, as far as it is shown
  * @param textIsWhole whether {@code text} is complete
@@ -33,7 +33,7 @@ public record GroupView(
         Optional<GroupRow.Failure> lastFailure,
         List<FamilyView> times,
         String lastSource,
-        Optional<String> rival,
+        Optional<String> otherHost,
         List<FamilyView> families,
         String text,
         boolean textIsWhole) {
@@ -68,7 +68,7 @@ public record GroupView(
                         .map(time -> FamilyView.of(view, time, group.key(), 1))
                         .toList(),
                 group.sources().last(),
-                group.sources().rival(),
+                group.sources().otherHost(),
                 families,
                 new String(text.array(), 0, text.length(), StandardCharsets.UTF_8),
                 whole);

@@ -26,7 +26,7 @@ public record Health(String mood, String sentence, boolean hasLeader, List<NodeL
                         .sorted(Comparator.comparing(NodeLink::name))
                         .toList();
         QuorumSafety safety = view.safety();
-        String up = safety.sound() + " of " + Format.count(safety.voters(), "member") + " up"
+        String up = safety.healthy() + " of " + Format.count(safety.voters(), "member") + " up"
                 + (view.silent().isEmpty() ? "" : ", " + String.join(" and ", view.silentNames()) + " unreachable");
         if (view.hasSeveralLeaders()) {
             return new Health("error", "More than one leader: " + up + ".", true, nodes);
@@ -37,7 +37,7 @@ public record Health(String mood, String sentence, boolean hasLeader, List<NodeL
                     ? new Health("warning", "Degraded: " + up + ", but this node lags behind.", true, nodes)
                     : new Health("error", "No leader: " + up + ".", false, nodes);
         }
-        if (safety.sound() < safety.voters()) {
+        if (safety.healthy() < safety.voters()) {
             String outlook = safety.tolerance() > 0 ? "" : " If another one fails, pushes stop.";
             return new Health("warning", "Degraded: " + up + "." + outlook, true, nodes);
         }

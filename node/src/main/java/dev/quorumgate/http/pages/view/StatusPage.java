@@ -1,7 +1,7 @@
 package dev.quorumgate.http.pages.view;
 
 import dev.quorumgate.cluster.model.NodeReport;
-import dev.quorumgate.cluster.model.ReplicationFigures;
+import dev.quorumgate.cluster.model.ReplicationStatistics;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.storage.folder.NodeId;
 import java.time.Duration;
@@ -39,17 +39,17 @@ public record StatusPage(
             Groups latest,
             String clusterId,
             NodeReport node,
-            Optional<ReplicationFigures> figures,
+            Optional<ReplicationStatistics> statistics,
             String telemetryPath) {
         return new StatusPage(
                 build.entrySet().stream()
                         .filter(entry -> !entry.getValue().isEmpty())
-                        .map(entry ->
-                                new Fact(words(entry.getKey()), entry.getValue().replaceFirst("^java(?=\\d)", "")))
+                        .map(entry -> new Fact(
+                                describe(entry.getKey()), entry.getValue().replaceFirst("^java(?=\\d)", "")))
                         .toList(),
                 startedAt,
                 storage(latest, flags, node),
-                raft(clusterId, node, figures),
+                raft(clusterId, node, statistics),
                 flags,
                 List.of(
                         new Link(telemetryPath.substring(1), telemetryPath, "Metrics endpoint"),
@@ -89,7 +89,7 @@ public record StatusPage(
         return facts;
     }
 
-    private static List<Fact> raft(String clusterId, NodeReport node, Optional<ReplicationFigures> figures) {
+    private static List<Fact> raft(String clusterId, NodeReport node, Optional<ReplicationStatistics> statistics) {
         List<Fact> facts = new ArrayList<>();
         facts.add(new Fact("Role", Format.role(node.role()) + (node.drained() ? ", drained" : "")));
         facts.add(
@@ -105,7 +105,7 @@ public record StatusPage(
         facts.add(new Fact("Snapshot index", index(node.message().getSnapshotIndex())));
         facts.add(new Fact("Cluster id", clusterId.isEmpty() ? "unknown" : clusterId));
         facts.add(new Fact("Peer id", node.self().id().toString()));
-        figures.ifPresent(it -> {
+        statistics.ifPresent(it -> {
             facts.add(new Fact("Elections seen since the start", Format.count(it.elections())));
             facts.add(new Fact(
                     "Entries committed as the leader",
@@ -130,7 +130,7 @@ public record StatusPage(
     }
 
     /** ConcurrencyLimit {@code buildDate} into {@code build date}. The keys are those of the Pushgateway. */
-    private static String words(String key) {
+    private static String describe(String key) {
         return key.equals("goVersion")
                 ? "Java"
                 : key.replaceAll("([A-Z])", " $1").toLowerCase(Locale.ROOT);

@@ -28,7 +28,7 @@ public class StoppingConnector extends ServerConnector {
     /** Closes idle connections soon when the node stops: each Prometheus server keeps one open. */
     private static final Duration STOPPING_IDLE_TIMEOUT = Duration.ofMillis(500);
 
-    private static final long LOOK_MILLIS = 200;
+    private static final long CHECK_MILLIS = 200;
     private static final int KEEPALIVE_SECONDS = 60;
 
     private final BooleanSupplier hasRoom;
@@ -74,7 +74,7 @@ public class StoppingConnector extends ServerConnector {
                 http2.getSession().goAway(GoAwayFrame.GRACEFUL, Callback.NOOP);
             }
         }
-        getScheduler().schedule(this::shortenIdleTimeouts, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        getScheduler().schedule(this::shortenIdleTimeouts, CHECK_MILLIS, TimeUnit.MILLISECONDS);
         return stopped;
     }
 
@@ -88,7 +88,7 @@ public class StoppingConnector extends ServerConnector {
             }
         }
         if (!getConnectedEndPoints().isEmpty()) {
-            getScheduler().schedule(this::shortenIdleTimeouts, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+            getScheduler().schedule(this::shortenIdleTimeouts, CHECK_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 }

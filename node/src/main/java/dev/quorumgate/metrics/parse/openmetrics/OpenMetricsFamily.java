@@ -145,8 +145,8 @@ final class OpenMetricsFamily implements SampleFamily {
         }
     }
 
-    private void require(boolean sound, String expected, double value) throws MalformedPushException {
-        if (!sound) {
+    private void require(boolean isValid, String expected, double value) throws MalformedPushException {
+        if (!isValid) {
             throw where.error(family() + " needs " + expected + ", got " + Decimals.format(value));
         }
     }

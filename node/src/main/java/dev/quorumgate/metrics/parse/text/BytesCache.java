@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Caches the decoded values of short byte sequences, because jobs push the same names and HELP texts repeatedly. A new entry
- * replaces the one in its slot, so the cache never takes more than about two megabytes. Calls may overlap.
+ * replaces the one in its slot, so the cache never takes more than about two megabytes. Thread-safe.
  *
  * <p>It saves about 4 µs in the parsing of ten families with HELP and TYPE lines, which is 2 % of such a push.
  */

@@ -31,7 +31,7 @@ class RpcBudgetTest {
     private final CountDownLatch end = new CountDownLatch(1);
     private final AtomicInteger underWay = new AtomicInteger();
     private final AtomicInteger answered = new AtomicInteger();
-    private RpcBudget.Work<StatusReply> status = patience -> StatusReply.getDefaultInstance();
+    private RpcBudget.Work<StatusReply> status = timeout -> StatusReply.getDefaultInstance();
     private Server server;
     private ManagedChannel channel;
 
@@ -42,7 +42,7 @@ class RpcBudgetTest {
                 .addService(new AdminServiceGrpc.AdminServiceImplBase() {
                     @Override
                     public void saveBackup(SaveBackupRequest request, StreamObserver<BackupPart> observer) {
-                        budget.streamLong(observer, (patience, out) -> {
+                        budget.streamLong(observer, (timeout, out) -> {
                             underWay.incrementAndGet();
                             end.await();
                         });
@@ -50,7 +50,7 @@ class RpcBudgetTest {
 
                     @Override
                     public void status(StatusRequest request, StreamObserver<StatusReply> observer) {
-                        budget.answer(observer, patience -> status.run(patience));
+                        budget.answer(observer, timeout -> status.run(timeout));
                     }
                 })
                 .build()
@@ -84,7 +84,7 @@ class RpcBudgetTest {
 
     @Test
     void returnsAnError() {
-        status = patience -> {
+        status = timeout -> {
             throw new NoClassDefFoundError("of a jar that was exchanged while the node runs");
         };
 

@@ -36,8 +36,8 @@ class ReplacementTest {
 
     @Test
     void removesTheOlderOfTwoMembersWithOneName() {
-        for (Predicate<NodeId> sound : List.<Predicate<NodeId>>of(id -> true, without("n2"))) {
-            assertThat(steps(THREE, N2, NEW_N2, true, sound)).containsExactly("n1 n3 |", "n1 n2 n3 |");
+        for (Predicate<NodeId> healthy : List.<Predicate<NodeId>>of(id -> true, without("n2"))) {
+            assertThat(steps(THREE, N2, NEW_N2, true, healthy)).containsExactly("n1 n3 |", "n1 n2 n3 |");
         }
     }
 
@@ -59,14 +59,14 @@ class ReplacementTest {
     @Test
     void canResumeAfterEachStep() {
         for (Member coming : List.of(N5, NEW_N2)) {
-            for (Predicate<NodeId> sound : List.<Predicate<NodeId>>of(id -> true, without("n2"))) {
+            for (Predicate<NodeId> healthy : List.<Predicate<NodeId>>of(id -> true, without("n2"))) {
                 Configuration now = THREE;
                 Configuration target = new Replacement(Optional.of(N2), coming, true).target(now);
                 for (int i = 0; i < 3 && !now.equals(target); i++) {
                     Optional<Member> leaving = Optional.of(N2).filter(now.all()::contains);
                     Replacement takenUp = new Replacement(leaving, coming, true);
                     assertThat(takenUp.target(now)).isEqualTo(target);
-                    now = takenUp.next(now, sound).orElseThrow();
+                    now = takenUp.next(now, healthy).orElseThrow();
                 }
                 assertThat(now).isEqualTo(target);
             }
@@ -74,12 +74,12 @@ class ReplacementTest {
     }
 
     private static List<String> steps(
-            Configuration from, Member leaving, Member coming, boolean votes, Predicate<NodeId> isSound) {
+            Configuration from, Member leaving, Member coming, boolean votes, Predicate<NodeId> isHealthy) {
         Replacement replacement = new Replacement(Optional.of(leaving), coming, votes);
         List<String> steps = new ArrayList<>();
         Configuration now = from;
         while (true) {
-            Optional<Configuration> next = replacement.next(now, isSound);
+            Optional<Configuration> next = replacement.next(now, isHealthy);
             if (next.isEmpty()) {
                 assertThat(now).isEqualTo(replacement.target(from));
                 return steps;

@@ -34,24 +34,24 @@ class ConnectionWatchTest {
     @Test
     void reconnectsWhenTheMemberIsReachableAgain() {
         connects = false;
-        look(Duration.ZERO);
-        look(Duration.ofMillis(250));
+        check(Duration.ZERO);
+        check(Duration.ofMillis(250));
         assertThat(renewed).isEmpty();
 
         connects = true;
-        look(Duration.ofMillis(500));
-        look(Duration.ofSeconds(2));
+        check(Duration.ofMillis(500));
+        check(Duration.ofSeconds(2));
 
         assertThat(renewed).containsExactly(MEMBER.id());
     }
 
     @Test
     void checksMoreOftenWhileAMemberIsSilent() {
-        look(Duration.ZERO);
+        check(Duration.ZERO);
         assertThat(watch.periodMillis()).isEqualTo(250);
 
         isSilent = false;
-        look(Duration.ofSeconds(1));
+        check(Duration.ofSeconds(1));
         assertThat(watch.periodMillis()).isEqualTo(1000);
     }
 
@@ -59,38 +59,38 @@ class ConnectionWatchTest {
     @Test
     void remembersUnreachableMembersAcrossElections() {
         connects = false;
-        look(Duration.ZERO);
+        check(Duration.ZERO);
         isSilent = false;
         connects = true;
-        look(Duration.ofSeconds(1));
+        check(Duration.ofSeconds(1));
 
         assertThat(renewed).containsExactly(MEMBER.id());
     }
 
     @Test
     void reconnectsWhenAReachableMemberStaysSilent() {
-        look(Duration.ZERO);
-        look(Duration.ofSeconds(2));
+        check(Duration.ZERO);
+        check(Duration.ofSeconds(2));
         assertThat(renewed).isEmpty();
 
-        look(Duration.ofSeconds(4));
-        look(Duration.ofSeconds(8));
+        check(Duration.ofSeconds(4));
+        check(Duration.ofSeconds(8));
         assertThat(renewed).hasSize(1);
 
-        look(Duration.ofSeconds(11));
+        check(Duration.ofSeconds(11));
         assertThat(renewed).hasSize(2);
     }
 
     @Test
     void doesNotReconnectMembersThatAnswer() {
         isSilent = false;
-        watch.look();
+        watch.check();
 
         assertThat(checks).hasValue(0);
     }
 
-    private void look(Duration at) {
+    private void check(Duration at) {
         nanos = at.toNanos();
-        watch.look();
+        watch.check();
     }
 }

@@ -113,7 +113,7 @@ class BatcherTest {
             }
 
             @Override
-            public void look() {
+            public void check() {
                 sweeps.incrementAndGet();
             }
         });
@@ -612,7 +612,7 @@ class BatcherTest {
         public void endOverdue(CompletableFuture<ProposeResult> attempt) {}
 
         @Override
-        public void look() {}
+        public void check() {}
 
         @Override
         public Duration leaderless() {

@@ -14,13 +14,13 @@ import org.slf4j.LoggerFactory;
 /**
  * Detects that another cluster has this node as a member. That happens to the first node of a cluster that was created with one node: when
  * it loses its disk and is started with its first flags, it creates a new, empty cluster. Pushes to that one would be missing in the old
- * cluster, so they are refused. Calls may overlap.
+ * cluster, so they are refused. Thread-safe.
  *
  * <p>A wrong address in the configuration of another cluster must not stop a healthy node. So the other cluster must ask for this node by
  * name, this node must have created its cluster alone and still be the only member, and the refusal ends when the requests end.
  */
-public final class Claim {
-    private static final Logger logger = LoggerFactory.getLogger(Claim.class);
+public final class ForeignMembership {
+    private static final Logger logger = LoggerFactory.getLogger(ForeignMembership.class);
 
     /** The other members send a request each second. */
     private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -36,7 +36,7 @@ public final class Claim {
     /**
      * @param isAlone whether this node began alone and is the only member of its cluster
      */
-    public Claim(Member self, BooleanSupplier isAlone, LongSupplier nanoTime) {
+    public ForeignMembership(Member self, BooleanSupplier isAlone, LongSupplier nanoTime) {
         this.self = self;
         this.isAlone = isAlone;
         this.nanoTime = nanoTime;
@@ -52,14 +52,14 @@ public final class Claim {
         latest.set(new Request(clusterId, nanoTime.getAsLong()));
         first.countDown();
         if (isNew) {
-            logger.error("this node takes no pushes: {}", words(clusterId));
+            logger.error("this node takes no pushes: {}", describe(clusterId));
         }
     }
 
-    /** Waits until another cluster has asked for this node, but at most {@code patience}. */
+    /** Waits until another cluster has asked for this node, but at most {@code timeout}. */
     @SuppressWarnings("ResultOfMethodCallIgnored") // refusal() has the result, also later
-    public void await(Duration patience) throws InterruptedException {
-        first.await(patience.toMillis(), TimeUnit.MILLISECONDS);
+    public void await(Duration timeout) throws InterruptedException {
+        first.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Why this node must not store anything; empty if it may. */
@@ -69,7 +69,7 @@ public final class Claim {
             return Optional.empty();
         }
         if (nanoTime.getAsLong() - request.atNanos < SILENCE_NANOS && isAlone.getAsBoolean()) {
-            return Optional.of(words(request.clusterId));
+            return Optional.of(describe(request.clusterId));
         }
         if (latest.compareAndSet(request, null)) {
             logger.info("this node takes pushes again: cluster {} does not ask for it any more", request.clusterId);
@@ -77,7 +77,7 @@ public final class Claim {
         return Optional.empty();
     }
 
-    private String words(String clusterId) {
+    private String describe(String clusterId) {
         return "cluster " + clusterId + " has this node, " + self.name()
                 + ", as a member, but its data folder belongs to"
                 + " a new cluster of its own. Start it with its old data folder. If that is lost, "

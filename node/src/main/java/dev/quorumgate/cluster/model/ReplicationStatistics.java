@@ -19,7 +19,7 @@ import java.util.OptionalLong;
  * @param snapshotMillis Unix time of the newest snapshot; empty if there is none
  * @param storeBytes size of the live store, in memory and on disk; a few seconds old
  */
-public record ReplicationFigures(
+public record ReplicationStatistics(
         long elections,
         List<Follower> followers,
         long commits,

@@ -7,46 +7,46 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** Goal: a node that is a member elsewhere stores nothing, and a mistake in another cluster does not stop a healthy node. */
-class ClaimTest {
+class ForeignMembershipTest {
     private boolean isAlone = true;
     private long seconds;
-    private final Claim claim = new Claim(
+    private final ForeignMembership foreignMembership = new ForeignMembership(
             new Member(NodeId.of("n1"), "h1:9191", "h1:9192"), () -> isAlone, () -> TimeUnit.SECONDS.toNanos(seconds));
 
     @Test
     void refusesPushesWhileAnotherClusterCallsThisNodeByName() {
-        claim.record("c2", "n1");
+        foreignMembership.record("c2", "n1");
 
-        assertThat(claim.refusal())
+        assertThat(foreignMembership.refusal())
                 .hasValueSatisfying(reason -> assertThat(reason)
                         .startsWith("cluster c2 has this node, n1, as a member")
                         .contains("quorumgate member replace n1 n1=h1:9191:9192. "));
         seconds += 4;
-        claim.record("c2", "n1~0a0b0c0d");
+        foreignMembership.record("c2", "n1~0a0b0c0d");
         seconds += 4;
-        assertThat(claim.refusal()).isPresent();
+        assertThat(foreignMembership.refusal()).isPresent();
         seconds += 1;
-        assertThat(claim.refusal()).isEmpty();
+        assertThat(foreignMembership.refusal()).isEmpty();
     }
 
     @Test
     void ignoresRequestsForOtherMembersOrWithoutACluster() {
-        claim.record("c2", "n2");
-        claim.record("c2", "n10");
-        claim.record("c2", "");
-        claim.record("", "n1");
+        foreignMembership.record("c2", "n2");
+        foreignMembership.record("c2", "n10");
+        foreignMembership.record("c2", "");
+        foreignMembership.record("", "n1");
 
-        assertThat(claim.refusal()).isEmpty();
+        assertThat(foreignMembership.refusal()).isEmpty();
     }
 
     @Test
     void ignoresThemInAClusterOfSeveralMembers() {
-        claim.record("c2", "n1");
+        foreignMembership.record("c2", "n1");
         isAlone = false;
 
-        assertThat(claim.refusal()).isEmpty();
-        claim.record("c2", "n1");
+        assertThat(foreignMembership.refusal()).isEmpty();
+        foreignMembership.record("c2", "n1");
         isAlone = true;
-        assertThat(claim.refusal()).isEmpty();
+        assertThat(foreignMembership.refusal()).isEmpty();
     }
 }

@@ -6,7 +6,7 @@ import org.junit.platform.launcher.LauncherSession;
 import org.junit.platform.launcher.LauncherSessionListener;
 
 /** Lets every test wait so long that only what is broken, and no busy machine, reaches the end of it. */
-public final class Patience implements LauncherSessionListener {
+public final class AwaitTimeouts implements LauncherSessionListener {
     @Override
     public void launcherSessionOpened(LauncherSession session) {
         Awaitility.setDefaultTimeout(Duration.ofSeconds(60));
