@@ -2,6 +2,8 @@
 #
 # They need the two scrape jobs of docker/prometheus.yml: "pushed" for the pushed metrics, through the load balancer, and "quorumgate" for the
 # metrics of each node. Rules group by job, so use one job for each cluster. To test the rules: promtool test rules alerts.test.yml
+#
+# Each runbook_url is a path in the repository and in a package. A node shows that page at /docs?page=PATH.
 groups:
   - name: quorumgate-availability
     rules:

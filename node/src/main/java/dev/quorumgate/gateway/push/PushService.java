@@ -29,7 +29,8 @@ import java.util.function.Function;
 
 /**
  * Takes a push from its bytes to its result, for every protocol. It checks the client's rights, reads the body, has {@link PushBody}
- * decompress and parse it, has {@link PushCommands} make the command, and appends that to the log, whose first stop is the {@code Batcher}.
+ * decompress and parse it, has {@link PushCommands} make the command, and has the {@link CommandAppender}
+ * pass that to the next step of a push, the {@code Batcher}.
  *
  * <p>Each step refuses a push by throwing {@link RequestException}. Thread-safe.
  */

@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.function.IntConsumer;
 
 /**
- * The body of a push: first decompressed, then parsed.
+ * The body of a push: first decompressed, then parsed. The {@code PushService} hands its families to {@code PushCommands}.
  *
  * <p>Source: {@code docs/pushgateway.md}, "Request bodies", rules 1 to 3.
  */

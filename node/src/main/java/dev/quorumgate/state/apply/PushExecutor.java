@@ -18,7 +18,10 @@ import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Applies the pushes of a batch, and records their failures. A push replaces metrics, or adds to them if a rule says so. */
+/**
+ * Applies the pushes of a batch, and records their failures. This is the last step of a push. It replaces metrics, or adds to them if a
+ * rule says so, in a {@link PushTransaction}. That checks the limits and the other groups, and undoes a push that fails.
+ */
 final class PushExecutor {
     private static final Outcome REPEATED = new Outcome.Accepted(0, Optional.of(new Hint.Repeated()));
     private static final Outcome KEY_REUSED = new Outcome.Rejected(

@@ -18,7 +18,8 @@ import java.util.stream.Collectors;
 /**
  * Creates the command for a push. The node that received the push decides here everything that depends on the push alone, and
  * other nodes do not check it again. Grouping labels are set on each metric, {@code instance=""} is added if it is missing, and
- * labels and metrics are sorted. A push that contradicts itself becomes a {@link Command.RecordFailure}.
+ * labels and metrics are sorted. A push that contradicts itself becomes a {@link Command.RecordFailure}. The {@code PushService} then
+ * hands the command to the {@code Batcher}.
  *
  * <p>Source: {@code docs/pushgateway.md}, "Pushes and deletions" and "Consistency check".
  */
