@@ -14,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which path answers which method, and how. Source of the rules: {@code docs/pushgateway.md}, "Routes and methods". */
 class RoutesTest extends SharedServer {
@@ -132,6 +133,15 @@ class RoutesTest extends SharedServer {
                 assertThat(head.header("Content-Type")).isEqualTo(get.header("Content-Type"));
                 assertThat(head.header("Content-Length")).as(path).isEqualTo(get.header("Content-Length"));
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/", "/status", "/a//b", "/a/*", "/.a/:b/~c"})
+    void servesScrapesAtAnyTelemetryPath(String path) throws IOException {
+        try (TestServer moved = TestServer.with().telemetryPath(path).start()) {
+            assertThat(moved.get(path).text()).contains("# TYPE pushgateway_build_info gauge");
+            assertThat(moved.get("/a/b").status()).isEqualTo(404);
         }
     }
 

@@ -42,8 +42,9 @@ final class PushCalls {
                 .setFamilies(result.size().families())
                 .setSeries(result.size().series());
         if (result instanceof PushResult.Refused refused) {
-            if (refused.refusal().getCause() instanceof Exception ofTheLog) {
-                throw ofTheLog; // it is a gRPC error, as in all other calls
+            Optional<Exception> logFailure = refused.refusal().logFailure();
+            if (logFailure.isPresent()) {
+                throw logFailure.get(); // it is a gRPC error, as in all other calls
             }
             return reply.setStatus(refused.reason().status())
                     .setText(refused.text())

@@ -64,8 +64,11 @@ final class ParseLimits {
             take((long) BYTES_PER_BODY_BYTE * bytes);
         }
 
-        /** Long labels and many metrics, each within its limit, could otherwise fill the memory many times over. */
-        void takeLabels(GroupingKey key, List<PushedFamily> families) {
+        /**
+         * Counts parsed families, and takes the memory for their grouping labels. Long labels and many metrics, each within its limit, could
+         * otherwise fill the memory many times over.
+         */
+        void addFamilies(GroupingKey key, List<PushedFamily> families) {
             long each = 0;
             for (Label label : key.labels()) {
                 each += Utf8Length.of(label.name()) + Utf8Length.of(label.value());

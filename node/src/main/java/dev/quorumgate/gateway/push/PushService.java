@@ -54,24 +54,21 @@ public final class PushService {
 
     /** Stores a push to one group. The future completes when the push is on disk on a majority, or refused. */
     public CompletableFuture<PushResult> push(Client client, Push push, RawBody body) {
-        return push(client, push, body, command -> appender.append(client, command));
+        return run(client, push, body, command -> appender.append(client, command));
     }
 
     /** Returns the result that a push would have now, and stores nothing. */
     public CompletableFuture<PushResult> dryRun(Client client, Push push, RawBody body) {
-        return push(
+        return run(
                 client,
                 push,
                 body,
                 command -> reader.linearizable()
-                        .thenApplyAsync(
-                                view -> CommandExecutor.tried(view, command)
-                                        .outcomes()
-                                        .get(0),
-                                client.executor()));
+                        .thenApplyAsync(view ->
+                                CommandExecutor.tried(view, command).outcomes().get(0)));
     }
 
-    private CompletableFuture<PushResult> push(
+    private CompletableFuture<PushResult> run(
             Client client, Push push, RawBody body, Function<Command, CompletableFuture<Outcome>> append) {
         GroupingKey key = push.key();
         ParseLimits.Usage usage = limits.usageOf(client);
@@ -100,7 +97,7 @@ public final class PushService {
     private Command command(Client client, Push push, PushBody body, ParseLimits.Usage usage) {
         try {
             List<PushedFamily> families = body.parse(push.contentType(), settings.names());
-            usage.takeLabels(push.key(), families);
+            usage.addFamilies(push.key(), families);
             Command command =
                     PushCommands.command(push.key(), families, push.scope(), settings.rules(), client.source());
             return push.importedTimes().isPresent() && command instanceof Command.Push valid
@@ -145,7 +142,7 @@ public final class PushService {
                                     bytes,
                                     () -> MultiPush.of(
                                             read(parts, decode(bytes, body, usage)),
-                                            part -> command(client, rights, part, usage))));
+                                            part -> commandOfPart(client, rights, part, usage))));
                 });
     }
 
@@ -157,7 +154,7 @@ public final class PushService {
         }
     }
 
-    private Command command(Client client, Permissions rights, PushPart part, ParseLimits.Usage usage) {
+    private Command commandOfPart(Client client, Permissions rights, PushPart part, ParseLimits.Usage usage) {
         Push push = part.checked(settings.names());
         Access.refuse(rights.denial(Right.PUSH, push.key()));
         usage.takeBody(part.body().length);

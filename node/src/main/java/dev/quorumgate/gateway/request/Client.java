@@ -8,13 +8,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ForkJoinPool;
 import java.util.function.BooleanSupplier;
 
 /**
  * The sender of one request, whatever its protocol is.
  *
- * @param isOperator whether it uses the admin port, which has all rights and limits of its own
+ * @param isOperator whether it uses the admin port, which has all rights, and its own limits on memory and threads
  * @param userNames the user of the password, or the names in a verified certificate; empty for an anonymous client
  * @param source its address, {@code host:port}
  * @param idempotencyKey marks the retries of this request
@@ -28,9 +27,9 @@ public record Client(
         Optional<UUID> idempotencyKey,
         BooleanSupplier isGone,
         Executor executor) {
-    /** A client of the admin port. */
+    /** A client of the admin port. Its own thread waits for the result, so little remains to be done after a wait. */
     public static Client operator(String source) {
-        return new Client(true, List.of(), source, Optional.empty(), () -> false, ForkJoinPool.commonPool());
+        return new Client(true, List.of(), source, Optional.empty(), () -> false, Runnable::run);
     }
 
     /** The rights of this client under the rules of a view. */

@@ -68,7 +68,7 @@ public record CommandAppender(CommandLog log, PauseWatch pauses, Duration held) 
 
     private CompletableFuture<Outcome> appendUnlessAbandoned(Client client, Command command) {
         BooleanSupplier isGone = client.isGone();
-        if (!pauses.endedWithin(AFTER_A_PAUSE)) {
+        if (client.isOperator() || !pauses.endedWithin(AFTER_A_PAUSE)) {
             Moment begun = Moment.now();
             return log.append(command, () -> !begun.isPast(held) || !isGone.getAsBoolean());
         }

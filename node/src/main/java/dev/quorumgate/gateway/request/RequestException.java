@@ -3,6 +3,7 @@ package dev.quorumgate.gateway.request;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.select.InvalidParameterException;
 import java.util.Collections;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +71,11 @@ public final class RequestException extends RuntimeException {
 
     public String text() {
         return String.valueOf(getMessage());
+    }
+
+    /** The failure of the log, if that is why the request was refused. */
+    public Optional<Exception> logFailure() {
+        return getCause() instanceof Exception failure ? Optional.of(failure) : Optional.empty();
     }
 
     /** Details for programs, where the format of the response has room for them. */

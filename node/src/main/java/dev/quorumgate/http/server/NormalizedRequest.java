@@ -6,6 +6,7 @@ import io.javalin.http.Header;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.eclipse.jetty.ee10.servlet.ServletContextRequest;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpURI;
@@ -76,9 +77,9 @@ public final class NormalizedRequest extends Request.Wrapper {
         StringBuilder routable = new StringBuilder(path.length());
         for (int i = 0; i < path.length(); i++) {
             char c = path.charAt(i);
-            boolean isPlain = c == '.'
-                    ? i > 0 && path.charAt(i - 1) != '/'
-                    : c < 128 && (Character.isLetterOrDigit(c) || "/-_@".indexOf(c) >= 0);
+            boolean beginsComponent = i > 0 && path.charAt(i - 1) == '/';
+            boolean isPlain =
+                    c < 128 && (Character.isLetterOrDigit(c) || (beginsComponent ? "-_@" : "-_@./").indexOf(c) >= 0);
             if (isPlain) {
                 routable.append(c);
             } else {
@@ -97,6 +98,13 @@ public final class NormalizedRequest extends Request.Wrapper {
     public HttpFields getHeaders() {
         return headers;
     }
+
+    /**
+     * Keeps the servlet layer from ending a request that its HTTP/2 client has cancelled. It would reuse the objects of the {@link Context}
+     * while the handler still waits for the log. Each handler ends in time by itself, and its reads and writes fail anyway.
+     */
+    @Override
+    public void addFailureListener(Consumer<Throwable> listener) {}
 
     /** Javalin would take a method with the name BEFORE or AFTER for its own handlers of that name. */
     @Override

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorumgate.http.Http2Client;
 import dev.quorumgate.http.Logs;
+import dev.quorumgate.http.RawConnection;
 import dev.quorumgate.http.TestCertificates;
 import dev.quorumgate.http.TestServer;
 import java.io.IOException;
@@ -42,6 +43,49 @@ class Http2Test {
             assertThat(client.begin("GET", "/-/healthy", false).status()).isEqualTo(200);
             assertThat(logs.events()).isEmpty();
             assertThat(server.log.commands()).hasSize(1);
+        }
+    }
+
+    @ParameterizedTest(name = "{0} {1}, connection closed: {4}")
+    @CsvSource({
+        "PUT, /metrics/job/a, push, 503, false",
+        "PUT, /metrics/job/a, push, 503, true",
+        "DELETE, /metrics/job/a, delete, 503, false",
+        "GET, /api/v2/groups, api/v2/groups, 200, false",
+        "GET, /api/v1/metrics, api/v1/metrics, 200, true"
+    })
+    @SuppressWarnings("try") // the client closes its connection early
+    void countsARequestThatIsCancelledWhileItWaitsAndLogsNoFault(
+            String method, String path, String handler, int status, boolean closes) throws Exception {
+        try (TestServer server = start(TestServer.with().held(Duration.ZERO));
+                Http2Client client = new Http2Client(server);
+                Logs logs = Logs.open()) {
+            server.log.hold();
+            Http2Client.Exchanged request = client.begin(method, path, false);
+            await().until(() -> server.log.heldCount() == 1);
+            if (closes) {
+                client.close();
+                await().until(() -> server.connections() == 0);
+            } else {
+                request.cancel();
+                assertThat(client.begin("GET", "/-/healthy", false).status()).isEqualTo(200);
+            }
+            server.log.release();
+
+            await().untilAsserted(() -> assertThat(ownMetrics(server))
+                    .contains("pushgateway_http_requests_total{code=\"" + status + "\",handler=\"" + handler + "\""));
+            assertThat(server.refusals.entries()).hasSize(method.equals("PUT") ? 1 : 0);
+            // The client of the scrape warns that it trusts any certificate.
+            assertThat(logs.events()).allMatch(event -> event.getLoggerName().contains("SslContextFactory"));
+        }
+    }
+
+    private static String ownMetrics(TestServer server) throws Exception {
+        try (RawConnection connection = RawConnection.openTls(server.port())) {
+            return connection
+                    .send(RawConnection.head("GET", "/metrics?collect[]=node"))
+                    .receive()
+                    .text();
         }
     }
 

@@ -129,7 +129,7 @@ public record StatusPage(
         return all.dividedBy(count);
     }
 
-    /** ConcurrencyLimit {@code buildDate} into {@code build date}. The keys are those of the Pushgateway. */
+    /** Turns {@code buildDate} into {@code build date}. The keys are those of the Pushgateway. */
     private static String describe(String key) {
         return key.equals("goVersion")
                 ? "Java"
