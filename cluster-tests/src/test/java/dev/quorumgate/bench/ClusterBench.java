@@ -1,8 +1,8 @@
 package dev.quorumgate.bench;
 
 import dev.quorumgate.clustertests.harness.ClusterNode;
-import dev.quorumgate.clustertests.harness.SlowDisk;
 import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.machine.SlowDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

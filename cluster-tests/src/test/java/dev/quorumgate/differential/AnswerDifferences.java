@@ -8,6 +8,9 @@ import static dev.quorumgate.differential.Aspect.STATUS;
 
 import com.google.gson.JsonObject;
 import com.google.protobuf.UnknownFieldSet;
+import dev.quorumgate.differential.wire.PushedMessages;
+import dev.quorumgate.differential.wire.Reply;
+import dev.quorumgate.differential.wire.Request;
 import dev.quorumgate.proto.client.Counter;
 import dev.quorumgate.proto.client.Gauge;
 import dev.quorumgate.proto.client.LabelPair;

@@ -6,6 +6,8 @@ import static dev.quorumgate.differential.Aspect.SHOWN;
 import static dev.quorumgate.differential.Aspect.STATUS;
 
 import com.google.protobuf.ByteString;
+import dev.quorumgate.differential.wire.PushedMessages;
+import dev.quorumgate.differential.wire.Request;
 import dev.quorumgate.proto.client.Bucket;
 import dev.quorumgate.proto.client.BucketSpan;
 import dev.quorumgate.proto.client.Histogram;

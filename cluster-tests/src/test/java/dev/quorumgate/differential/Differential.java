@@ -1,5 +1,6 @@
 package dev.quorumgate.differential;
 
+import dev.quorumgate.differential.random.RandomRequests;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

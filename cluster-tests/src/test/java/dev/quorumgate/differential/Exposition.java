@@ -1,5 +1,6 @@
 package dev.quorumgate.differential;
 
+import dev.quorumgate.differential.wire.Reply;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,5 +1,6 @@
 package dev.quorumgate.differential;
 
+import dev.quorumgate.differential.wire.Request;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;

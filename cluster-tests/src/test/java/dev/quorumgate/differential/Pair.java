@@ -2,6 +2,9 @@ package dev.quorumgate.differential;
 
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.differential.wire.HttpConnection;
+import dev.quorumgate.differential.wire.Reply;
+import dev.quorumgate.differential.wire.Request;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -4,6 +4,7 @@ import static dev.quorumgate.differential.Aspect.BODY;
 import static dev.quorumgate.differential.Aspect.SHOWN;
 import static dev.quorumgate.differential.Aspect.STATUS;
 
+import dev.quorumgate.differential.wire.Request;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;

@@ -2,12 +2,15 @@ package dev.quorumgate.differential;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.quorumgate.clustertests.harness.ClientTools;
 import dev.quorumgate.clustertests.harness.FreePorts;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.programs.ClientTools;
+import dev.quorumgate.differential.wire.HttpConnection;
+import dev.quorumgate.differential.wire.Reply;
+import dev.quorumgate.differential.wire.Request;
 import java.io.IOException;
 import java.net.URI;
 import java.util.ArrayList;

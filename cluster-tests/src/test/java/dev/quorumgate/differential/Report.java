@@ -1,5 +1,6 @@
 package dev.quorumgate.differential;
 
+import dev.quorumgate.differential.wire.Request;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;

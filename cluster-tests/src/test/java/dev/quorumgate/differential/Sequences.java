@@ -1,5 +1,6 @@
 package dev.quorumgate.differential;
 
+import dev.quorumgate.differential.wire.Request;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumMap;

@@ -1,6 +1,7 @@
 package dev.quorumgate.differential;
 
 import com.google.protobuf.ByteString;
+import dev.quorumgate.differential.wire.Request;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

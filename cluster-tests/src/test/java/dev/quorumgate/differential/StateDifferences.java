@@ -5,6 +5,9 @@ import static dev.quorumgate.differential.Aspect.HELP;
 import static dev.quorumgate.differential.Aspect.SHOWN;
 import static dev.quorumgate.differential.Aspect.STATUS;
 
+import dev.quorumgate.differential.wire.PushedMessages;
+import dev.quorumgate.differential.wire.Reply;
+import dev.quorumgate.differential.wire.Request;
 import dev.quorumgate.proto.client.Gauge;
 import dev.quorumgate.proto.client.Metric;
 import dev.quorumgate.proto.client.MetricFamily;

@@ -1,5 +1,7 @@
 package dev.quorumgate.differential;
 
+import dev.quorumgate.differential.wire.Reply;
+import dev.quorumgate.differential.wire.Request;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

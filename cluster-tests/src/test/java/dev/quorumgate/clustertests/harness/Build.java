@@ -26,7 +26,7 @@ public final class Build {
     }
 
     /** The packaged node with its libraries, as {@code scripts/quorumgate} runs it. */
-    static String nodeClassPath() {
+    public static String nodeClassPath() {
         return nodeClassPath(ROOT.resolve("node/target"));
     }
 

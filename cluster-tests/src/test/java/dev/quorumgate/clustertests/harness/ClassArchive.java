@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
  * The node's classes as the JVM keeps them once they are loaded (class data sharing). Made once for each build of the node by
  * a node that starts, works a little and stops; halves the time of all starts after that.
  */
-final class ClassArchive {
+public final class ClassArchive {
     private static @Nullable List<String> options;
 
     private ClassArchive() {}
 
     /** Options of a JVM that uses it. */
-    static synchronized List<String> options() {
+    public static synchronized List<String> options() {
         if (options == null) {
             try {
                 // A JVM that cannot use it starts without; tests want to see what the node writes and nothing else.

@@ -16,7 +16,7 @@ import org.yaml.snakeyaml.constructor.SafeConstructor;
 /** The packaged command line. Each run is a separate process without a terminal. Immutable; calls may overlap. */
 public final class Cli {
     /** Of verbs that are not told theirs: a busy machine takes long to start them. */
-    static final String TIMEOUT = "60s";
+    public static final String TIMEOUT = "60s";
 
     private final Path temporary;
     private final Map<String, String> environment;

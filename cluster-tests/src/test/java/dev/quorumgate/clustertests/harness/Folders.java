@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 public final class Folders {
     private Folders() {}
 
-    static void create(Path folder) {
+    public static void create(Path folder) {
         try {
             Files.createDirectories(folder);
         } catch (IOException e) {

@@ -5,13 +5,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Command lines of JVMs that are cheap to start: many of them share two cores. */
-final class JavaCommand {
+public final class JavaCommand {
     private static final int FIRST_TO_ASK_FOR_NATIVE_ACCESS = 22;
 
     private JavaCommand() {}
 
     /** The JVM that runs the tests, with its options; the main class and its arguments follow. */
-    static List<String> of(Path temporary, List<String> options, String classPath) {
+    public static List<String> of(Path temporary, List<String> options, String classPath) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:+UseSerialGC",

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** {@code quorumgate serve} of this checkout. */
-final class QuorumgateProgram implements Program {
-    static final String MAIN_CLASS = "dev.quorumgate.app.Main";
+public final class QuorumgateProgram implements Program {
+    public static final String MAIN_CLASS = "dev.quorumgate.app.Main";
 
     private final List<String> options;
 

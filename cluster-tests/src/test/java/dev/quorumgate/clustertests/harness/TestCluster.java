@@ -28,7 +28,7 @@ public final class TestCluster {
     }
 
     /** Nodes with other flags than this class would give them. {@code plan} returns those of a node that joins later. */
-    static TestCluster of(Builder plan, List<ClusterNode> nodes) {
+    public static TestCluster of(Builder plan, List<ClusterNode> nodes) {
         return new TestCluster(plan, nodes.stream().collect(Collectors.toMap(ClusterNode::name, node -> node)));
     }
 
@@ -195,7 +195,7 @@ public final class TestCluster {
     }
 
     /** From now on another process is the node of this name. */
-    void exchange(ClusterNode old, ClusterNode coming) {
+    public void exchange(ClusterNode old, ClusterNode coming) {
         nodes.replaceAll((label, node) -> node.equals(old) ? coming : node);
     }
 

@@ -75,7 +75,7 @@ public final class TestRun implements AutoCloseable {
     }
 
     /** The temporary folder of a node. */
-    Path temporary(String node) {
+    public Path temporary(String node) {
         return folder(node + ".tmp");
     }
 
@@ -88,7 +88,7 @@ public final class TestRun implements AutoCloseable {
     }
 
     /** Whether a process of this name was made. */
-    boolean hasProcess(String name) {
+    public boolean hasProcess(String name) {
         return nodes.stream().anyMatch(node -> node.name().equals(name));
     }
 

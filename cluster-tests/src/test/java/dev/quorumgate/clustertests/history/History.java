@@ -2,7 +2,7 @@ package dev.quorumgate.clustertests.history;
 
 import dev.quorumgate.clustertests.harness.Answer;
 import dev.quorumgate.clustertests.harness.Exposition;
-import dev.quorumgate.clustertests.harness.Prometheus;
+import dev.quorumgate.clustertests.harness.programs.Prometheus;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

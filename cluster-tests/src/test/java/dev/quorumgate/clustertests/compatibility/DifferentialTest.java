@@ -1,0 +1,94 @@
+package dev.quorumgate.clustertests.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.clustertests.harness.Build;
+import dev.quorumgate.differential.Differential;
+import dev.quorumgate.differential.KnownDifference;
+import dev.quorumgate.differential.KnownDifferences;
+import dev.quorumgate.differential.Mode;
+import dev.quorumgate.differential.Report;
+import dev.quorumgate.differential.Sequences;
+import dev.quorumgate.differential.wire.Request;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Goal: clients cannot distinguish Quorumgate from a Pushgateway 1.11, except for the differences on the migration page; and
+ * each of these still exists.
+ *
+ * <p>Method: the same requests, one after the other, to the real Pushgateway and to a node. Each response, and the scrape
+ * after it, must be equal except for times, the order of groups, and additional explanations. The requests are random with a
+ * fixed seed; {@code scripts/differential} continues with others.
+ */
+class DifferentialTest {
+    private static final long SEED = 1;
+    private static final int SEQUENCES = 40;
+
+    private static final Sequences SEQUENCES_BY_HAND = new Sequences(KnownDifferences.TABLE);
+
+    @AfterAll
+    static void end() {
+        SEQUENCES_BY_HAND.close();
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("sequences")
+    void isTheSame(String name, List<Request> requests) throws Exception {
+        Sequences.Verdict verdict = SEQUENCES_BY_HAND.run(Mode.DEFAULT, requests);
+
+        assertThat(verdict.found()).isEmpty();
+        assertThat(verdict.known()).isEmpty();
+    }
+
+    static Stream<Arguments> sequences() {
+        return SequencesByHand.all();
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("knownDifferences")
+    void differsAsDocumented(KnownDifference difference) throws Exception {
+        Sequences.Verdict verdict = SEQUENCES_BY_HAND.run(difference.mode(), difference.example());
+
+        assertThat(verdict.found()).isEmpty();
+        assertThat(verdict.known()).contains(difference);
+    }
+
+    static Stream<KnownDifference> knownDifferences() {
+        return KnownDifferences.TABLE.stream();
+    }
+
+    @Test
+    void randomSequencesAreTheSame() throws Exception {
+        Report report = new Differential(KnownDifferences.TABLE).run(SEED, SEQUENCES);
+
+        System.out.println(report);
+        assertThat(report.findings()).isEmpty();
+        assertThat(report.compared()).isGreaterThan(SEQUENCES);
+    }
+
+    @Test
+    void theMigrationPageListsEachKnownDifference() throws Exception {
+        List<String> rows = rowsOfTheMigrationPage();
+
+        assertThat(KnownDifferences.TABLE)
+                .allSatisfy(each -> assertThat(rows).as(each.name()).anyMatch(row -> row.startsWith(each.row())));
+    }
+
+    /** The first column. */
+    private static List<String> rowsOfTheMigrationPage() throws IOException {
+        String page = Files.readString(Build.root().resolve("docs/migration.md"));
+        String section = page.substring(page.indexOf("## Differences from the Pushgateway"));
+        return section.lines()
+                .filter(line -> line.startsWith("| "))
+                .map(line -> line.split(" \\| ", -1)[0].substring(2))
+                .toList();
+    }
+}

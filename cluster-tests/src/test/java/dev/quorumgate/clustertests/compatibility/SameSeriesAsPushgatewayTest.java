@@ -1,0 +1,101 @@
+package dev.quorumgate.clustertests.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.clustertests.harness.ClusterNode;
+import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.Gateway;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.programs.ClientTools;
+import dev.quorumgate.clustertests.harness.programs.Prometheus;
+import dev.quorumgate.clustertests.harness.programs.Pushgateway;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Goal: Prometheus continues the same series when a cluster replaces a Pushgateway.
+ *
+ * <p>Method: the same pushes go to both, and a real Prometheus scrapes each, in versions that ask for different formats. The
+ * test compares all series with samples, even those from a single scrape.
+ */
+@ClusterTest
+class SameSeriesAsPushgatewayTest {
+    private static final String ALL_TYPES = """
+            # TYPE jobs_total counter
+            jobs_total{kind="a"} 3
+            # TYPE old_counter counter
+            old_counter 3
+            # TYPE seconds histogram
+            seconds_bucket{le="0.5"} 1
+            seconds_bucket{le="1"} 2
+            seconds_bucket{le="1e+06"} 3
+            seconds_bucket{le="+Inf"} 3
+            seconds_sum 2.5
+            seconds_count 3
+            # TYPE size summary
+            size{quantile="0"} 1
+            size{quantile="1"} 2
+            size_sum 3
+            size_count 2
+            plain{le="1"} 7
+            """;
+
+    /** The Python client pushes such series beside its counters, and no OpenMetrics can have them. */
+    private static final String CREATED = """
+            # TYPE done_total counter
+            done_total 1
+            # TYPE done_created gauge
+            done_created 1.7e9
+            """;
+
+    @Tag("long")
+    @ParameterizedTest(name = "Prometheus {0}")
+    @CsvSource({"2.42, bookworm", "3.5, sid forky trixie"})
+    void isWhatPrometheusStores(String version, String suites, TestRun run) throws Exception {
+        Path program = ClientTools.peerOf(suites, "prometheus");
+        assertThat(program.toString()).contains("prometheus_" + version);
+        Gateway pushgateway = Pushgateway.start(run);
+        ClusterNode node = run.cluster().nodes(1).start().leader();
+        List<Gateway> both = List.of(pushgateway, node.gateway());
+        Prometheus ofPushgateway = Prometheus.startProgram(
+                run, program, "of-pushgateway", pushgateway.url().replace("http://", ""));
+        Prometheus ofQuorumgate = Prometheus.startProgram(
+                run, program, "of-quorumgate", node.address().http());
+
+        for (Gateway each : both) {
+            assertThat(each.push("/job/job1", ALL_TYPES).status()).isEqualTo(200);
+        }
+        assertSame(ofPushgateway, ofQuorumgate, "size_count");
+        for (Gateway each : both) {
+            assertThat(each.push("/job/job2", CREATED).status()).isEqualTo(200);
+        }
+        assertSame(ofPushgateway, ofQuorumgate, "done_created");
+        for (Gateway each : both) {
+            assertThat(each.delete("/job/job2").status()).isEqualTo(202);
+            assertThat(each.push("/job/job3", "late 1\n").status()).isEqualTo(200);
+        }
+        assertSame(ofPushgateway, ofQuorumgate, "late");
+    }
+
+    /** @param latest a series of the latest push */
+    private static void assertSame(Prometheus ofPushgateway, Prometheus ofQuorumgate, String latest) {
+        for (Prometheus each : List.of(ofPushgateway, ofQuorumgate)) {
+            Waiting.until(latest + " is stored", () -> !each.query(latest).isEmpty());
+        }
+        assertThat(series(ofQuorumgate)).isEqualTo(series(ofPushgateway)).hasSizeGreaterThan(12);
+    }
+
+    private static Set<String> series(Prometheus prometheus) {
+        return prometheus.history("{job=~\"job.*\",__name__!~\"push_.*\"}").stream()
+                .map(series -> series.labels() + " "
+                        + series.samples().get(series.samples().size() - 1).value())
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+}

@@ -1,0 +1,103 @@
+package dev.quorumgate.clustertests.deployment;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.google.gson.Gson;
+import com.google.gson.JsonObject;
+import com.networknt.schema.InputFormat;
+import com.networknt.schema.JsonSchemaFactory;
+import com.networknt.schema.SpecVersion;
+import com.networknt.schema.ValidationMessage;
+import dev.quorumgate.clustertests.harness.Build;
+import dev.quorumgate.clustertests.harness.Shell;
+import dev.quorumgate.clustertests.harness.programs.ClientTools;
+import dev.quorumgate.clustertests.harness.shipped.ComposeFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Goal: the files in {@code docker/} are understood by those who read them, to the last word.
+ *
+ * <p>Method: the schema of compose, systemd itself, and the flags that {@code quorumgate serve --help} knows. Those for Kubernetes have a
+ * test of their own.
+ */
+class DeploymentFilesTest {
+    private static final Path DOCKER = Build.root().resolve("docker");
+    private static final Gson GSON = new Gson();
+
+    @Test
+    void theComposeFileMatchesItsSchema() throws Exception {
+        // Its parts carry names of an older draft, which are used nowhere.
+        String schema = Files.readString(ClientTools.library("compose").resolve("compose-spec.json"))
+                .replaceAll("\"id\": *\"[^\"]*\",", "");
+        Map<String, Object> document = new HashMap<>(ComposeFile.read().document());
+        assertThat(document.remove("name")).as("newer than that schema").isEqualTo("quorumgate");
+
+        assertThat(problems(schema, GSON.toJson(document))).isEmpty();
+
+        JsonObject misspelt = GSON.toJsonTree(document).getAsJsonObject();
+        misspelt.getAsJsonObject("services").getAsJsonObject("balancer").addProperty("volume", "a:b");
+        assertThat(problems(schema, GSON.toJson(misspelt))).isNotEmpty();
+    }
+
+    @Test
+    void theirFlagsAndVerbsExist() throws Exception {
+        Build.publishNodeJar();
+        String help = Shell.require(
+                List.of(DOCKER.resolveSibling("scripts/quorumgate").toString(), "serve", "--help"));
+        // Those that are no flags: where verbs ask and with what certificate, and options of the JVM.
+        Set<String> others = Set.of(
+                "QUORUMGATE_ENDPOINTS",
+                "QUORUMGATE_TLS_CA_FILE",
+                "QUORUMGATE_TLS_CERT_FILE",
+                "QUORUMGATE_TLS_KEY_FILE",
+                "QUORUMGATE_JAVA_OPTS",
+                "QUORUMGATE_CACHE");
+        for (String file : List.of(
+                "compose.yaml",
+                "helm/quorumgate/templates/nodes.yaml",
+                "systemd/quorumgate.service",
+                "package/debian/quorumgate.default",
+                "Dockerfile")) {
+            Matcher variable = Pattern.compile("QUORUMGATE_[A-Z_]{3,}").matcher(Files.readString(DOCKER.resolve(file)));
+            while (variable.find()) {
+                if (!others.contains(variable.group())) {
+                    assertThat(help).as(file).contains("(" + variable.group() + ")");
+                }
+            }
+        }
+    }
+
+    @Test
+    void systemdAcceptsTheUnitAsWellSandboxed(@TempDir Path folder) throws Exception {
+        assumeTrue(Shell.has("systemd-analyze"), "skipped: the program 'systemd-analyze' (Debian: systemd) is missing");
+        // It wants to see the program, too.
+        Path unit = Files.writeString(
+                folder.resolve("quorumgate.service"),
+                Files.readString(DOCKER.resolve("systemd/quorumgate.service"))
+                        .replace("/opt/quorumgate/bin/quorumgate", Build.root() + "/scripts/launcher"));
+
+        Shell.Result verified = Shell.run(List.of("systemd-analyze", "verify", "--man=no", unit.toString()));
+        Shell.Result exposed =
+                Shell.run(List.of("systemd-analyze", "security", "--offline=yes", "--threshold=20", unit.toString()));
+
+        assertThat(verified.output()).doesNotContain("quorumgate.service:");
+        assertThat(verified.exitCode()).as(verified.output()).isZero();
+        assertThat(exposed.exitCode()).as(exposed.output()).isZero();
+    }
+
+    private static Set<ValidationMessage> problems(String schema, String json) {
+        return JsonSchemaFactory.getInstance(SpecVersion.VersionFlag.V201909)
+                .getSchema(schema)
+                .validate(json, InputFormat.JSON);
+    }
+}

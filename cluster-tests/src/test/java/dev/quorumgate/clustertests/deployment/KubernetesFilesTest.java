@@ -1,0 +1,260 @@
+package dev.quorumgate.clustertests.deployment;
+
+import static dev.quorumgate.clustertests.harness.shipped.Manifest.at;
+import static dev.quorumgate.clustertests.harness.shipped.Manifest.container;
+import static dev.quorumgate.clustertests.harness.shipped.Manifest.environment;
+import static dev.quorumgate.clustertests.harness.shipped.Manifest.kind;
+import static dev.quorumgate.clustertests.harness.shipped.Manifest.list;
+import static dev.quorumgate.clustertests.harness.shipped.Manifest.name;
+import static dev.quorumgate.clustertests.harness.shipped.Manifest.selects;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import dev.quorumgate.clustertests.harness.Build;
+import dev.quorumgate.clustertests.harness.Certificates;
+import dev.quorumgate.clustertests.harness.Shell;
+import dev.quorumgate.clustertests.harness.programs.ClientTools;
+import dev.quorumgate.clustertests.harness.shipped.Manifest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Goal: what the Helm chart makes, with its examples and without, and the manifest for those who have no Helm, is understood by Kubernetes and
+ * by HAProxy, and its parts find each other.
+ *
+ * <p>Method: Helm, the models of Kubernetes' own client, and HAProxy's own check. Names are compared, which no schema looks at.
+ */
+class KubernetesFilesTest {
+    private static final Path DOCKER = Build.root().resolve("docker");
+    private static final Path CHART = DOCKER.resolve("helm/quorumgate");
+    private static final Path MANIFEST = DOCKER.resolve("kubernetes/quorumgate.yaml");
+
+    @Test
+    void theManifestMatchesTheChart() throws Exception {
+        String path = ClientTools.library("helm") + ":" + System.getenv("PATH");
+
+        Shell.Result rendered =
+                Shell.run(List.of(DOCKER.resolve("kubernetes/render").toString()), Map.of("PATH", path), "");
+
+        assertThat(rendered.output())
+                .as("docker/kubernetes/render makes the file anew")
+                .isEqualTo(Files.readString(MANIFEST));
+    }
+
+    @Test
+    void theManifestIsValid(@TempDir Path folder) throws Exception {
+        Manifest manifest = Manifest.parse(Files.readString(MANIFEST));
+
+        requireSound(manifest, folder);
+
+        JsonObject container = container(manifest.workload("quorumgate"));
+        container.add("readynessProbe", container.remove("readinessProbe"));
+        assertThatThrownBy(manifest::validate).hasMessageContaining("readynessProbe");
+    }
+
+    /** Kubernetes refuses a StatefulSet in which these differ from the one that it has. */
+    @Test
+    void theManifestCanBeAppliedOverEarlierOnes() throws Exception {
+        JsonObject set = Manifest.parse(Files.readString(MANIFEST)).workload("quorumgate");
+
+        JsonObject spec = set.getAsJsonObject("spec");
+        assertThat(at(spec, "selector")).hasToString("{\"matchLabels\":{\"app.kubernetes.io/name\":\"quorumgate\"}}");
+        assertThat(spec.get("serviceName").getAsString()).isEqualTo("quorumgate-nodes");
+        assertThat(spec.get("podManagementPolicy").getAsString()).isEqualTo("Parallel");
+        assertThat(spec.get("volumeClaimTemplates"))
+                .hasToString("[{\"metadata\":{\"name\":\"data\"},\"spec\":{\"accessModes\":[\"ReadWriteOnce\"],"
+                        + "\"resources\":{\"requests\":{\"storage\":\"10Gi\"}}}}]");
+    }
+
+    static Stream<List<String>> charts() throws IOException {
+        List<List<String>> charts = new ArrayList<>(List.of(
+                List.of("--set=replicaCount=1,liveness.probe.terminationGracePeriodSeconds=null"),
+                List.of("--set=replicaCount=5,founded=true"),
+                List.of("--set=balancer.kind=Deployment,ingress.enabled=true,serviceAccount.create=true")));
+        try (Stream<Path> examples = Files.list(CHART.resolve("examples"))) {
+            examples.sorted().forEach(example -> charts.add(List.of("--values=" + example)));
+        }
+        return charts.stream();
+    }
+
+    @ParameterizedTest
+    @MethodSource("charts")
+    void theChartIsValid(List<String> options, @TempDir Path folder) throws Exception {
+        Shell.Result linted = helm("lint", options);
+        Shell.Result rendered = helm("template", options);
+
+        assertThat(linted.exitCode()).as(linted.output()).isZero();
+        assertThat(rendered.exitCode()).as(rendered.output()).isZero();
+        requireSound(Manifest.parse(rendered.output()), folder);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "replicaCont=3               | additional properties 'replicaCont' not allowed",
+                "replicaCount=2              | value must be one of 1, 3, 5",
+                "persistentVolume.enabled=no | persistentVolume.enabled must be true",
+                "strategy.type=Recreate      | would stop all nodes at once",
+                "extraArgs={--web.external-url=https://a/b} | needs --web.route-prefix=/ as well",
+                "lifecycle.preStop=x         | lifecycle cannot be changed",
+            })
+    void theChartRefusesWhatItCannotDo(String value, String message) throws Exception {
+        Shell.Result rendered = helm("template", List.of("--set=" + value.replace("=no", "=false")));
+
+        assertThat(rendered.succeeded()).isFalse();
+        assertThat(rendered.output()).contains(message);
+    }
+
+    private static Shell.Result helm(String verb, List<String> options) throws Exception {
+        List<String> command = new ArrayList<>(
+                List.of(ClientTools.library("helm").resolve("helm").toString(), verb));
+        if (verb.equals("template")) {
+            command.add("quorumgate");
+        }
+        command.add(CHART.toString());
+        command.addAll(options);
+        Shell.Result result = Shell.run(command);
+        // It tells on standard error that it follows the link to haproxy.cfg.
+        return new Shell.Result(result.exitCode(), result.output().replaceAll("(?m)^level=INFO .*\n", ""));
+    }
+
+    private static void requireSound(Manifest manifest, Path folder) throws Exception {
+        manifest.validate();
+        requireThatProbesRestartOnlyBrokenProcessesAndSoon(manifest);
+        requireThatSelectorsFindPods(manifest);
+        requireThatNodesFindEachOther(manifest);
+        requireThatTheBalancerFindsNodes(manifest);
+        requireThatHaProxyUnderstands(manifest, folder);
+        for (JsonObject monitor : manifest.of("ServiceMonitor")) {
+            assertThat(manifest.of("Service"))
+                    .as(name(monitor))
+                    .filteredOn(service ->
+                            selects(at(monitor, "spec", "selector", "matchLabels"), at(service, "metadata", "labels")))
+                    .hasSize(1);
+        }
+    }
+
+    /** Without a grace period of its own, a failed probe gives the preStop hook that of the pod. */
+    private static void requireThatProbesRestartOnlyBrokenProcessesAndSoon(Manifest manifest) {
+        List<JsonObject> probes = manifest.of("StatefulSet", "Deployment", "DaemonSet").stream()
+                .map(Manifest::container)
+                .flatMap(container -> Stream.of("startupProbe", "livenessProbe")
+                        .filter(container::has)
+                        .map(container::getAsJsonObject))
+                .toList();
+
+        assertThat(probes).isNotEmpty().allSatisfy(probe -> {
+            assertThat(probe.keySet()).contains("terminationGracePeriodSeconds");
+            assertThat(probe.get("terminationGracePeriodSeconds").getAsInt()).isBetween(1, 60);
+            if (probe.has("httpGet")) {
+                assertThat(at(probe, "httpGet").get("path").getAsString()).endsWith("/-/healthy?scope=process");
+            }
+        });
+    }
+
+    private static void requireThatSelectorsFindPods(Manifest manifest) {
+        for (JsonObject object : manifest.of("Service", "PodDisruptionBudget", "NetworkPolicy")) {
+            JsonObject spec = object.getAsJsonObject("spec");
+            JsonObject selector =
+                    spec.getAsJsonObject(kind(object).equals("NetworkPolicy") ? "podSelector" : "selector");
+            JsonObject labels = (kind(object).equals("Service") ? selector : at(selector, "matchLabels")).deepCopy();
+            JsonElement pod = labels.remove("statefulset.kubernetes.io/pod-name");
+            assertThat(pod == null || pod.getAsString().equals(name(object))).isTrue();
+            List<JsonObject> chosen = manifest.of("StatefulSet", "Deployment", "DaemonSet").stream()
+                    .filter(each -> selects(labels, at(each, "spec", "template", "metadata", "labels")))
+                    .toList();
+
+            assertThat(chosen).as(kind(object) + " " + name(object)).hasSize(1);
+            List<String> ports = list(container(chosen.get(0)), "ports").stream()
+                    .map(port -> port.get("name").getAsString())
+                    .toList();
+            for (JsonObject port : list(spec, "ports")) {
+                assertThat(ports).contains(port.get("targetPort").getAsString());
+            }
+            for (JsonObject rule : list(spec, "ingress")) {
+                for (JsonObject port : list(rule, "ports")) {
+                    assertThat(ports).contains(port.get("port").getAsString());
+                }
+            }
+        }
+    }
+
+    private static void requireThatNodesFindEachOther(Manifest manifest) {
+        JsonObject set = manifest.workload("quorumgate");
+        String service = at(set, "spec").get("serviceName").getAsString();
+        int replicas = at(set, "spec").get("replicas").getAsInt();
+
+        assertThat(manifest.of("Service")).extracting(Manifest::name).contains(service);
+        String members = eachNode(replicas, "quorumgate-%1$d=quorumgate-%1$d." + service + ":9191:9192");
+        String endpoints = eachNode(replicas, "quorumgate-%d." + service + ":9192");
+        assertThat(configuration(manifest, "quorumgate"))
+                .containsEntry("QUORUMGATE_ENDPOINTS", endpoints)
+                .containsAnyOf(
+                        Map.entry("QUORUMGATE_CLUSTER_INITIAL_MEMBERS", members),
+                        Map.entry("QUORUMGATE_CLUSTER_JOIN", endpoints));
+    }
+
+    private static Map<String, String> configuration(Manifest manifest, String name) {
+        return manifest.of("ConfigMap").stream()
+                .filter(each -> name(each).equals(name))
+                .flatMap(each -> at(each, "data").entrySet().stream())
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, each -> each.getValue().getAsString()));
+    }
+
+    private static String eachNode(int count, String format) {
+        return IntStream.range(0, count).mapToObj(i -> String.format(format, i)).collect(Collectors.joining(","));
+    }
+
+    private static void requireThatTheBalancerFindsNodes(Manifest manifest) {
+        int replicas =
+                at(manifest.workload("quorumgate"), "spec").get("replicas").getAsInt();
+        Map<String, String> balancer = environment(manifest.workload("quorumgate-balancer"));
+
+        for (int i = 0; i < 5; i++) {
+            String address = balancer.getOrDefault("QUORUMGATE_" + (i + 1), "");
+            String service = "quorumgate-" + i;
+            assertThat(address).isEqualTo(i < replicas ? service + ".$(NAMESPACE).svc.cluster.local:9091" : "");
+            assertThat(manifest.of("Service").stream()
+                            .anyMatch(each -> name(each).equals(service)))
+                    .isEqualTo(i < replicas);
+        }
+    }
+
+    private static void requireThatHaProxyUnderstands(Manifest manifest, Path folder) throws Exception {
+        assumeTrue(Shell.has("haproxy"), "skipped: the program 'haproxy' is missing");
+        Path file = Files.writeString(
+                folder.resolve("haproxy.cfg"),
+                configuration(manifest, "quorumgate-balancer").getOrDefault("haproxy.cfg", ""));
+        Map<String, String> environment = new HashMap<>(environment(manifest.workload("quorumgate-balancer")));
+        // These names cannot be resolved here.
+        environment.replaceAll((variable, value) -> value.replaceFirst("^quorumgate-.*:", "127.0.0.1:"));
+        if (environment.containsKey("BALANCER_CERTIFICATE")) {
+            Certificates certificates = Certificates.make(folder, "tls=quorumgate");
+            environment.put(
+                    "BALANCER_CERTIFICATE", certificates.certificate("tls").toString());
+        }
+
+        Shell.Result checked = Shell.run(List.of("haproxy", "-c", "-f", file.toString()), environment, "");
+
+        assertThat(checked.exitCode()).as(checked.output()).isZero();
+        assertThat(checked.output()).doesNotContain("WARNING");
+    }
+}

@@ -1,0 +1,129 @@
+package dev.quorumgate.clustertests.deployment;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.quorumgate.clustertests.harness.Build;
+import dev.quorumgate.clustertests.harness.Shell;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Goal: the data of a node outlives the folder of the package that started it, and its heap suits the machine.
+ *
+ * <p>Method: {@code scripts/launcher} as {@code bin/quorumgate} of a package, with a script in place of Java that prints the
+ * storage path or its options.
+ */
+class LauncherTest {
+    private static final String JAVA = """
+            #!/bin/sh
+            [ "$1" = -version ] && echo 'openjdk version "17.0.1"' >&2 && exit
+            [ -n "$PRINT_OPTIONS" ] && echo "$@" && exit
+            echo "storage path: ${QUORUMGATE_STORAGE_PATH-default}"
+            """;
+
+    private Path parent;
+    private Path home;
+
+    @BeforeEach
+    void unpack(@TempDir Path folder) throws IOException {
+        parent = folder.toRealPath();
+        home = Files.createDirectories(parent.resolve("quorumgate-0.1.0"));
+        Files.createDirectories(home.resolve("bin"));
+        Files.copy(Build.root().resolve("scripts/launcher"), home.resolve("bin/quorumgate"));
+        Path java = Files.createDirectories(parent.resolve("java/bin")).resolve("java");
+        assertThat(Files.writeString(java, JAVA).toFile().setExecutable(true)).isTrue();
+    }
+
+    @Test
+    void aNodeStartedInsideThePackageKeepsItsDataBesideIt() throws Exception {
+        String beside = "storage path: " + parent.resolve("quorumgate-data");
+
+        assertThat(run(home, "serve")).contains(beside, "keeping the data in ");
+        assertThat(run(home)).contains(beside);
+        assertThat(run(home.resolve("bin"), "--log.level=debug")).contains(beside);
+    }
+
+    @Test
+    void anExplicitPathWins() throws Exception {
+        Files.writeString(home.resolve("flags"), "--storage.path=elsewhere\n");
+        Files.writeString(home.resolve("others"), "--log.level=debug\n");
+
+        for (String flag : List.of("--storage.path=elsewhere", "@flags")) {
+            assertThat(run(home, "serve", flag)).isEqualTo("storage path: default\n");
+        }
+        assertThat(run(home, "serve", "@others")).contains("quorumgate-data");
+        assertThat(run(List.of("QUORUMGATE_STORAGE_PATH=/there"), home, "serve"))
+                .isEqualTo("storage path: /there\n");
+    }
+
+    @Test
+    void everythingElseStaysUnchanged() throws Exception {
+        assertThat(run(parent, "serve")).isEqualTo("storage path: default\n");
+        assertThat(run(home, "status")).isEqualTo("storage path: default\n");
+        assertThat(run(home, "serve", "--help")).isEqualTo("storage path: default\n");
+
+        Files.createDirectory(home.resolve("data"));
+        assertThat(run(home, "serve")).isEqualTo("storage path: default\n");
+    }
+
+    @Test
+    void theHeapGrowsLessOnLargeMachines() throws Exception {
+        assertThat(options(24, "max", "")).contains("-XX:GCTimeRatio=3 -XX:MinHeapSize=192m");
+        assertThat(options(512, "max", "")).contains("-XX:GCTimeRatio=1 ");
+        assertThat(options(512, Long.toString(16L << 30), "")).contains("-XX:GCTimeRatio=5 ");
+
+        assertThat(List.of(
+                        options(8, "max", ""),
+                        options(512, Long.toString(1L << 30), ""),
+                        options(24, "max", "-Xmx128m"),
+                        options(24, "max", "-XX:+UseZGC")))
+                .allSatisfy(options -> assertThat(options)
+                        .contains("-XX:+ExitOnOutOfMemoryError")
+                        .doesNotContain("GCTimeRatio", "MinHeapSize"));
+    }
+
+    /** Returns the options of a node's JVM, in a namespace that has this much memory and this limit for its control group. */
+    private String options(long gibibytes, String limit, String given) throws Exception {
+        assumeTrue(Shell.run(List.of("unshare", "-rm", "true")).succeeded(), "skipped: there are no user namespaces");
+        Files.writeString(parent.resolve("meminfo"), "MemTotal: " + (gibibytes << 20) + " kB\n");
+        Files.writeString(Files.createDirectories(parent.resolve("cgroup")).resolve("memory.max"), limit + "\n");
+        String mounted = "mount --bind meminfo /proc/meminfo && mount --bind cgroup /sys/fs/cgroup && exec \"$@\"";
+        return run(
+                List.of(
+                        "PRINT_OPTIONS=yes",
+                        "QUORUMGATE_JAVA_OPTS=" + given,
+                        "unshare",
+                        "-rm",
+                        "sh",
+                        "-c",
+                        mounted,
+                        "sh"),
+                parent,
+                "serve");
+    }
+
+    private String run(Path folder, String... arguments) throws Exception {
+        return run(List.of(), folder, arguments);
+    }
+
+    private String run(List<String> forEnv, Path folder, String... arguments) throws Exception {
+        List<String> command = new ArrayList<>(List.of(
+                "env",
+                "-u",
+                "QUORUMGATE_STORAGE_PATH",
+                "-C",
+                folder.toString(),
+                "JAVA_HOME=" + parent.resolve("java")));
+        command.addAll(forEnv);
+        command.addAll(List.of("bash", home.resolve("bin/quorumgate").toString()));
+        command.addAll(List.of(arguments));
+        return Shell.require(command);
+    }
+}

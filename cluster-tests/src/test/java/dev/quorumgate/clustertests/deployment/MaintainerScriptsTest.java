@@ -1,0 +1,131 @@
+package dev.quorumgate.clustertests.deployment;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.clustertests.harness.Build;
+import dev.quorumgate.clustertests.harness.Shell;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Goal: dpkg starts, restarts and stops the node when it should, never fails for it, and leaves the data where it is.
+ *
+ * <p>Method: the scripts of the Debian package as dpkg calls them, on a folder in the place of the root, with programs that only write down how
+ * they were called.
+ */
+class MaintainerScriptsTest {
+    private static final List<String> PROGRAMS =
+            List.of("adduser", "quorumgate", "systemctl", "deb-systemd-helper", "deb-systemd-invoke");
+
+    private Path root;
+    private Path programs;
+    private Path calls;
+
+    @BeforeEach
+    void pretend(@TempDir Path folder) throws IOException {
+        root = Files.createDirectory(folder.resolve("root"));
+        programs = Files.createDirectory(folder.resolve("programs"));
+        calls = folder.resolve("calls");
+        for (String program : PROGRAMS) {
+            program(program, "");
+        }
+        Files.createDirectories(root.resolve("run/systemd/system"));
+    }
+
+    @Test
+    void startsOnInstallAndRestartsOnceOnUpgrade() throws Exception {
+        assertThat(call("postinst", "configure", "")).contains("deb-systemd-invoke start quorumgate.service");
+        assertThat(call("prerm", "upgrade", "0.2.0")).isEmpty();
+        assertThat(call("postrm", "upgrade", "0.2.0")).isEmpty();
+
+        List<String> upgraded = call("postinst", "configure", "0.1.0");
+
+        assertThat(upgraded)
+                .containsSubsequence("quorumgate prepare", "deb-systemd-invoke restart quorumgate.service")
+                .filteredOn(line -> line.startsWith("deb-systemd-invoke"))
+                .hasSize(1);
+        assertThat(call("postinst", "abort-upgrade", "0.2.0")).contains("deb-systemd-invoke start quorumgate.service");
+        assertThat(call("postinst", "triggered", "x")).isEmpty();
+    }
+
+    @Test
+    void installsEvenIfTheNodeCannotStart() throws Exception {
+        program("deb-systemd-invoke", "exit 1");
+        program("quorumgate", "exit 1");
+        program("systemctl", "[ \"$1\" != is-active ] || { echo activating; exit 3; }");
+
+        Shell.Result installed = run("postinst", "configure", "");
+
+        assertThat(installed.exitCode()).as(installed.output()).isZero();
+        assertThat(installed.output()).contains("not ready yet; 'journalctl -u quorumgate' says why");
+    }
+
+    @Test
+    void installsWithoutARunningSystemd() throws Exception {
+        Files.delete(root.resolve("run/systemd/system"));
+
+        List<String> all = new ArrayList<>(call("postinst", "configure", ""));
+        all.addAll(call("prerm", "remove"));
+        all.addAll(call("postrm", "remove"));
+
+        assertThat(all).isNotEmpty().noneMatch(line -> line.matches("(systemctl|deb-systemd-invoke) .*"));
+    }
+
+    @Test
+    void removalStopsTheNodeFirstAndKeepsTheData() throws Exception {
+        Path archive = file("usr/lib/quorumgate/classes-1-2-3");
+        Path cache = file("var/cache/quorumgate/classes-1-2-3");
+        Path data = file("var/lib/quorumgate/identity");
+
+        assertThat(call("prerm", "remove")).containsExactly("deb-systemd-invoke stop quorumgate.service");
+        call("postrm", "remove");
+        assertThat(archive).doesNotExist();
+        Shell.Result purged = run("postrm", "purge");
+
+        assertThat(purged.exitCode()).isZero();
+        assertThat(purged.output()).contains("to delete it: rm -r /var/lib/quorumgate");
+        assertThat(cache.getParent()).doesNotExist();
+        assertThat(data).exists();
+        Files.delete(data);
+        assertThat(run("postrm", "purge").output()).isEmpty();
+        assertThat(data.getParent()).doesNotExist();
+    }
+
+    private Path file(String path) throws IOException {
+        Path file = root.resolve(path);
+        Files.createDirectories(file.getParent());
+        return Files.writeString(file, "");
+    }
+
+    private void program(String name, String does) throws IOException {
+        Path program = programs.resolve(name);
+        Files.writeString(program, "#!/bin/sh\necho \"" + name + " $*\" >>\"$CALLS\"\n" + does + "\n");
+        assertThat(program.toFile().setExecutable(true)).isTrue();
+    }
+
+    /** How a script calls the programs. */
+    private List<String> call(String script, String... arguments) throws Exception {
+        Files.deleteIfExists(calls);
+        Shell.Result result = run(script, arguments);
+        assertThat(result.exitCode()).as(result.output()).isZero();
+        return Files.exists(calls) ? Files.readAllLines(calls) : List.of();
+    }
+
+    private Shell.Result run(String script, String... arguments) throws Exception {
+        List<String> command = new ArrayList<>(List.of(
+                "env",
+                "PATH=" + programs + ":/usr/bin:/bin",
+                "CALLS=" + calls,
+                "DPKG_ROOT=" + root,
+                "sh",
+                Build.root().resolve("docker/package/debian").resolve(script).toString()));
+        command.addAll(List.of(arguments));
+        return Shell.run(command);
+    }
+}

@@ -1,0 +1,156 @@
+package dev.quorumgate.clustertests.deployment;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.quorumgate.clustertests.harness.Build;
+import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.Folders;
+import dev.quorumgate.clustertests.harness.Shell;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.programs.ClientTools;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Goal: {@code scripts/package} creates a package that runs elsewhere, has only the files for its platform, and is
+ * reproducible. The same holds for the Debian package.
+ *
+ * <p>Method: two packages of one build. {@code MaintainerScriptsTest} covers the scripts of the Debian package.
+ */
+@ClusterTest
+class PackageTest {
+    private static final String NATIVES_OF_OTHERS =
+            ".*(aarch64|aarch_64|musl|win|osx|darwin|\\.dll|\\.dylib|\\.jnilib).*";
+
+    /** The build is replaced by a script that only reports that it was reached. */
+    @Test
+    void beginsWithABuildInAFreshClone(TestRun run) throws Exception {
+        assumeTrue(Shell.has("unzip"), "skipped: the program 'unzip' is missing");
+        Path scripts = Files.createDirectories(run.folder("clone").resolve("scripts"));
+        Files.copy(Build.root().resolve("scripts/package"), scripts.resolve("package"));
+        Path build = Files.writeString(scripts.resolve("quorumgate"), "#!/bin/sh\necho \"asked to $1\"; exit 1\n");
+        Files.setPosixFilePermissions(build, PosixFilePermissions.fromString("rwx------"));
+
+        Shell.Result result =
+                Shell.run(List.of("bash", scripts.resolve("package").toString(), "--unchecked"));
+
+        assertThat(result.output()).isEqualTo("asked to build\n");
+    }
+
+    @Test
+    void linksInDocumentsWorkAndDebianFindsItsFiles(TestRun run) throws Exception {
+        assumeTrue(Shell.has("unzip"), "skipped: the program 'unzip' is missing");
+        assumeTrue(Shell.has("dpkg-deb"), "skipped: the program 'dpkg-deb' is missing");
+        Build.publishNodeJar();
+        Path folder = run.folder("package");
+        String packages = Shell.require(List.of(
+                Build.root().resolve("scripts/package").toString(),
+                "--deb",
+                "--unchecked",
+                "--platform",
+                "linux-aarch64",
+                "--output",
+                folder.toString()));
+        String debian = folder.resolve("quorumgate_0.1.0_arm64.deb").toString();
+        Path unpacked = run.folder("unpacked");
+        Path installed = run.folder("installed");
+        Shell.require(List.of(
+                "tar",
+                "-xzf",
+                folder.resolve("quorumgate-0.1.0-linux-aarch64.tar.gz").toString(),
+                "-C",
+                unpacked.toString()));
+        Shell.require(List.of("dpkg-deb", "-x", debian, installed.toString()));
+
+        assertThat(packages).contains(debian);
+        for (Path each : List.of(unpacked, installed)) {
+            List<Path> documents = Folders.filesBelow(each).stream()
+                    .filter(file -> file.toString().endsWith(".md"))
+                    .toList();
+            assertThat(documents).hasSizeGreaterThan(10);
+            assertThat(DocumentsTest.brokenLinks(documents)).isEmpty();
+        }
+        assertThat(Shell.require(List.of("dpkg-deb", "-f", debian, "Architecture", "Version", "Depends")))
+                .contains("Architecture: arm64", "Version: 0.1.0", "java17-runtime-headless");
+        assertThat(Shell.require(List.of("dpkg-deb", "-I", debian, "conffiles")))
+                .isEqualTo("/etc/default/quorumgate\n");
+        assertThat(Shell.require(List.of("dpkg-deb", "-c", debian)).lines())
+                .allMatch(line -> line.contains(" root/root "))
+                .noneMatch(line -> line.contains("./var/"));
+        assertThat(installed.resolve("usr/bin/quorumgate")).isExecutable();
+        assertThat(installed.resolve("usr/lib/systemd/system/quorumgate.service"))
+                .content()
+                .startsWith("[Unit]")
+                .contains("ExecStart=/usr/bin/quorumgate serve")
+                .doesNotContain("/opt/");
+        for (String file : List.of(
+                "bash-completion/completions/quorumgate",
+                "zsh/vendor-completions/_quorumgate",
+                "fish/vendor_completions.d/quorumgate.fish",
+                "doc/quorumgate/copyright",
+                "doc/quorumgate/licences/THIRD-PARTY.txt")) {
+            assertThat(installed.resolve("usr/share").resolve(file)).isNotEmptyFile();
+        }
+        assertThat(Shell.require(List.of(
+                        "gzip",
+                        "-dc",
+                        installed.resolve("usr/share/man/man1/quorumgate.1.gz").toString())))
+                .contains(".SS quorumgate member replace", "web.listen\\-address=:9091")
+                .doesNotContain("${");
+    }
+
+    @Test
+    @Tag("long")
+    void isRelocatableAndReproducible(TestRun run) throws Exception {
+        for (String program : List.of("unzip", "curl", "tar")) {
+            assumeTrue(Shell.has(program), "skipped: the program '" + program + "' is missing");
+        }
+        assumeTrue(System.getProperty("os.arch").equals("amd64"), "skipped: not on x86-64");
+        Build.publishNodeJar();
+        String script = Build.root().resolve("scripts/package").toString();
+        Path folder = run.folder("package");
+
+        Shell.Result tried = Shell.run(List.of(script, "--deb", "--output", folder.toString()));
+        Shell.Result again = Shell.run(List.of(
+                script, "--deb", "--unchecked", "--output", run.folder("again").toString()));
+
+        assertThat(tried.exitCode()).as(tried.output()).isZero();
+        assertThat(tried.output()).contains("unpacked elsewhere, pushed to, scraped and stopped");
+        assertThat(again.exitCode()).as(again.output()).isZero();
+        String name = "quorumgate-0.1.0-linux-x86_64";
+        Path archive = folder.resolve(name + ".tar.gz");
+        assertThat(archive).hasSameBinaryContentAs(run.folder("again").resolve(name + ".tar.gz"));
+        String debian = "quorumgate_0.1.0_amd64.deb";
+        assertThat(folder.resolve(debian))
+                .hasSameBinaryContentAs(run.folder("again").resolve(debian));
+        Shell.require(List.of("tar", "-xzf", archive.toString(), "-C", folder.toString()));
+        assertThat(folder.resolve(name).resolve("licences/THIRD-PARTY.txt"))
+                .content()
+                .contains("ratis-server", "rocksdbjni");
+        for (String file : List.of("README.md", "docs/operating.md", "docker/systemd/quorumgate.service")) {
+            assertThat(folder.resolve(name).resolve(file)).isNotEmptyFile();
+        }
+        // What its parts name is there, too.
+        Shell.require(List.of(
+                ClientTools.peer("promtool").toString(),
+                "check",
+                "config",
+                folder.resolve(name).resolve("docker/prometheus.yml").toString()));
+        String rocksdb = Shell.require(List.of(
+                "bash", "-c", "unzip -Z1 " + folder.resolve(name) + "/lib/rocksdbjni-*.jar | grep librocksdbjni"));
+        assertThat(rocksdb.lines()).containsExactly("librocksdbjni-linux64.so");
+        assertThat(Shell.require(List.of(
+                                "bash",
+                                "-c",
+                                "for jar in " + folder.resolve(name)
+                                        + "/lib/*.jar; do unzip -Z1 $jar; done | grep -iE '"
+                                        + "\\.(so|dll|dylib|jnilib)$'"))
+                        .lines())
+                .noneMatch(each -> each.matches(NATIVES_OF_OTHERS));
+    }
+}

@@ -1,0 +1,53 @@
+package dev.quorumgate.clustertests.deployment;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.quorumgate.clustertests.harness.Build;
+import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.Shell;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.machine.LonelyHost;
+import dev.quorumgate.clustertests.harness.shipped.Guide;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Goal: the commands of the README for three nodes behind a load balancer with a password work as written.
+ *
+ * <p>Method: the test runs them in one shell on a separate host, where all ports are free.
+ */
+@ClusterTest
+class ReadmeTest {
+    @Tag("long")
+    @Test
+    void threeNodesBehindALoadBalancerWithAPassword(TestRun run) throws Exception {
+        for (String program : List.of("haproxy", "htpasswd", "curl")) {
+            assumeTrue(Shell.has(program), "skipped: the program '" + program + "' is missing");
+        }
+        Build.publishNodeJar();
+        LonelyHost host = LonelyHost.create(run);
+        Path checkout = run.folder("checkout");
+        for (String name : List.of("scripts", "docker")) {
+            Files.createSymbolicLink(checkout.resolve(name), Build.root().resolve(name));
+        }
+        run.atEnd(host::killAll);
+        List<String> commands =
+                Guide.read(Build.root().resolve("README.md")).commands("Behind a load balancer, with a password");
+
+        Shell.Result typed = host.shell(
+                "set -e; cd '" + checkout + "'\n" + String.join("\n", commands),
+                Map.of("QUORUMGATE_JAVA_OPTS", "-Xmx256m"));
+
+        assertThat(typed.exitCode()).as(typed.output()).isZero();
+        assertThat(typed.output()).contains("some_metric{instance=\"\",job=\"some_job\"} 3.14");
+        assertThat(checkout.resolve("data/cluster/n1/log")).content().contains("| curl -u USER --data-binary @- ");
+        Shell.Result without =
+                host.shell("curl -s -o /dev/null -w '%{http_code}' http://localhost:9080/metrics", Map.of());
+        assertThat(without.output()).isEqualTo("401");
+    }
+}

@@ -1,0 +1,205 @@
+package dev.quorumgate.clustertests.deployment;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.quorumgate.clustertests.harness.Build;
+import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.NodeAddress;
+import dev.quorumgate.clustertests.harness.NodeProcess;
+import dev.quorumgate.clustertests.harness.Shell;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.machine.LonelyHost;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Goal: the two commands of the README work with the documented ports.
+ *
+ * <p>Method: {@code scripts/quorumgate} and {@code scripts/cluster} run in a separate network namespace where these ports
+ * are free. They would build the program first; the tests use the existing build.
+ */
+@ClusterTest
+class ScriptsTest {
+    private static final String PUSH =
+            "echo 'some_metric 3.14' | curl -sSf --data-binary @- http://127.0.0.1:%d/metrics" + "/job/some_job";
+    private static final String SCRAPE = "curl -sSf http://127.0.0.1:%d/metrics";
+    private static final String SAMPLE = "some_metric{instance=\"\",job=\"some_job\"} 3.14";
+
+    private static final String OPEN_A_SOCKET_AND_RUN = """
+            import os, socket, sys
+            opened = socket.create_server(("127.0.0.1", int(sys.argv[1])))
+            if opened.fileno() == 3:
+                opened.set_inheritable(True)
+            else:
+                os.dup2(opened.fileno(), 3)
+            os.environ.update(LISTEN_FDS="1", LISTEN_PID=str(os.getpid()))
+            os.execv(sys.argv[2], sys.argv[2:])
+            """;
+
+    @BeforeEach
+    void requireCurl() {
+        assumeTrue(Shell.has("curl"), "skipped: the program 'curl' is missing");
+        Build.publishNodeJar();
+    }
+
+    @Test
+    void servesWithoutAnyFlag(TestRun run) throws Exception {
+        LonelyHost host = LonelyHost.create(run);
+        Path folder = run.folder("empty");
+        List<String> command = new ArrayList<>(host.commandPrefix());
+        command.addAll(List.of("env", "-C", folder.toString(), script("quorumgate")));
+        NodeProcess node = run.process("quorumgate", command);
+        node.start();
+
+        node.log().awaitSaying("is ready");
+        assertThat(host.shell(PUSH.formatted(9091), Map.of()).exitCode()).isZero();
+
+        assertThat(host.shell(SCRAPE.formatted(9091), Map.of()).output().lines())
+                .contains(SAMPLE);
+        assertThat(Shell.run(List.of("find", folder.resolve("data").toString(), "-perm", "/077"))
+                        .output())
+                .as("files that other users may open")
+                .isEmpty();
+        assertThat(node.log().lines()).anyMatch(line -> line.contains("curl --data-binary @- http://localhost:9091"));
+        assertThat(node.stop()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "bench",
+                "chaos",
+                "cluster",
+                "differential",
+                "package",
+                "peers",
+                "screenshots",
+                "test",
+                "test-ca",
+                "try-deb",
+                "try-readme"
+            })
+    void explainsItself(String name) throws Exception {
+        Shell.Result result = Shell.run(List.of(script(name), "--help"));
+
+        assertThat(result.exitCode()).isZero();
+        assertThat(result.output()).contains("scripts/" + name);
+    }
+
+    /** A JVM does not start with two collectors, and the script chooses one as well. */
+    @Tag("long")
+    @Test
+    void respectsTheChosenGarbageCollectorAndItsLog(TestRun run) throws Exception {
+        NodeAddress address = NodeAddress.onLoopback();
+        NodeProcess node = run.process(
+                "quorumgate",
+                List.of(
+                        "env",
+                        "QUORUMGATE_JAVA_OPTS=-XX:+UseParallelGC -Xlog:gc",
+                        script("quorumgate"),
+                        "serve",
+                        "--web.listen-address=" + address.http(),
+                        "--cluster.listen-address=" + address.raft(),
+                        "--admin.listen-address=" + address.admin(),
+                        "--storage.path=" + run.folder("data")));
+        node.start();
+        node.log().awaitSaying("is ready");
+        node.log().awaitSaying("Using Parallel");
+
+        Shell.Result status = Shell.run(
+                List.of(script("quorumgate"), "status", "--endpoints", address.admin()),
+                Map.of("QUORUMGATE_JAVA_OPTS", "-XX:+UseG1GC"),
+                "");
+
+        assertThat(status.exitCode()).as(status.output()).isZero();
+        assertThat(node.stop()).isZero();
+    }
+
+    /** As systemd starts a service with a socket unit, and as the Pushgateway's users write flags: without a verb. */
+    @Tag("long")
+    @Test
+    void servesOnASocketFromSystemd(TestRun run) throws Exception {
+        assumeTrue(Shell.has("python3"), "skipped: the program 'python3' is missing");
+        NodeAddress address = NodeAddress.onLoopback();
+        NodeProcess node = run.process(
+                "activated",
+                List.of(
+                        "python3",
+                        "-c",
+                        OPEN_A_SOCKET_AND_RUN,
+                        Integer.toString(address.httpPort()),
+                        script("quorumgate"),
+                        "--web.systemd-socket",
+                        "--cluster.listen-address=" + address.raft(),
+                        "--admin.listen-address=" + address.admin(),
+                        "--storage.path=" + run.folder("data")));
+        node.start();
+
+        node.log().awaitSaying("is ready");
+        Shell.Result push = Shell.run(List.of("sh", "-c", PUSH.formatted(address.httpPort())));
+        int exitCode = node.stop();
+
+        assertThat(push.exitCode()).as(push.output()).isZero();
+        assertThat(exitCode).isZero();
+        // Java disables standard error when it closes such a socket, and the end of the log would be lost.
+        assertThat(node.log().lines()).last().asString().contains("msg=stopped");
+    }
+
+    @Tag("long")
+    @Test
+    void aClusterLosesANodeAndGetsItBack(TestRun run) throws Exception {
+        LonelyHost host = LonelyHost.create(run);
+        Map<String, String> environment =
+                Map.of("QUORUMGATE_CLUSTER", run.folder("cluster").toString(), "QUORUMGATE_JAVA_OPTS", "-Xmx256m");
+        run.atEnd(() -> host.shell(script("cluster") + " down", environment));
+
+        Shell.Result up = host.shell(script("cluster") + " up --nodes 3 -- --push.timeout=20s", environment);
+        assertThat(up.exitCode()).as(up.output()).isZero();
+        assertThat(up.output()).containsPattern("n1 +(leader|follower) ").containsPattern("n3 +(leader|follower) ");
+        assertThat(host.shell(PUSH.formatted(9091), environment).exitCode()).isZero();
+
+        Shell.Result kill = host.shell(script("cluster") + " kill n1", environment);
+        assertThat(kill.exitCode()).as(kill.output()).isZero();
+        // A follower applies committed entries with the next message of the leader, and {@code status} does not wait
+        // for that.
+        Waiting.untilAsserted(
+                "the push on n2, in its status",
+                () -> assertThat(host.shell(script("cluster") + " status", environment)
+                                .output())
+                        .containsPattern("n1 +down")
+                        .containsPattern("n2 +(leader|follower) .* 1 +1 "));
+        assertThat(host.shell(SCRAPE.formatted(9093), environment).output().lines())
+                .contains(SAMPLE);
+
+        Shell.Result start = host.shell(script("cluster") + " start n1", environment);
+        assertThat(start.exitCode()).as(start.output()).isZero();
+        assertThat(host.shell(SCRAPE.formatted(9091), environment).output().lines())
+                .contains(SAMPLE);
+
+        Shell.Result restart = host.shell(script("cluster") + " restart --rolling", environment);
+        assertThat(restart.exitCode()).as(restart.output()).isZero();
+        assertThat(restart.output()).contains("n1 is back", "n2 is back", "n3 is back");
+        assertThat(host.shell(SCRAPE.formatted(9092), environment).output().lines())
+                .contains(SAMPLE);
+
+        Shell.Result down = host.shell(script("cluster") + " down", environment);
+        assertThat(down.exitCode()).as(down.output()).isZero();
+        assertThat(host.shell(script("cluster") + " status", environment).output())
+                .containsPattern("n1 +down")
+                .containsPattern("n2 +down")
+                .containsPattern("n3 +down");
+    }
+
+    private static String script(String name) {
+        return Build.root().resolve("scripts").resolve(name).toString();
+    }
+}

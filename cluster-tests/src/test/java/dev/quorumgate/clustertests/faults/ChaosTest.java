@@ -1,0 +1,91 @@
+package dev.quorumgate.clustertests.faults;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.quorumgate.clustertests.harness.ClusterNode;
+import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.Shell;
+import dev.quorumgate.clustertests.harness.TestCluster;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.machine.NamespaceNetwork;
+import dev.quorumgate.clustertests.harness.machine.SmallDisk;
+import dev.quorumgate.clustertests.history.PushLoad;
+import dev.quorumgate.clustertests.history.Scenario;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * Goal: one fault after the other, on whichever node, leaves every promise standing: no push fails that is sent to a node
+ * which has a majority, nothing acknowledged is lost, no scrape is wrong, the nodes end up equal.
+ *
+ * <p>Method: a seeded list of {@link Faults}, each ended before the next, while one load goes to the nodes that have a majority and another
+ * one to all of them, and all are scraped. {@code -Dchaos.seed=N} reruns one list; how the faults meet the load differs from run to run
+ * all the same. {@code scripts/chaos} runs it for as long as one likes.
+ */
+@ClusterTest
+class ChaosTest {
+    private static final String MINUTES = "3";
+    private static final int PUSHES_MEANWHILE_MAX = 600;
+    private static final int DISK_MEGABYTES = 512;
+    private static final List<Faults.Kind> KINDS = List.copyOf(EnumSet.allOf(Faults.Kind.class));
+
+    @Tag("long")
+    @Timeout(value = 7, unit = TimeUnit.DAYS)
+    @Test
+    void promisesHoldThroughSuccessiveFaults(TestRun run) throws Exception {
+        assumeTrue(Shell.has("strace"), "skipped: the program 'strace' is missing");
+        Random random = new Random(Long.getLong("chaos.seed", 1));
+        Instant end =
+                Instant.now().plus(Duration.ofMinutes(Long.parseLong(System.getProperty("chaos.minutes", MINUTES))));
+        NamespaceNetwork network = NamespaceNetwork.create(run);
+        TestCluster cluster = run.cluster()
+                .network(network)
+                .flags("--raft.snapshot-entries=300", "--storage.reserve=24MiB")
+                .build();
+        Map<String, SmallDisk> disks = new HashMap<>();
+        for (ClusterNode node : cluster.all()) {
+            disks.put(node.name(), SmallDisk.under(run, node, DISK_MEGABYTES));
+        }
+        cluster.startAll();
+        cluster.awaitAllReady();
+        Scenario scenario = Scenario.begin(run, cluster);
+        Faults faults = new Faults(run, cluster, network, disks, scenario.watch(), random);
+        PushLoad safe = scenario.load(cluster.all());
+        PushLoad reckless = scenario.recklessLoad(cluster.all());
+        Map<Faults.Kind, Integer> counts = new EnumMap<>(Faults.Kind.class);
+
+        while (Instant.now().isBefore(end)) {
+            Faults.Kind kind = KINDS.get(random.nextInt(KINDS.size()));
+            ClusterNode victim = cluster.all().get(random.nextInt(cluster.all().size()));
+            int pushesMeanwhile = random.nextInt(PUSHES_MEANWHILE_MAX);
+            run.note(Instant.now() + " " + kind + " " + victim);
+            if (kind.stopsAllPushes()) {
+                safe.pause();
+                faults.begin(kind, victim);
+                faults.end();
+                safe.resumeTo(cluster.all());
+            } else {
+                safe.sendTo(kind.leavesAMajority() ? cluster.all() : cluster.except(victim));
+                faults.begin(kind, victim);
+                safe.awaitMore(pushesMeanwhile);
+                faults.end();
+            }
+            cluster.awaitAllReady();
+            counts.merge(kind, 1, Integer::sum);
+        }
+        reckless.awaitMore(1);
+
+        run.note("faults: " + counts);
+        scenario.endAndCheck();
+    }
+}

@@ -1,0 +1,83 @@
+package dev.quorumgate.clustertests.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.ClusterNode;
+import dev.quorumgate.clustertests.harness.Gateway;
+import dev.quorumgate.clustertests.harness.TestCluster;
+import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.limits.DataShapes;
+import dev.quorumgate.clustertests.limits.EveryRead;
+import dev.quorumgate.clustertests.limits.ManyGroups;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+
+/** The {@link Faults} that clients cause with much data. They hit all nodes alike. */
+final class DataFaults {
+    private static final int GROUPS = 5000;
+    private static final int HISTOGRAMS = 200;
+    private static final int BUCKETS = 2000;
+    private static final int SCRAPERS_EACH = 2;
+
+    private DataFaults() {}
+
+    /**
+     * Pushes until the first 507, and scrapes all nodes at once. Native histograms fill the heaps, because their text is short: the scrapes that the
+     * history judges go on.
+     */
+    static Faults.Step fillHeaps(TestCluster cluster, ClusterNode receiver) throws Exception {
+        Gateway gateway = receiver.gateway();
+        long acknowledged = 0;
+        Answer answer;
+        int groups = 0;
+        do {
+            answer = DataShapes.pushNativeHistograms(gateway, ManyGroups.path("heap", groups++), HISTOGRAMS, BUCKETS);
+            acknowledged += answer.status() == 200 ? HISTOGRAMS : 0;
+        } while (answer.status() != 507);
+        assertThat(answer.text()).contains("memory");
+        List<Callable<Long>> scrapes = new ArrayList<>();
+        for (int i = 0; i < SCRAPERS_EACH; i++) {
+            cluster.all().forEach(node -> scrapes.add(new EveryRead(node.gateway())::scrapedSeries));
+        }
+        for (long series : EveryRead.atOnce(scrapes)) {
+            assertThat(series).isGreaterThanOrEqualTo(acknowledged);
+        }
+        return () -> {
+            assertThat(ManyGroups.delete(gateway, "heap").get().status()).isEqualTo(200);
+            assertThat(cluster.running()).isEqualTo(cluster.all());
+            cluster.cli().require("health", "--wait=60s"); // pushes are refused until the alarms are cleared
+        };
+    }
+
+    /** The node that is killed may be the leader. The deletion must be answered, and be complete. */
+    static Faults.Step killDuringADeletion(TestCluster cluster, ClusterNode victim) throws Exception {
+        Gateway gateway = cluster.except(victim).get(0).gateway();
+        ManyGroups.push(gateway, "deleted", GROUPS);
+        CompletableFuture<Answer> deletion = ManyGroups.delete(gateway, "deleted");
+        Waiting.until(
+                "the deletion has begun",
+                () -> gateway.get("/api/v2/groups" + ManyGroups.path("deleted", 0))
+                                .status()
+                        == 404);
+        victim.kill();
+        return () -> {
+            assertThat(deletion.get().text()).contains("\"deleted\":" + GROUPS);
+            assertThat(ManyGroups.exist(gateway, "deleted")).isFalse();
+            victim.start();
+        };
+    }
+
+    static Faults.Step expireManyGroups(TestCluster cluster, ClusterNode receiver) throws Exception {
+        ManyGroups.push(receiver.gateway(), "expired", GROUPS);
+        cluster.cli()
+                .applyRules(
+                        "rules: [{match: '{job=\"expired\"}', expire_after: 1s, keep_push_time: 0s, max_groups: 1}]");
+        return () -> {
+            Waiting.until("all groups have expired", () -> !ManyGroups.exist(receiver.gateway(), "expired"));
+            cluster.cli().applyRules("rules: []");
+        };
+    }
+}

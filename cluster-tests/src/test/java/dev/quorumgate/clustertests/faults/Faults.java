@@ -1,0 +1,299 @@
+package dev.quorumgate.clustertests.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.clustertests.harness.Cli;
+import dev.quorumgate.clustertests.harness.ClusterNode;
+import dev.quorumgate.clustertests.harness.Folders;
+import dev.quorumgate.clustertests.harness.NodeProcess;
+import dev.quorumgate.clustertests.harness.TestCluster;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.machine.NamespaceNetwork;
+import dev.quorumgate.clustertests.harness.machine.SmallDisk;
+import dev.quorumgate.clustertests.history.ScrapeWatch;
+import dev.quorumgate.clustertests.storage.DamagedFiles;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Causes faults in a cluster and ends them, one at a time. */
+final class Faults {
+    private static final int ACCEPTED = 202;
+    private static final int CANNOT_START = 1;
+    /** The store or the log cannot be written, or the node stops in time. */
+    private static final Integer[] WITHOUT_SPACE = {10, 11, 14};
+
+    private static final int DELAY_MICROS = 100_000;
+    private static final int SLOW_MEGABITS = 4;
+    private static final String LARGE_GROUP = "/job/large";
+    private static final int LARGE_SERIES = 5000;
+
+    /** A kind of fault. */
+    enum Kind {
+        KILL,
+        STOP,
+        PAUSE,
+        CUT_OFF,
+        CUT_LINK,
+        SLOW_MACHINE,
+        SLOW_LINK,
+        LARGE_PUSHES,
+        DAMAGED_LOG,
+        FULL_DISK,
+        FULL_DISKS_IN_AN_ELECTION,
+        LOST_DISK,
+        FULL_HEAPS,
+        LARGE_DELETION,
+        LARGE_EXPIRY;
+
+        /** Whether no node can take pushes. */
+        boolean stopsAllPushes() {
+            return this == FULL_DISKS_IN_AN_ELECTION || this == FULL_HEAPS;
+        }
+
+        /** Whether the node can still take pushes. */
+        boolean leavesAMajority() {
+            return EnumSet.of(CUT_LINK, SLOW_MACHINE, SLOW_LINK, LARGE_PUSHES, LARGE_EXPIRY)
+                    .contains(this);
+        }
+    }
+
+    private final TestRun run;
+    private final TestCluster cluster;
+    private final NamespaceNetwork network;
+    private final Map<String, SmallDisk> disks;
+    private final ScrapeWatch watch;
+    private final Random random;
+    private int traces;
+    private Step end = () -> {};
+
+    /** Ends a fault. */
+    interface Step {
+        void take() throws Exception;
+    }
+
+    /**
+     * @param disks of all nodes, by name
+     * @param watch is to scrape a node that comes back as a new process
+     */
+    Faults(
+            TestRun run,
+            TestCluster cluster,
+            NamespaceNetwork network,
+            Map<String, SmallDisk> disks,
+            ScrapeWatch watch,
+            Random random) {
+        this.run = run;
+        this.cluster = cluster;
+        this.network = network;
+        this.disks = Map.copyOf(disks);
+        this.watch = watch;
+        this.random = random;
+    }
+
+    void begin(Kind kind, ClusterNode victim) throws Exception {
+        end = switch (kind) {
+            case KILL -> {
+                victim.kill();
+                yield victim::start;
+            }
+            case STOP -> {
+                victim.process().stop();
+                yield victim::start;
+            }
+            case PAUSE -> {
+                victim.process().pause();
+                yield victim.process()::resume;
+            }
+            case CUT_OFF -> {
+                network.isolate(victim);
+                yield network::heal;
+            }
+            case CUT_LINK -> {
+                cutLink(victim);
+                yield network::heal;
+            }
+            case SLOW_MACHINE -> slowDown(victim);
+            case SLOW_LINK -> {
+                network.slowDown(victim, SLOW_MEGABITS);
+                yield () -> network.speedUp(victim);
+            }
+            case LARGE_PUSHES -> pushMuchTo(victim);
+            case DAMAGED_LOG -> damageLog(victim);
+            case FULL_DISK -> fillDisk(victim);
+            case FULL_DISKS_IN_AN_ELECTION -> electOnFullDisks();
+            case LOST_DISK -> loseDisk(victim);
+            case FULL_HEAPS -> DataFaults.fillHeaps(cluster, victim);
+            case LARGE_DELETION -> DataFaults.killDuringADeletion(cluster, victim);
+            case LARGE_EXPIRY -> DataFaults.expireManyGroups(cluster, victim);
+        };
+    }
+
+    /** Ends the fault that was begun last. */
+    void end() throws Exception {
+        end.take();
+    }
+
+    private void cutLink(ClusterNode victim) throws Exception {
+        List<ClusterNode> others = cluster.except(victim);
+        ClusterNode other = others.get(random.nextInt(others.size()));
+        network.cutOneWay(victim, other);
+        if (random.nextBoolean()) {
+            network.cutOneWay(other, victim);
+        }
+    }
+
+    /** Each system call waits for the tracer, and each write of the log for the disk. */
+    private Step slowDown(ClusterNode victim) throws Exception {
+        NodeProcess tracer = run.process(
+                "trace-" + ++traces,
+                List.of(
+                        "strace",
+                        "-f",
+                        "-qq",
+                        "-p",
+                        Long.toString(victim.process().pid()),
+                        "-e",
+                        "trace=fdatasync",
+                        "-e",
+                        "inject=fdatasync:delay_enter=" + DELAY_MICROS,
+                        "-o",
+                        "/dev/null"));
+        tracer.start();
+        return tracer::stop;
+    }
+
+    /** The node must not start on that, and must change nothing. */
+    private static Step damageLog(ClusterNode victim) throws Exception {
+        victim.kill();
+        Path segment = DamagedFiles.newest(victim.storage(), "log_.*");
+        List<Long> entries = DamagedFiles.entries(segment);
+        if (entries.isEmpty()) {
+            return victim::start; // it was killed when it had just made the file
+        }
+        long entry = entries.get(0);
+        DamagedFiles.changeByte(segment, entry + 1);
+        victim.start();
+        assertThat(victim.process().awaitExit()).isEqualTo(CANNOT_START);
+        return () -> {
+            DamagedFiles.changeByte(segment, entry + 1);
+            victim.start();
+        };
+    }
+
+    /** The node stops, unless an election makes it wait for the disk first. */
+    private Step fillDisk(ClusterNode victim) throws Exception {
+        SmallDisk disk = Objects.requireNonNull(disks.get(victim.name()));
+        long waitsBefore = waitsForDisk(List.of(victim));
+        disk.fill();
+        Waiting.until(
+                victim + " stops or waits", () -> !victim.isRunning() || waitsForDisk(List.of(victim)) > waitsBefore);
+        return () -> {
+            disk.free();
+            restartUntilReady(List.of(victim));
+        };
+    }
+
+    /** Another program keeps all disks full, and the leader is frozen until another node cannot write its term. */
+    private Step electOnFullDisks() throws Exception {
+        ClusterNode leader = cluster.leader();
+        List<ClusterNode> others = cluster.except(leader);
+        long waitsBefore = waitsForDisk(others);
+        leader.process().pause(); // first, because it might stop for lack of space
+        for (SmallDisk disk : disks.values()) {
+            disk.keepFull();
+        }
+        Waiting.until(
+                "an election meets a full disk",
+                () -> waitsForDisk(others) > waitsBefore
+                        || others.stream().anyMatch(node -> !node.isRunning())
+                        || others.get(0).gateway().isLeader()
+                        || others.get(1).gateway().isLeader());
+        leader.process().resume();
+        return () -> {
+            for (SmallDisk disk : disks.values()) {
+                disk.free();
+            }
+            restartUntilReady(cluster.all());
+            cluster.cli().require("health", "--wait=30s"); // pushes are refused until the alarms are cleared
+        };
+    }
+
+    /** How often these nodes have waited to write a term. */
+    private static long waitsForDisk(List<ClusterNode> nodes) {
+        return nodes.stream()
+                .flatMap(node -> node.log().lines().stream())
+                .filter(line -> line.contains("cannot write term"))
+                .count();
+    }
+
+    /** Starts the nodes that a full disk has stopped, as a service manager does. */
+    private static void restartUntilReady(List<ClusterNode> nodes) {
+        Waiting.until(nodes + " are ready", () -> {
+            boolean areReady = true;
+            for (ClusterNode node : nodes) {
+                if (!node.isRunning()) {
+                    assertThat(node.process().awaitExit()).isIn((Object[]) WITHOUT_SPACE);
+                    node.start();
+                }
+                areReady &= node.gateway().isReady();
+            }
+            return areReady;
+        });
+    }
+
+    /** One client after the other sends large bodies, as fast as they are taken. */
+    private static Step pushMuchTo(ClusterNode victim) {
+        String body = IntStream.range(0, LARGE_SERIES)
+                .mapToObj(i -> "large{number=\"" + i + "\"} 1\n")
+                .collect(Collectors.joining());
+        AtomicBoolean ending = new AtomicBoolean();
+        CompletableFuture<Void> sender = CompletableFuture.runAsync(() -> {
+            while (!ending.get()) {
+                try {
+                    victim.gateway().push(LARGE_GROUP, body);
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                } catch (InterruptedException e) {
+                    throw new IllegalStateException(e);
+                }
+            }
+        });
+        return () -> {
+            ending.set(true);
+            sender.get();
+            assertThat(victim.gateway().delete(LARGE_GROUP).status()).isEqualTo(ACCEPTED);
+        };
+    }
+
+    /** The node comes back with an empty disk, and takes its own place. */
+    private Step loseDisk(ClusterNode victim) throws Exception {
+        victim.kill();
+        cluster.forget(victim);
+        return () -> {
+            Cli others = cluster.cli();
+            Folders.empty(victim.storage());
+            ClusterNode coming = cluster.joinAt(victim.address(), victim.storage(), victim.name());
+            coming.start();
+            coming.log().awaitSaying("quorumgate member replace " + victim.name());
+            others.require(
+                    "member",
+                    "replace",
+                    victim.name(),
+                    victim.address().member(victim.name()),
+                    "--wait=30s",
+                    "--timeout=60s");
+            watch.add(coming);
+        };
+    }
+}

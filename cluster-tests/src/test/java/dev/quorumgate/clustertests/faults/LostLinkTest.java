@@ -1,0 +1,167 @@
+package dev.quorumgate.clustertests.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.clustertests.harness.ClusterNode;
+import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.NodeProcess;
+import dev.quorumgate.clustertests.harness.TestCluster;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.machine.NamespaceNetwork;
+import dev.quorumgate.clustertests.harness.shipped.Machines;
+import dev.quorumgate.clustertests.history.PushLoad;
+import dev.quorumgate.clustertests.history.Scenario;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Goal: an isolated member returns soon after its network recovers, however long the failure lasted, and the cluster
+ * survives the death of another member right afterwards.
+ *
+ * <p>Method: packets to and from a follower are dropped while pushes continue, so TCP waits longer and longer before it
+ * retries. Old connections would then stay silent for about as long as the failure had lasted.
+ */
+@ClusterTest
+class LostLinkTest {
+    private static final String SERVE = "quorumgate serve --cluster.node-id=%s --storage.path=data --shutdown.delay=0s"
+            + " --cluster.initial-members=host1=host1:9191:9192,host2=host2:9191:9192,host3=host3:9191:9192";
+
+    /** TCP sends again 12.6 s after it has sent first, and the next time at 25.4 s. */
+    private static final Duration CUT = Duration.ofSeconds(14);
+
+    @Tag("long")
+    @Test
+    void aMemberReturnsSoonAfterItsNetworkRecovers(TestRun run) throws Exception {
+        NamespaceNetwork network = NamespaceNetwork.create(run);
+        TestCluster cluster = run.cluster().network(network).start();
+        Scenario scenario = Scenario.begin(run, cluster);
+        PushLoad load = scenario.load(cluster.all());
+        ClusterNode follower = cluster.followers().get(0);
+        load.sendTo(cluster.except(follower));
+
+        cut(network, follower);
+        Instant healed = Instant.now();
+        TestCluster.awaitReady(follower);
+        Duration away = Duration.between(healed, Instant.now());
+        run.note("back after " + away.toMillis() + " ms");
+        load.sendTo(cluster.all());
+        load.awaitMore(50);
+
+        scenario.endAndCheck();
+        assertThat(away).isLessThan(CUT.dividedBy(2));
+    }
+
+    @Tag("long")
+    @Test
+    void survivesTheDeathOfTheLeaderRightAfterwards(TestRun run) throws Exception {
+        NamespaceNetwork network = NamespaceNetwork.create(run);
+        TestCluster cluster = run.cluster().network(network).start();
+        Scenario scenario = Scenario.begin(run, cluster);
+        PushLoad load = scenario.load(cluster.all());
+        ClusterNode leader = cluster.leader();
+        ClusterNode follower = cluster.followers().get(0);
+        load.sendTo(cluster.except(follower));
+
+        cut(network, follower);
+        TestCluster.awaitReady(follower);
+        load.sendTo(cluster.except(leader));
+        Instant killed = Instant.now();
+        leader.kill();
+        load.awaitMore(1);
+        Duration without = Duration.between(killed, Instant.now());
+        run.note("pushes go on after " + without.toMillis() + " ms");
+        load.awaitMore(50);
+        leader.start();
+        Instant restarted = Instant.now();
+        TestCluster.awaitReady(leader);
+        run.note("the killed one is ready after "
+                + Duration.between(restarted, Instant.now()).toMillis() + " ms");
+
+        scenario.endAndCheck();
+        assertThat(without).isLessThan(CUT.dividedBy(2));
+    }
+
+    @Tag("long")
+    @Test
+    void aNodeThatReachesAMajorityButNotTheLeaderAcceptsPushes(TestRun run) throws Exception {
+        NamespaceNetwork network = NamespaceNetwork.create(run);
+        TestCluster cluster = run.cluster().network(network).start();
+        ClusterNode leader = cluster.leader();
+        ClusterNode follower = cluster.followers().get(0);
+        Scenario scenario = Scenario.begin(run, cluster);
+        PushLoad load = scenario.load(List.of(follower));
+        load.awaitMore(10);
+
+        network.cutBetween(leader, follower);
+        load.awaitMore(500);
+        network.heal();
+        TestCluster.awaitReady(follower);
+
+        assertThat(load.slowest()).isLessThan(Duration.ofSeconds(5));
+        scenario.endAndCheck();
+    }
+
+    @Tag("long")
+    @Test
+    void theMemberThatReachesAllOthersLeads(TestRun run) throws Exception {
+        NamespaceNetwork network = NamespaceNetwork.create(run);
+        TestCluster cluster = run.cluster().network(network).start();
+        ClusterNode leader = cluster.leader();
+        ClusterNode follower = cluster.followers().get(0);
+        ClusterNode between = cluster.followers().get(1);
+        Scenario scenario = Scenario.begin(run, cluster);
+        PushLoad load = scenario.load(cluster.all());
+
+        network.cutBetween(leader, follower);
+        Waiting.until(between + " leads", between.gateway()::isLeader);
+        cluster.awaitAllReady();
+        load.awaitMore(50);
+
+        scenario.endAndCheck();
+    }
+
+    /** As a pod that is started anew: its name leads to another address, and nothing answers at the old one. */
+    @Tag("long")
+    @Test
+    void findsAMemberWhoseDnsNameChanged(TestRun run) throws Exception {
+        Machines machines = Machines.create(run, 3);
+        List<String> hosts = List.of("host1", "host2", "host3");
+        Map<String, NodeProcess> nodes = new TreeMap<>();
+        for (String host : hosts) {
+            nodes.put(host, machines.serve(host, "node", SERVE.formatted(host)));
+        }
+        hosts.forEach(machines::awaitReady);
+
+        for (String host : hosts) {
+            Objects.requireNonNull(nodes.get(host)).kill();
+            machines.move(host);
+            Instant started = Instant.now();
+            machines.serve(host, "node", SERVE.formatted(host));
+            machines.awaitReady(host);
+            run.note(host + " is ready after "
+                    + Duration.between(started, Instant.now()).toMillis() + " ms");
+            assertThat(machines.gateway(host).push("/job/" + host, "moved 1\n").status())
+                    .isEqualTo(200);
+        }
+
+        for (String host : hosts) {
+            machines.awaitReady(host);
+            assertThat(machines.gateway(host).scrapePushed().text())
+                    .contains("job=\"host1\"} 1\n", "job=\"host2\"} 1\n", "job=\"host3\"} 1\n");
+        }
+    }
+
+    private static void cut(NamespaceNetwork network, ClusterNode follower) throws Exception {
+        network.isolate(follower);
+        Instant end = Instant.now().plus(CUT);
+        Waiting.until("the cut has lasted for " + CUT, () -> Instant.now().isAfter(end));
+        network.heal();
+    }
+}

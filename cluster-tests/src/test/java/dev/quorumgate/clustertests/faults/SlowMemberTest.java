@@ -1,0 +1,101 @@
+package dev.quorumgate.clustertests.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.clustertests.harness.ClusterNode;
+import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.TestCluster;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.machine.SlowDisk;
+import dev.quorumgate.clustertests.harness.machine.SlowLinks;
+import dev.quorumgate.clustertests.history.PushLoad;
+import dev.quorumgate.clustertests.history.Scenario;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Goal: slow disks and slow links make things slow, and nothing else. */
+@Tag("long")
+@ClusterTest
+class SlowMemberTest {
+    private static final int PUSHES = 120;
+    private static final int CHECKS = 40;
+    private static final int MEASURED_PUSHES = 3000;
+
+    /** A healthy follower does the same work in the same time. */
+    @Test
+    void aFollowerWithASlowDiskStaysReadyAndDelaysNobody(TestRun run) throws Exception {
+        TestCluster cluster = run.cluster()
+                .flags(TestCluster.NO_ELECTION)
+                .prefixOf("n3", SlowDisk.prefix(Duration.ofMillis(300)))
+                .start();
+        ClusterNode slow = cluster.node("n3");
+        if (cluster.leader().equals(slow)) {
+            cluster.cli().require("leader", "transfer", "n1");
+        }
+        ClusterNode leader = cluster.leader();
+        ClusterNode healthy = cluster.followers().stream()
+                .filter(each -> !each.equals(slow))
+                .findFirst()
+                .orElseThrow();
+        // The first entries of a term cost the slow node several further syncs.
+        push(leader, 1);
+        TestCluster.awaitReady(slow);
+        List<Boolean> ready = new ArrayList<>();
+        for (int i = 0; i < CHECKS; i++) {
+            push(leader, PUSHES / CHECKS);
+            ready.add(slow.gateway().isReady());
+            ready.add(healthy.gateway().isReady());
+        }
+
+        Duration slowBefore = cpu(slow);
+        Duration healthyBefore = cpu(healthy);
+        push(leader, MEASURED_PUSHES);
+        TestCluster.awaitReady(slow);
+        Duration slowTook = cpu(slow).minus(slowBefore);
+        Duration healthyTook = cpu(healthy).minus(healthyBefore);
+
+        run.note("CPU of the slow one: %d ms, of the healthy one: %d ms"
+                .formatted(slowTook.toMillis(), healthyTook.toMillis()));
+        assertThat(ready).doesNotContain(false);
+        assertThat(slowTook).isLessThan(healthyTook.multipliedBy(2));
+        Waiting.until(
+                "an alarm names the slow disk",
+                () -> cluster.cli().run("alarm", "list").out().matches("(?s).*n3\\s+SLOW_DISK.*"));
+    }
+
+    @Test
+    void pushesAndScrapesSucceedOnSlowLinks(TestRun run) throws Exception {
+        TestCluster cluster = run.cluster()
+                .network(SlowLinks.create(run, Duration.ofMillis(300)))
+                .flags(TestCluster.NO_ELECTION) // a candidate needs its votes within that time
+                .start();
+        Scenario scenario = Scenario.begin(run, cluster);
+        PushLoad load = scenario.load(cluster.all());
+
+        load.awaitMore(PUSHES);
+
+        scenario.endAndCheck();
+        assertThat(scenario.watch().unavailable()).isZero();
+    }
+
+    private static void push(ClusterNode node, int count) throws Exception {
+        for (int i = 0; i < count; i++) {
+            assertThat(node.gateway().push("/job/a", "m " + i + "\n").status()).isEqualTo(200);
+        }
+    }
+
+    /** Of the node, which may be a child of the process that was started. */
+    private static Duration cpu(ClusterNode node) {
+        ProcessHandle started = ProcessHandle.of(node.process().pid()).orElseThrow();
+        return started.descendants()
+                .map(each -> each.info().totalCpuDuration().orElse(Duration.ZERO))
+                .max(Comparator.naturalOrder())
+                .or(() -> started.info().totalCpuDuration())
+                .orElseThrow();
+    }
+}

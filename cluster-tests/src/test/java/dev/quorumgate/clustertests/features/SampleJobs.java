@@ -1,0 +1,125 @@
+package dev.quorumgate.clustertests.features;
+
+import dev.quorumgate.clustertests.harness.ClusterNode;
+import dev.quorumgate.clustertests.harness.TestCluster;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.metrics.format.NameRules;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.PushedFamily;
+import dev.quorumgate.metrics.parse.PushBody;
+import dev.quorumgate.state.apply.CommandExecutor;
+import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.PushCommands;
+import dev.quorumgate.state.command.PushRules;
+import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.storage.backup.BackupManifest;
+import dev.quorumgate.storage.backup.BackupWriter;
+import dev.quorumgate.storage.rocks.GroupStore;
+import dev.quorumgate.storage.rocks.ReadOnlyStore;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A cluster with a past. The state machine applies two weeks of pushes here, and the nodes start from a backup of the result. {@code backup} and
+ * {@code cleanup} are on time, and {@code invoices} has missed its last night.
+ */
+public final class SampleJobs {
+    private static final String CLUSTER = "11111111-1111-1111-1111-111111111111";
+    private static final int HOURS = 15 * 24;
+    private static final int GROUPS_PER_JOB = 300;
+
+    private final Instant now = Instant.now();
+    private Groups groups = Groups.EMPTY;
+
+    private SampleJobs() {}
+
+    /**
+     * Returns the cluster when all nodes are ready.
+     *
+     * @param moreGroups of the jobs {@code fleet-0}, {@code fleet-1} and so on, with 300 instances each
+     */
+    public static TestCluster start(TestRun run, TestCluster.Builder builder, int moreGroups) throws Exception {
+        SampleJobs jobs = new SampleJobs();
+        jobs.pushAll(moreGroups);
+        Path backup = jobs.save(Files.createTempDirectory(run.folder("past"), "jobs"));
+        TestCluster cluster = builder.build();
+        for (ClusterNode node : cluster.all()) {
+            cluster.restore(node, backup);
+        }
+        cluster.startAll();
+        cluster.awaitAllReady();
+        return cluster;
+    }
+
+    private void pushAll(int moreGroups) throws Exception {
+        for (int hours = HOURS; hours >= 0; hours--) {
+            if (hours % 24 == 6) {
+                push(hours, "backup", "db-1", "backup_bytes 91824719824\nbackup_duration_seconds 412\n");
+                push(hours, "backup", "db-2", "backup_bytes 1824719824\nbackup_duration_seconds 37\n");
+            }
+            if (hours % 24 == 7 && hours > 24) {
+                push(hours, "invoices", "batch-01", "invoices_sent 1204\n");
+            }
+            push(hours, "cleanup", "web-17", "files_removed{folder=\"uploads\"} 12\n");
+        }
+        for (int i = 0; i < moreGroups; i++) {
+            push(
+                    0,
+                    "fleet-" + i / GROUPS_PER_JOB,
+                    "web-" + i % GROUPS_PER_JOB,
+                    "update_duration_seconds 12.5\nupdate_packages 31\nupdate_success 1\n");
+        }
+    }
+
+    private void push(int hoursAgo, String job, String instance, String text) throws Exception {
+        List<PushedFamily> families =
+                PushBody.of(text.getBytes(StandardCharsets.UTF_8)).parse("", NameRules.LEGACY);
+        Command push = PushCommands.command(
+                GroupingKey.of(Map.of("job", job, "instance", instance)),
+                families,
+                Command.Scope.GROUP,
+                PushRules.CHECKED,
+                "10.0.0.7:40312");
+        long nanos = ChronoUnit.NANOS.between(Instant.EPOCH, now.minus(Duration.ofHours(hoursAgo)));
+        groups = CommandExecutor.apply(groups, new Batch(groups.position().appliedIndex() + 1, nanos, List.of(push)))
+                .next();
+    }
+
+    private Path save(Path folder) throws IOException {
+        Path checkpoint = folder.resolve("checkpoint");
+        try (GroupStore store = GroupStore.open(folder.resolve("live"), CLUSTER)) {
+            store.load();
+            store.checkpoint(groups, 1, checkpoint);
+        }
+        Groups.Position at = groups.position();
+        BackupManifest manifest = new BackupManifest(
+                CLUSTER,
+                "n1",
+                new BackupManifest.Position(1, at.appliedIndex(), at.sequence(), at.timeNanos(), at.stateHash()),
+                groups.byKey().size(),
+                groups.seriesCount(),
+                now,
+                "test",
+                GroupStore.FORMAT_VERSION,
+                List.of());
+        Path file = folder.resolve("past.qgb");
+        try (OutputStream out = Files.newOutputStream(file);
+                ReadOnlyStore store = ReadOnlyStore.open(checkpoint, checkpoint)) {
+            BackupWriter writer = new BackupWriter(out, manifest);
+            while (store.next()) {
+                writer.record(store.key(), store.value());
+            }
+            writer.finish();
+        }
+        return file;
+    }
+}

@@ -1,0 +1,158 @@
+package dev.quorumgate.clustertests.features;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import dev.quorumgate.clustertests.harness.ClusterNode;
+import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.Shell;
+import dev.quorumgate.clustertests.harness.TestCluster;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.programs.ClientAccess;
+import dev.quorumgate.clustertests.harness.programs.ClientTools;
+import dev.quorumgate.clustertests.harness.programs.Prometheus;
+import dev.quorumgate.clustertests.history.Increments;
+import java.math.BigDecimal;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Goal: aggregated counters are exact through failures, and Prometheus computes the true increase. */
+@ClusterTest
+@Tag("long")
+class SumsTest {
+    private static final String RULES = "rules: [{match: '{}', aggregate: true}]";
+    private static final int PUSHES_EACH_PHASE = 400;
+
+    private enum Fault {
+        KILL_LEADER,
+        STEP_DOWN,
+        SNAPSHOT_AND_KILL_ALL,
+        REPLACE_MEMBER
+    }
+
+    @Test
+    void theSumIsExactAfterEachFault(TestRun run) throws Exception {
+        TestCluster cluster = run.cluster().flags("--raft.snapshot-entries=200").start();
+        cluster.cli().applyRules(RULES);
+        Prometheus prometheus =
+                Prometheus.start(run, cluster.node("n1").address().http(), "pushed");
+        cluster.leader().gateway().push("/job/functions", "# TYPE calls_total counter\ncalls_total 0\n");
+        awaitValue(prometheus, 0);
+        long total = 0;
+        long recognized = 0;
+
+        for (Fault fault : Fault.values()) {
+            try (Increments load = new Increments(
+                    () -> cluster.all().stream().map(ClusterNode::gateway).toList())) {
+                load.awaitMore(PUSHES_EACH_PHASE);
+                cause(fault, cluster);
+                cluster.startAll();
+                cluster.awaitAllReady();
+                load.awaitMore(PUSHES_EACH_PHASE);
+                total += load.finish();
+                recognized += load.recognizedRetries();
+            }
+            assertThat(cluster.awaitEqualStates().text())
+                    .as("after %s", fault)
+                    .contains(Increments.SERIES + " " + total + "\n");
+        }
+
+        awaitValue(prometheus, total);
+        System.out.println(total + " increments, " + recognized + " recognized retries");
+        assertThat(recognized).isPositive();
+        assertThat(prometheus.value("resets(calls_total[1h])")).isZero();
+        assertThat(prometheus.value(increase(prometheus, "calls_total", "calls_total")))
+                .isCloseTo((double) total, within(1.0));
+    }
+
+    @Test
+    void theOfficialClientsAddUp(TestRun run) throws Exception {
+        TestCluster cluster = run.cluster().nodes(1).start();
+        cluster.cli().applyRules(RULES);
+        ClusterNode node = cluster.leader();
+        ClientAccess access = ClientAccess.plain(node.gateway().url());
+        pushWithEachClient(access);
+        Prometheus prometheus =
+                Prometheus.start(run, node.address().http(), "pushed", "--enable-feature=native-histograms");
+        prometheus.awaitGoodScrapes();
+
+        pushWithEachClient(access);
+        pushWithEachClient(access);
+        prometheus.awaitScrapes(2);
+
+        Map<String, Integer> increases = Map.of(
+                "py_records_total",
+                6,
+                "node_requests_total",
+                6,
+                "go_records_total",
+                6,
+                "java_records_total",
+                6,
+                "py_size_bytes_bucket{le=~\"100(.0)?\"}",
+                2,
+                "node_size_bucket{le=~\"100(.0)?\"}",
+                2,
+                "go_size_bytes_bucket{le=~\"100(.0)?\"}",
+                2,
+                "py_duration_seconds_sum",
+                12);
+        increases.forEach((series, expected) -> assertThat(prometheus.value(increase(prometheus, series, series)))
+                .as(series)
+                .isCloseTo(expected, within(0.01)));
+        assertThat(prometheus.value(
+                        "histogram_count(" + increase(prometheus, "java_native_bytes", "java_records_total") + ")"))
+                .isCloseTo(6, within(0.01));
+    }
+
+    private static void cause(Fault fault, TestCluster cluster) throws Exception {
+        switch (fault) {
+            case KILL_LEADER -> cluster.leader().kill();
+            case STEP_DOWN -> cluster.cli().require("leader", "step-down");
+            case SNAPSHOT_AND_KILL_ALL -> {
+                cluster.cli().require("snapshot", "create");
+                for (ClusterNode node : cluster.all()) {
+                    node.kill();
+                }
+            }
+            case REPLACE_MEMBER -> {
+                ClusterNode old = cluster.node("n3");
+                old.kill();
+                cluster.forget(old);
+                ClusterNode coming = cluster.join("n4");
+                coming.start();
+                cluster.cli()
+                        .require("member", "replace", "n3", coming.address().member("n4"), "--wait=60s");
+                assertThat(cluster.all().stream().flatMap(node -> node.log().lines().stream()))
+                        .anyMatch(line ->
+                                line.contains("action=members user=(anonymous) source=") && line.contains("127.0.0.1"));
+            }
+        }
+    }
+
+    private static void pushWithEachClient(ClientAccess access) throws Exception {
+        assertThat(List.of(
+                        ClientTools.python("python-new", access, "push"),
+                        ClientTools.node(access, "push"),
+                        ClientTools.go(access, "protobuf", "push"),
+                        ClientTools.java("exporter", "Exporter", access, "PROMETHEUS_PROTOBUF", "push")))
+                .allMatch(Shell.Result::succeeded);
+    }
+
+    private static void awaitValue(Prometheus prometheus, long value) {
+        Waiting.until(
+                "Prometheus has seen " + value,
+                () -> !prometheus.query("calls_total == " + value).isEmpty());
+    }
+
+    /** The range reaches from the first to the last sample of {@code timed}, so that Prometheus does not extrapolate. */
+    private static String increase(Prometheus prometheus, String series, String timed) {
+        List<Prometheus.Sample> samples = prometheus.history(timed).get(0).samples();
+        long last = samples.get(samples.size() - 1).millis();
+        return "increase(" + series + "[" + (last - samples.get(0).millis() + 1) + "ms] @ "
+                + BigDecimal.valueOf(last, 3) + ")";
+    }
+}

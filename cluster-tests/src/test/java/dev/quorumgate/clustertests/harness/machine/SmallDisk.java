@@ -1,0 +1,124 @@
+package dev.quorumgate.clustertests.harness.machine;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.quorumgate.clustertests.harness.ClusterNode;
+import dev.quorumgate.clustertests.harness.Shell;
+import dev.quorumgate.clustertests.harness.TestRun;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+
+/** A small file system in memory, for nodes whose disk gets full. */
+public final class SmallDisk {
+    private static final String FILLER = "filler";
+    private static final byte[] BLOCK = new byte[64 << 10];
+    private static final long RETRY_NANOS = 1_000_000;
+
+    private final Path folder;
+    private volatile boolean isKeptFull;
+    private CompletableFuture<Void> writer = CompletableFuture.completedFuture(null);
+
+    private SmallDisk(Path folder) {
+        this.folder = folder;
+    }
+
+    /**
+     * Puts one under a node's data folder, until the test ends; skips the test where that needs root. The node must not run
+     * yet.
+     */
+    public static SmallDisk under(TestRun run, ClusterNode node, int megabytes)
+            throws IOException, InterruptedException {
+        return at(run, node, node.storage(), megabytes);
+    }
+
+    /** Puts one under a folder of a node. */
+    public static SmallDisk at(TestRun run, ClusterNode node, Path place, int megabytes)
+            throws IOException, InterruptedException {
+        String folder = place.toString();
+        Shell.Result mounted =
+                Shell.run(List.of("mount", "-t", "tmpfs", "-o", "size=" + megabytes + "m", "quorumgate-test", folder));
+        assumeTrue(
+                mounted.succeeded(),
+                "skipped: no file system can be mounted here, that needs root: "
+                        + mounted.output().strip());
+        SmallDisk disk = new SmallDisk(place);
+        run.atEnd(() -> {
+            disk.stopWriting();
+            node.process().end();
+            Shell.require(List.of("umount", folder));
+        });
+        return disk;
+    }
+
+    /** Puts a single one under the data folders of several nodes, as on one machine. */
+    public static SmallDisk sharedBy(TestRun run, List<ClusterNode> nodes, int megabytes)
+            throws IOException, InterruptedException {
+        SmallDisk disk = at(run, nodes.get(0), run.folder("disk"), megabytes);
+        for (ClusterNode node : nodes) {
+            String part =
+                    Files.createDirectory(disk.folder.resolve(node.name())).toString();
+            Shell.require(List.of("mount", "--bind", part, node.storage().toString()));
+            run.atEnd(() -> {
+                node.process().end();
+                Shell.require(List.of("umount", node.storage().toString()));
+            });
+        }
+        return disk;
+    }
+
+    /** Fills the disk, and takes all space that becomes free until {@link #free}, like a program that keeps writing. */
+    public void keepFull() throws IOException {
+        fill();
+        isKeptFull = true;
+        writer = CompletableFuture.runAsync(
+                () -> {
+                    while (isKeptFull) {
+                        try {
+                            Files.write(folder.resolve(FILLER), BLOCK, StandardOpenOption.APPEND);
+                        } catch (IOException full) {
+                            LockSupport.parkNanos(RETRY_NANOS);
+                        }
+                    }
+                },
+                task -> new Thread(task, "filler").start());
+    }
+
+    private void stopWriting() {
+        isKeptFull = false;
+        writer.join();
+    }
+
+    /** Takes all the room that is left. */
+    public void fill() throws IOException {
+        fillBut(0);
+    }
+
+    /** Fills the disk until about this many bytes are free; other files may change that. */
+    public void fillBut(long freeBytes) throws IOException {
+        try (OutputStream out = Files.newOutputStream(folder.resolve(FILLER))) {
+            while (freeBytes == 0 || freeBytes() > freeBytes + BLOCK.length) {
+                out.write(BLOCK);
+            }
+        } catch (IOException e) {
+            if (!String.valueOf(e.getMessage()).contains("No space left")) {
+                throw e;
+            }
+        }
+    }
+
+    /** Frees the space again. */
+    public void free() throws IOException {
+        stopWriting();
+        Files.delete(folder.resolve(FILLER));
+    }
+
+    public long freeBytes() throws IOException {
+        return Files.getFileStore(folder).getUsableSpace();
+    }
+}

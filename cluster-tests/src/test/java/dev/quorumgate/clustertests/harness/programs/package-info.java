@@ -1,0 +1,5 @@
+/** Programs of others that tests run: Prometheus, the Pushgateway, a browser and client libraries. */
+@NullMarked
+package dev.quorumgate.clustertests.harness.programs;
+
+import org.jspecify.annotations.NullMarked;

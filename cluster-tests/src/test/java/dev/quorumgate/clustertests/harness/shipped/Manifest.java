@@ -1,0 +1,128 @@
+package dev.quorumgate.clustertests.harness.shipped;
+
+import com.google.gson.Gson;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.ToNumberPolicy;
+import io.kubernetes.client.openapi.models.V1ConfigMap;
+import io.kubernetes.client.openapi.models.V1DaemonSet;
+import io.kubernetes.client.openapi.models.V1Deployment;
+import io.kubernetes.client.openapi.models.V1Ingress;
+import io.kubernetes.client.openapi.models.V1NetworkPolicy;
+import io.kubernetes.client.openapi.models.V1PodDisruptionBudget;
+import io.kubernetes.client.openapi.models.V1Secret;
+import io.kubernetes.client.openapi.models.V1Service;
+import io.kubernetes.client.openapi.models.V1ServiceAccount;
+import io.kubernetes.client.openapi.models.V1StatefulSet;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.yaml.snakeyaml.Yaml;
+
+/** The objects that a manifest has Kubernetes make. */
+public record Manifest(List<JsonObject> objects) {
+    private static final Gson GSON = new Gson()
+            .newBuilder()
+            .setObjectToNumberStrategy(ToNumberPolicy.LONG_OR_DOUBLE)
+            .create();
+
+    public static Manifest parse(String yaml) {
+        List<JsonObject> objects = new ArrayList<>();
+        for (Object each : new Yaml().loadAll(yaml)) {
+            if (each != null) {
+                objects.add(GSON.toJsonTree(each).getAsJsonObject());
+            }
+        }
+        return new Manifest(objects);
+    }
+
+    public List<JsonObject> of(String... kinds) {
+        return objects.stream()
+                .filter(object -> List.of(kinds).contains(kind(object)))
+                .toList();
+    }
+
+    /** The objects with pods, by name. */
+    public JsonObject workload(String name) {
+        return of("StatefulSet", "Deployment", "DaemonSet").stream()
+                .filter(object -> name(object).equals(name))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /**
+     * Refuses fields that Kubernetes does not have.
+     *
+     * @throws IllegalArgumentException with the name of the field
+     */
+    public void validate() throws IOException {
+        for (JsonObject object : objects) {
+            switch (kind(object)) {
+                case "ConfigMap" -> V1ConfigMap.validateJsonElement(object);
+                case "DaemonSet" -> V1DaemonSet.validateJsonElement(object);
+                case "Deployment" -> V1Deployment.validateJsonElement(object);
+                case "Ingress" -> V1Ingress.validateJsonElement(object);
+                case "NetworkPolicy" -> V1NetworkPolicy.validateJsonElement(object);
+                case "PodDisruptionBudget" -> V1PodDisruptionBudget.validateJsonElement(object);
+                case "Secret" -> V1Secret.validateJsonElement(object);
+                case "Service" -> V1Service.validateJsonElement(object);
+                case "ServiceAccount" -> V1ServiceAccount.validateJsonElement(object);
+                case "ServiceMonitor" -> {} // of the Prometheus Operator, whose models are not here
+                case "StatefulSet" -> V1StatefulSet.validateJsonElement(object);
+                default -> throw new IllegalArgumentException("no schema for " + kind(object));
+            }
+        }
+    }
+
+    public static String kind(JsonObject object) {
+        return object.get("kind").getAsString();
+    }
+
+    public static String name(JsonObject object) {
+        return object.getAsJsonObject("metadata").get("name").getAsString();
+    }
+
+    /** A part further down. */
+    public static JsonObject at(JsonObject object, String... path) {
+        JsonObject part = object;
+        for (String key : path) {
+            part = part.getAsJsonObject(key);
+        }
+        return part;
+    }
+
+    /** The first container of a workload. */
+    public static JsonObject container(JsonObject workload) {
+        return at(workload, "spec", "template", "spec")
+                .getAsJsonArray("containers")
+                .get(0)
+                .getAsJsonObject();
+    }
+
+    /** Environment variables that have their value in the manifest. */
+    public static Map<String, String> environment(JsonObject workload) {
+        return list(container(workload), "env").stream()
+                .filter(each -> each.has("value"))
+                .collect(Collectors.toMap(
+                        each -> each.get("name").getAsString(),
+                        each -> each.get("value").getAsString()));
+    }
+
+    /** A list of objects; empty where there is none. */
+    public static List<JsonObject> list(JsonObject parent, String key) {
+        return parent.has(key)
+                ? parent.getAsJsonArray(key).asList().stream()
+                        .map(JsonElement::getAsJsonObject)
+                        .toList()
+                : List.of();
+    }
+
+    /** Whether a selector chooses something with these labels. */
+    public static boolean selects(JsonObject selector, JsonObject labels) {
+        Collection<Map.Entry<String, JsonElement>> wanted = selector.entrySet();
+        return wanted.stream().allMatch(each -> each.getValue().equals(labels.get(each.getKey())));
+    }
+}

@@ -1,0 +1,83 @@
+package dev.quorumgate.clustertests.limits;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.ClusterNode;
+import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.Program;
+import dev.quorumgate.clustertests.harness.TestCluster;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.Waiting;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Goal: {@code --push.max-body-size} limits new pushes, and nothing that is stored or was taken by another node. */
+@ClusterTest
+class BodySizeTest {
+    private static final int MEBIBYTE = 1 << 20;
+    /** A body takes up to 24 times its size while it is read. */
+    private static final Program LARGE_HEAP = Program.withHeap("1500m");
+
+    @Test
+    void aNodeWithASmallerLimitReadsItsLog(TestRun run) throws Exception {
+        TestCluster cluster = run.cluster()
+                .nodes(1)
+                .program(LARGE_HEAP)
+                .flags("--push.max-body-size=24MiB")
+                .build();
+        ClusterNode node = cluster.node("n1");
+        node.start();
+        TestCluster.awaitReady(node);
+        assertThat(node.gateway().push("/job/large", body(20)).status()).isEqualTo(200);
+        node.kill();
+
+        ClusterNode smaller = run.cluster()
+                .nodes(1)
+                .flags("--push.max-body-size=1MiB", "--storage.path=" + node.storage())
+                .build()
+                .node("n1");
+        smaller.start();
+
+        TestCluster.awaitReady(smaller);
+        assertThat(smaller.gateway().scrapePushed().text()).contains("job=\"large\"");
+        assertThat(smaller.gateway().push("/job/a", body(2)).status()).isEqualTo(413);
+    }
+
+    @Tag("long")
+    @Test
+    void membersWithDifferentLimitsStoreAcceptedPushes(TestRun run) throws Exception {
+        TestCluster cluster = run.cluster()
+                .program(LARGE_HEAP)
+                .flags("--push.max-body-size=1MiB")
+                .flagsOf("n1", "--push.max-body-size=6MiB")
+                .flagsOf("n2", "--push.max-body-size=24MiB")
+                .start();
+
+        for (String leader : new String[] {"n1", "n2", "n3"}) {
+            if (!cluster.leader().name().equals(leader)) {
+                cluster.cli().require("leader", "transfer", leader);
+            }
+            assertThat(cluster.node("n1").gateway().push("/job/a", body(5)).status())
+                    .as("led by " + leader)
+                    .isEqualTo(200);
+
+            // The others say once a second what they can store.
+            Waiting.until("n2 refuses what the others cannot store", () -> {
+                CompletableFuture<Answer> tooLarge =
+                        cluster.node("n2").gateway().pushAsync("/job/b", body(20));
+                assertThat(cluster.node("n3").gateway().push("/job/c", "m 1\n").status())
+                        .isEqualTo(200);
+                Answer answer = tooLarge.join();
+                assertThat(answer.text()).contains("--push.max-body-size");
+                return answer.status() == 503;
+            });
+        }
+        cluster.awaitEqualStates();
+    }
+
+    private static String body(int mebibytes) {
+        return "# HELP m " + "x".repeat(mebibytes * MEBIBYTE - MEBIBYTE / 2) + "\nm 1\n";
+    }
+}

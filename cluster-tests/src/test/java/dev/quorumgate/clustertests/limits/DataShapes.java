@@ -1,0 +1,185 @@
+package dev.quorumgate.clustertests.limits;
+
+import com.google.gson.Gson;
+import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Gateway;
+import dev.quorumgate.proto.client.BucketSpan;
+import dev.quorumgate.proto.client.Histogram;
+import dev.quorumgate.proto.client.LabelPair;
+import dev.quorumgate.proto.client.Metric;
+import dev.quorumgate.proto.client.MetricFamily;
+import dev.quorumgate.proto.client.MetricType;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Endless pushes of new series, in shapes that a seed chooses. Consecutive seeds have different main shapes, and a tenth of the requests have
+ * any shape. Each request fits into a heap of 96 MiB. The node needs {@link #FLAG}. For one thread.
+ */
+public final class DataShapes {
+    static final String FLAG = "--push.enable-utf8-names";
+
+    private static final String PROTOBUF =
+            "application/vnd.google.protobuf;proto=io.prometheus.client.MetricFamily;encoding=delimited";
+    private static final List<Shape> SHAPES = List.of(Shape.values());
+    private static final int GROUPS_PER_REQUEST = 200;
+
+    /** What a request adds. */
+    enum Shape {
+        SMALL_GROUPS,
+        HUGE_GROUPS,
+        /** Each group has a job of its own, and a single series. */
+        MANY_JOBS,
+        /** A few groups get very many families, whose names no other group has. */
+        MANY_NAMES,
+        MIXED_LABEL_SETS,
+        /** Names that are escaped for some scrapers, and become equal then. */
+        DOTTED_NAMES,
+        NATIVE_HISTOGRAMS,
+        /** Single series with very many buckets, classic or native. */
+        LONG_HISTOGRAMS
+    }
+
+    private final Random random;
+    private final Shape main;
+    private final Map<String, Long> seriesByJob = new TreeMap<>();
+    private int requests;
+    private long series;
+
+    DataShapes(long seed) {
+        this.random = new Random(seed);
+        this.main = SHAPES.get(Math.floorMod(seed, SHAPES.size()));
+    }
+
+    Shape main() {
+        return main;
+    }
+
+    /** Returns the number of acknowledged series. A histogram counts as one. */
+    long series() {
+        return series;
+    }
+
+    /** Returns the job of the acknowledged group with the most series, among those that have no other label. */
+    String jobOfLargestGroup() {
+        return seriesByJob.entrySet().stream()
+                .max(Map.Entry.comparingByValue())
+                .orElseThrow()
+                .getKey();
+    }
+
+    /** Sends the next request. The first one is a huge group. */
+    Answer pushNext(Gateway gateway) throws IOException, InterruptedException {
+        int id = requests++;
+        Shape shape = random.nextInt(10) == 0 ? SHAPES.get(random.nextInt(SHAPES.size())) : main;
+        int size = 4000 + random.nextInt(8000);
+        return switch (id == 0 ? Shape.HUGE_GROUPS : shape) {
+            case SMALL_GROUPS ->
+                pushGroups(gateway, 10, i -> Map.of("job", "small" + i % 50, "instance", "host-" + id + "-" + i));
+            case MANY_JOBS -> pushGroups(gateway, 1, i -> Map.of("job", "job-" + id + "-" + i));
+            case MIXED_LABEL_SETS -> pushGroups(gateway, 1 + random.nextInt(20), i -> mixedLabels(id + "-" + i));
+            case HUGE_GROUPS ->
+                pushText(
+                        gateway,
+                        "huge" + id,
+                        size,
+                        "# TYPE requests_total counter\n"
+                                + lines(
+                                        size,
+                                        i -> "requests_total{path=\"/p/" + id + "/" + i + "\",code=\"200\"} " + i));
+            case MANY_NAMES ->
+                pushText(gateway, "names" + id / 45, 1000, lines(1000, i -> "name_" + id + "_" + i + " " + i));
+            case DOTTED_NAMES ->
+                pushText(
+                        gateway,
+                        "dotted" + id,
+                        size,
+                        lines(
+                                size,
+                                i -> "{\"http.requests\",\"url" + ".-_".charAt(i % 3) + "path\"=\"/" + i / 2 + "\"} "
+                                        + i));
+            case NATIVE_HISTOGRAMS -> pushNative(gateway, "native" + id, 1000, 20 + random.nextInt(200));
+            case LONG_HISTOGRAMS ->
+                random.nextBoolean()
+                        ? pushNative(gateway, "long" + id, 1, 20 * size)
+                        : pushText(
+                                gateway,
+                                "long" + id,
+                                1,
+                                "# TYPE size histogram\n" + lines(2 * size, i -> "size_bucket{le=\"" + i + "\"} " + i)
+                                        + "size_sum 1\nsize_count " + 2 * size + "\n");
+        };
+    }
+
+    private Map<String, String> mixedLabels(String id) {
+        Map<String, String> labels = new TreeMap<>(Map.of("job", "mixed", "run", id));
+        for (String name : List.of("instance", "zone", "repo", "stage")) {
+            if (random.nextBoolean()) {
+                labels.put(name, name + random.nextInt(100));
+            }
+        }
+        return labels;
+    }
+
+    private Answer pushGroups(Gateway gateway, int families, IntFunction<Map<String, String>> labels)
+            throws IOException, InterruptedException {
+        List<Map<String, Object>> pushes = new ArrayList<>();
+        for (int i = 0; i < GROUPS_PER_REQUEST; i++) {
+            String body = lines(families, family -> "batch_metric_" + family + " " + random.nextInt(1_000_000));
+            pushes.add(Map.of("labels", labels.apply(i), "method", "PUT", "body", body));
+        }
+        Answer answer = gateway.post("/api/v2/push", "application/json", new Gson().toJson(Map.of("pushes", pushes)));
+        series += answer.status() == 200 ? (long) GROUPS_PER_REQUEST * families : 0;
+        return answer;
+    }
+
+    private Answer pushText(Gateway gateway, String job, int count, String body)
+            throws IOException, InterruptedException {
+        return counted(gateway.pushAdd("/job/" + job, body), job, count);
+    }
+
+    private Answer pushNative(Gateway gateway, String job, int count, int buckets)
+            throws IOException, InterruptedException {
+        return counted(pushNativeHistograms(gateway, "/job/" + job, count, buckets), job, count);
+    }
+
+    public static Answer pushNativeHistograms(Gateway gateway, String group, int count, int buckets)
+            throws IOException, InterruptedException {
+        Histogram.Builder histogram = Histogram.newBuilder()
+                .setSchema(8)
+                .setSampleCount(buckets)
+                .setSampleSum(buckets)
+                .addPositiveSpan(BucketSpan.newBuilder().setLength(buckets));
+        IntStream.range(0, buckets).forEach(i -> histogram.addPositiveDelta(i == 0 ? 1 : 0));
+        MetricFamily.Builder family =
+                MetricFamily.newBuilder().setName("latency_seconds").setType(MetricType.HISTOGRAM);
+        for (int i = 0; i < count; i++) {
+            family.addMetric(Metric.newBuilder()
+                    .addLabel(LabelPair.newBuilder().setName("route").setValue("/r/" + i))
+                    .setHistogram(histogram));
+        }
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        family.build().writeDelimitedTo(body);
+        return gateway.push(group, PROTOBUF, body.toByteArray());
+    }
+
+    private Answer counted(Answer answer, String job, long count) {
+        if (answer.status() == 200) {
+            series += count;
+            seriesByJob.merge(job, count, Long::sum);
+        }
+        return answer;
+    }
+
+    private static String lines(int count, IntFunction<String> line) {
+        return IntStream.range(0, count).mapToObj(line).collect(Collectors.joining("\n", "", "\n"));
+    }
+}

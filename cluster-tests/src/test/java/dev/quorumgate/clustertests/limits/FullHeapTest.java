@@ -1,0 +1,176 @@
+package dev.quorumgate.clustertests.limits;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Cli;
+import dev.quorumgate.clustertests.harness.ClusterNode;
+import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.Gateway;
+import dev.quorumgate.clustertests.harness.TestCluster;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.Waiting;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Goal: a node can serve whatever it has acknowledged, and reads cause no refusal of pushes. Method: a small heap is filled with random data up
+ * to the first 507. {@code -Dshapes.seed=11} runs one other seed.
+ */
+@ClusterTest
+@Tag("long")
+class FullHeapTest {
+    /** The collector is that of the launcher. This variable overrides the command line. */
+    private static final String SMALL_HEAP = "_JAVA_OPTIONS=-Xmx96m -XX:-UseSerialGC -XX:+UseG1GC";
+
+    private static final int HALF_A_HEAP_GROUPS = 360;
+
+    static LongStream seeds() {
+        Long seed = Long.getLong("shapes.seed");
+        return seed == null ? LongStream.range(0, DataShapes.Shape.values().length) : LongStream.of(seed);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    @Timeout(value = 15, unit = TimeUnit.MINUTES)
+    void everyReadWorksAfterTheFirstRefusal(long seed, TestRun run) throws Exception {
+        TestCluster cluster = start(run);
+        ClusterNode node = cluster.node("n1");
+        DataShapes data = new DataShapes(seed);
+        Answer answer = data.pushNext(node.gateway());
+        while (answer.status() == 200) {
+            answer = data.pushNext(node.gateway());
+        }
+        run.note("seed " + seed + ": " + data.series() + " series, mainly " + data.main());
+        assertThat(answer.status()).as(answer.text()).isEqualTo(507);
+        EveryRead read = new EveryRead(node.gateway());
+
+        read.scrapes();
+        assertThat(read.scrapedSeries()).isEqualTo(data.series());
+        read.apiAndPages(data.jobOfLargestGroup());
+        node.kill(); // before the backup, so that the start replays a log
+        node.start();
+        TestCluster.awaitReady(node);
+        EveryRead.commands(
+                cluster.cli(), data.jobOfLargestGroup(), run.folder("backup").resolve("full.qgb"));
+        node.kill();
+        node.start();
+        TestCluster.awaitReady(node);
+
+        assertThat(read.scrapedSeries()).isEqualTo(data.series());
+        assertCommandsWork(cluster, data.jobOfLargestGroup());
+    }
+
+    /** {@code RandomShapesTest} in the module {@code node} counts the work of their entries. */
+    private static void assertCommandsWork(TestCluster cluster, String job) throws Exception {
+        Gateway gateway = cluster.node("n1").gateway();
+        cluster.cli()
+                .applyRules(IntStream.range(0, 100)
+                        .mapToObj(i -> "- {match: '{job=~\".*" + i + "\"}', max_series: 100000000}\n")
+                        .collect(Collectors.joining("", "rules:\n", "")));
+        cluster.cli().require("group", "delete", "--yes", "--match={job=~\"" + job + "|small1.*|job-1.*\"}");
+        assertThat(gateway.send("PUT", "/api/v1/admin/wipe", "").status()).isEqualTo(202);
+
+        assertThat(new EveryRead(gateway).scrapedSeries()).isZero();
+        Waiting.until(
+                "pushes are accepted again",
+                () -> gateway.push("/job/again", "m 1\n").status() == 200);
+        assertThat(cluster.node("n1").isRunning()).isTrue();
+    }
+
+    /**
+     * The old and the new view do not fit into the smaller heap together, and a scraper holds the old one. The larger heap shows that the node
+     * ends that scrape before it is short of memory, because a snapshot can fill the heap faster than the node notices.
+     */
+    @ParameterizedTest(name = "{0} MiB")
+    @ValueSource(ints = {96, 384})
+    void aFollowerWithAFullHeapInstallsASnapshot(int heapMebibytes, TestRun run) throws Exception {
+        TestCluster.Builder plan = run.cluster().flags(TestCluster.NO_ELECTION);
+        // Only one follower gets the small heap, and later: a full one would make the cluster refuse the pushes.
+        Path options = Files.writeString(run.folder("jvm").resolve("options"), "");
+        List.of("n1", "n2", "n3")
+                .forEach(name -> plan.prefixOf(name, List.of("env", "_JAVA_OPTIONS=-XX:VMOptionsFile=" + options)));
+        TestCluster cluster = plan.start();
+        Gateway leader = cluster.leader().gateway();
+        ClusterNode away = cluster.followers().get(0);
+        pushAll(leader, HALF_A_HEAP_GROUPS, 0);
+        assertThat(away.process().stop()).isZero();
+        List<ClusterNode> others = cluster.running();
+        Files.writeString(options, "-Xmx" + heapMebibytes + "m -XX:-UseSerialGC -XX:+UseG1GC");
+        away.start();
+        TestCluster.awaitReady(away);
+        EveryRead read = new EveryRead(away.gateway());
+        InputStream stalled = read.open(EveryRead.PUSHED, EveryRead.TEXT, "identity");
+        away.process().pause();
+
+        for (int value = 1; value <= 2; value++) {
+            pushAll(leader, HALF_A_HEAP_GROUPS, value);
+            for (ClusterNode node : others) {
+                Cli.of(run, List.of(node.address().admin())).require("snapshot", "create", node.name());
+            }
+        }
+        away.process().resume();
+        TestCluster.awaitReady(away);
+
+        away.log().awaitSaying("installed a snapshot");
+        assertThat(read.scrapedSeries()).isEqualTo(new EveryRead(leader).scrapedSeries());
+        assertThatThrownBy(() -> EveryRead.checksum(stalled)).isInstanceOf(IOException.class);
+    }
+
+    /** The old and the new values of the groups do not fit into the heap together. */
+    @Test
+    void scrapersThatStandStillCauseNoRefusal(TestRun run) throws Exception {
+        TestCluster cluster = start(run);
+        Gateway gateway = cluster.node("n1").gateway();
+        EveryRead read = new EveryRead(gateway);
+        pushAll(gateway, 0);
+        long before = EveryRead.checksum(read.open(EveryRead.PUSHED, EveryRead.TEXT, "identity"));
+
+        InputStream patient = read.open(EveryRead.PUSHED, EveryRead.TEXT, "identity");
+        InputStream outdated = read.open(EveryRead.PUSHED, EveryRead.TEXT, "identity");
+        assertThat(gateway.push("/job/big0", "m 1\n").status()).isEqualTo(200);
+        assertThat(EveryRead.checksum(patient)).isEqualTo(before);
+        cluster.cli().require("verify"); // holds a view as well
+        pushAll(gateway, 1);
+        pushAll(gateway, 2);
+
+        assertThatThrownBy(() -> EveryRead.checksum(outdated)).isInstanceOf(IOException.class);
+        assertThat(cluster.node("n1").log().says("NOMEMORY")).isFalse();
+    }
+
+    private static TestCluster start(TestRun run) throws Exception {
+        return run.cluster()
+                .nodes(1)
+                .flags(DataShapes.FLAG, "--web.enable-admin-api")
+                .prefixOf("n1", List.of("env", SMALL_HEAP))
+                .start();
+    }
+
+    private static void pushAll(Gateway gateway, int value) throws Exception {
+        pushAll(gateway, 160, value);
+    }
+
+    private static void pushAll(Gateway gateway, int groups, int value) throws Exception {
+        String body = IntStream.range(0, 2000)
+                .mapToObj(i -> "requests_total{path=\"/p/" + i + "\",code=\"200\"} " + value + "\n")
+                .collect(Collectors.joining());
+        for (int group = 0; group < groups; group++) {
+            Answer answer = gateway.push("/job/big" + group, body);
+            assertThat(answer.status()).as(answer.text()).isEqualTo(200);
+        }
+    }
+}

@@ -1,0 +1,127 @@
+package dev.quorumgate.clustertests.limits;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Cli;
+import dev.quorumgate.clustertests.harness.ClusterNode;
+import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.TestCluster;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.Waiting;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Goal: commands for many thousands of groups do not stop pushes, and are completed although the leader dies.
+ *
+ * <p>Method: the test waits until a part of the groups is gone, which only a deletion in steps can show, and acts at that moment.
+ */
+@ClusterTest
+class LargeCommandsTest {
+    private static final int GROUPS = 20_000;
+    private static final String LAST = ManyGroups.path("ci", GROUPS - 1);
+
+    @Tag("long")
+    @Test
+    void aDeletionIsAnsweredAfterAChangeOfTheLeaderAndIsUndoneAsOne(TestRun run) throws Exception {
+        TestCluster cluster = filled(run);
+        ClusterNode leader = cluster.leader();
+        ClusterNode follower = cluster.followers().get(0);
+
+        CompletableFuture<Answer> deletion = ManyGroups.delete(follower.gateway(), "ci");
+        awaitPartlyDeleted(follower);
+        assertThat(follower.gateway().push(LAST, "spared 1\n").status()).isEqualTo(200);
+        leader.kill();
+        assertThat(deletion).isNotDone();
+
+        JsonObject answer = JsonParser.parseString(deletion.get().text()).getAsJsonObject();
+        assertThat(answer.get("deleted").getAsInt()).isEqualTo(GROUPS - 1);
+        // The trash of these small nodes holds the groups of several steps, but not of all.
+        int restorable = GROUPS - 1 - answer.get("not_restorable").getAsInt();
+        assertThat(restorable).isGreaterThan(GROUPS / 4);
+        assertThat(cluster.awaitEqualStates().text()).contains("spared{").doesNotContain("metric_0");
+        JsonObject listed = cluster.cli()
+                .require("group", "restore", "--dry-run", "-o", "json")
+                .json();
+        assertThat(listed.getAsJsonArray("deletions")).hasSize(1);
+        String id = listed.getAsJsonArray("deletions")
+                .get(0)
+                .getAsJsonObject()
+                .get("id")
+                .getAsString();
+        assertThat(cluster.cli().require("group", "restore", "--deletion=" + id).out())
+                .containsPattern("restored +" + restorable + "\n");
+        leader.start();
+        cluster.awaitAllReady();
+        cluster.awaitEqualStates();
+    }
+
+    @Tag("long")
+    @Test
+    void aDeletionIsCompletedAfterAllNodesWereKilled(TestRun run) throws Exception {
+        TestCluster cluster = filled(run);
+        ClusterNode leader = cluster.leader();
+
+        CompletableFuture<Answer> deletion = ManyGroups.delete(leader.gateway(), "ci");
+        awaitPartlyDeleted(leader);
+        for (ClusterNode node : cluster.all()) {
+            node.kill();
+        }
+        Waiting.until("the client has lost its connection", deletion::isCompletedExceptionally);
+        cluster.startAll();
+        cluster.awaitAllReady();
+
+        Waiting.until("all groups are gone", () -> groupsOf(leader) == 0);
+        cluster.awaitEqualStates();
+    }
+
+    @Tag("long")
+    @Test
+    void manyRulesAndAnExpiryOfAllGroupsTakeEffect(TestRun run) throws Exception {
+        TestCluster cluster = filled(run);
+        Cli cli = cluster.cli();
+        ClusterNode node = cluster.followers().get(0);
+        String limits = IntStream.range(0, 100)
+                .mapToObj(i -> "- {match: '{instance=~\".*%02d\"}', max_groups: %d}\n".formatted(i, GROUPS / 100))
+                .collect(Collectors.joining("", "rules:\n", ""));
+
+        cli.applyRules(limits);
+        assertThat(node.gateway().push(ManyGroups.path("ci", GROUPS), "").status())
+                .isEqualTo(429);
+        cli.applyRules(limits + "- {match: '{job=\"ci\"}', expire_after: 1s, keep_push_time: 0s}\n");
+
+        Waiting.until("all groups have expired", () -> groupsOf(node) == 0);
+        assertThat(node.gateway().push(ManyGroups.path("new", GROUPS), "").status())
+                .isEqualTo(200);
+        cluster.awaitEqualStates();
+        double longest = metricOf(node, "quorumgate_raft_longest_apply_seconds");
+        assertThat(longest).isPositive();
+        run.note("the longest entry took %.3f s".formatted(longest));
+    }
+
+    private static TestCluster filled(TestRun run) throws Exception {
+        TestCluster cluster = run.cluster().start();
+        ManyGroups.push(cluster.leader().gateway(), "ci", GROUPS);
+        return cluster;
+    }
+
+    private static void awaitPartlyDeleted(ClusterNode node) throws Exception {
+        Waiting.until("the deletion has begun", () -> groupsOf(node) < GROUPS);
+        assertThat(groupsOf(node)).as("groups that are left").isPositive();
+    }
+
+    private static double groupsOf(ClusterNode node) throws IOException, InterruptedException {
+        return metricOf(node, "quorumgate_store_groups");
+    }
+
+    private static double metricOf(ClusterNode node, String name) throws IOException, InterruptedException {
+        return node.gateway().nodeMetrics().value(name + "{instance=\"" + node.name() + "\"}");
+    }
+}

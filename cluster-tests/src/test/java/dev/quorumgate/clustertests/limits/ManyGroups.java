@@ -1,0 +1,53 @@
+package dev.quorumgate.clustertests.limits;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Gateway;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Stores and deletes so many groups of one job that a command for all of them takes several log entries. */
+public final class ManyGroups {
+    private static final int GROUPS_PER_REQUEST = 500;
+    private static final String BODY =
+            IntStream.range(0, 12).mapToObj(i -> "metric_" + i + " 1\\n").collect(Collectors.joining());
+
+    private ManyGroups() {}
+
+    public static void push(Gateway gateway, String job, int groups) throws IOException, InterruptedException {
+        for (int first = 0; first < groups; first += GROUPS_PER_REQUEST) {
+            String request = IntStream.range(first, Math.min(groups, first + GROUPS_PER_REQUEST))
+                    .mapToObj(
+                            i -> "{\"labels\":{\"job\":\"%s\",\"instance\":\"%s\"},\"method\":\"PUT\",\"body\":\"%s\"}"
+                                    .formatted(job, instance(i), BODY))
+                    .collect(Collectors.joining(",", "{\"pushes\":[", "]}"));
+            Answer answer = gateway.post("/api/v2/push", "application/json", request);
+            assertThat(answer.status()).as("%s", answer).isEqualTo(200);
+        }
+    }
+
+    /** Returns the path of one of the groups. They are sorted by their numbers. */
+    public static String path(String job, int number) {
+        return "/job/" + job + "/instance/" + instance(number);
+    }
+
+    public static CompletableFuture<Answer> delete(Gateway gateway, String job) {
+        return gateway.sendAsync("DELETE", selecting(job));
+    }
+
+    public static boolean exist(Gateway gateway, String job) throws IOException, InterruptedException {
+        Answer answer = gateway.get(selecting(job) + "&limit=1");
+        return answer.status() != 200 || answer.text().contains("\"job\":\"" + job + "\"");
+    }
+
+    private static String selecting(String job) {
+        return "/api/v2/groups?match=job%3D%22" + job + "%22";
+    }
+
+    private static String instance(int number) {
+        return "i%07d".formatted(number);
+    }
+}

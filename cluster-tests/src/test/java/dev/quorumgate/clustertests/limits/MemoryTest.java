@@ -1,0 +1,90 @@
+package dev.quorumgate.clustertests.limits;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.ClusterNode;
+import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.Gateway;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.Waiting;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Goal: neither many groups nor large pushes kill a node, and small pushes always find room. Nodes of tests have 256 MiB of heap. */
+@ClusterTest
+class MemoryTest {
+    private static final int SERIES = 30_000;
+    private static final int GROUPS_MAX = 400;
+    private static final int SENDERS = 4;
+    private static final int SMALL_PUSHES = 100;
+
+    /** Without the alarm the node dies after about a hundred pushes. */
+    @Tag("long")
+    @Test
+    void pushesAreRefusedBeforeTheMemoryIsFull(TestRun run) throws Exception {
+        ClusterNode node = run.cluster().nodes(1).start().node("n1");
+        String body = series(SERIES);
+
+        Answer answer = node.gateway().push("/job/big0", body);
+        int groups = 1;
+        while (answer.status() == 200 && groups < GROUPS_MAX) {
+            answer = node.gateway().push("/job/big" + groups, body);
+            groups++;
+        }
+
+        run.note(groups + " pushes of " + SERIES + " series");
+        assertThat(answer.status()).as(answer.text()).isEqualTo(507);
+        assertThat(answer.text()).contains("the memory of n1 is nearly full; delete groups");
+        assertThat(node.gateway().get("/metrics?collect%5B%5D=node").status()).isEqualTo(200);
+        for (int i = 0; i < groups / 2; i++) {
+            assertThat(node.gateway().delete("/job/big" + i).status()).isEqualTo(202);
+        }
+        Waiting.until(
+                "pushes are taken again",
+                () -> node.gateway().push("/job/small", "m 1\n").status() == 200);
+    }
+
+    /** Some of the large ones need more memory than there is and are refused, after they were read. */
+    @Test
+    void largePushesLeaveMemoryForSmallOnes(TestRun run) throws Exception {
+        Gateway gateway = run.cluster().nodes(1).start().node("n1").gateway();
+        String large = "# HELP m " + "x".repeat(7 << 20) + "\nm 1\n";
+        AtomicBoolean isOver = new AtomicBoolean();
+        List<Thread> senders = new ArrayList<>();
+        for (int i = 0; i < SENDERS; i++) {
+            String group = "/job/large" + i;
+            Thread sender = new Thread(() -> {
+                while (!isOver.get()) {
+                    gateway.pushAsync(group, large)
+                            .exceptionally(failure -> null)
+                            .join();
+                }
+            });
+            senders.add(sender);
+            sender.start();
+        }
+
+        List<Answer> answers = new ArrayList<>();
+        for (int i = 0; i < SMALL_PUSHES; i++) {
+            answers.add(gateway.push("/job/small", "m " + i + "\n"));
+        }
+        isOver.set(true);
+        for (Thread sender : senders) {
+            sender.join();
+        }
+
+        assertThat(answers).allMatch(answer -> answer.status() == 200);
+    }
+
+    private static String series(int count) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> "requests_total{path=\"/p/" + i + "\",code=\"200\"} " + i + "\n")
+                .collect(Collectors.joining());
+    }
+}

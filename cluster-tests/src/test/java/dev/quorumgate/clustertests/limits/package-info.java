@@ -1,0 +1,5 @@
+/** Large pushes, large commands and full heaps. */
+@NullMarked
+package dev.quorumgate.clustertests.limits;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,143 @@
+package dev.quorumgate.clustertests.members;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Cli;
+import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.Gateway;
+import dev.quorumgate.clustertests.harness.NodeAddress;
+import dev.quorumgate.clustertests.harness.NodeProcess;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.Waiting;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Goal: the first node of a cluster does not accept pushes into a new, empty cluster when it has lost its disk and is
+ * started with the flags of its first start.
+ *
+ * <p>Method: it loses its folder, is started again, and gets a push as soon as it listens.
+ */
+@ClusterTest
+class LostDiskOfTheFirstNodeTest {
+    private static final String PUSH = "/job/backup";
+    private static final int DEGRADED = 9;
+
+    @Tag("long")
+    @Test
+    void aMemberStartedWithItsOldFlagsRefusesPushesAndExplainsWhatToDo(TestRun run) throws Exception {
+        Node first = Node.alone(run, "n1");
+        first.start();
+        assertThat(first.gateway.push(PUSH, "saved 1\n").status()).isEqualTo(200);
+        Node second = Node.joining(run, "n2", first);
+        String told = second.isAddedBy(first);
+        Node.joining(run, "n3", first).isAddedBy(first);
+
+        assertThat(told)
+                .contains("n1 began alone")
+                .contains("add this flag", "--cluster.join=" + second.address.admin());
+        Node lost = first.withoutItsData(run, "lost");
+        lost.startAndRequireRefusal();
+
+        lost.process.kill();
+        Node again = Node.joining(run, "n1", first.address, second.address.admin());
+        again.process.start();
+        again.process.log().awaitSaying("quorumgate member replace n1");
+        Cli.of(run, List.of(second.address.admin()))
+                .require("member", "replace", "n1", first.address.member("n1"), "--wait=30s", "--timeout=60s");
+        Waiting.until("the first node is ready", again.gateway::isReady);
+        assertThat(again.gateway.scrapePushed().text()).contains("saved{");
+    }
+
+    /** One of two voters is no majority, so no leader could ask for the other one. */
+    @Test
+    void refusesPushesWhenTheOthersHaveNoLeader(TestRun run) throws Exception {
+        Node first = Node.alone(run, "n1");
+        first.start();
+        Node.joining(run, "n2", first).isAddedBy(first);
+
+        first.withoutItsData(run, "lost").startAndRequireRefusal();
+    }
+
+    private record Node(TestRun run, String name, NodeAddress address, NodeProcess process, Gateway gateway) {
+        static Node alone(TestRun run, String name) {
+            return of(run, name, name, NodeAddress.onLoopback(), List.of());
+        }
+
+        static Node joining(TestRun run, String name, Node member) throws Exception {
+            Node node = joining(run, name, NodeAddress.onLoopback(), member.address.admin());
+            node.process.start();
+            return node;
+        }
+
+        static Node joining(TestRun run, String name, NodeAddress address, String members) {
+            return of(run, name, name + "-joining", address, List.of("--cluster.join=" + members));
+        }
+
+        static Node of(TestRun run, String name, String label, NodeAddress address, List<String> more) {
+            List<String> flags = new ArrayList<>(List.of(
+                    "--cluster.node-id=" + name,
+                    "--web.listen-address=" + address.http(),
+                    "--cluster.listen-address=" + address.raft(),
+                    "--cluster.advertise-address=" + address.raft(),
+                    "--admin.listen-address=" + address.admin(),
+                    "--storage.path=" + run.folder(label),
+                    "--raft.election-timeout=1000ms",
+                    "--shutdown.delay=0s"));
+            flags.addAll(more);
+            return new Node(run, name, address, run.node(label, flags), new Gateway(address.httpUri()));
+        }
+
+        void start() throws Exception {
+            process.start();
+            Waiting.until(name + " is ready", gateway::isReady);
+        }
+
+        /** What the command line says while this node is given a vote. */
+        String isAddedBy(Node member) throws Exception {
+            Cli.Result added = Cli.of(run, List.of(member.address.admin()))
+                    .require("member", "add", address.member(name), "--promote", "--wait=30s", "--timeout=60s");
+            Waiting.until(name + " is ready", gateway::isReady);
+            return added.err();
+        }
+
+        /** The same command line, and another folder. */
+        Node withoutItsData(TestRun test, String label) throws Exception {
+            process.kill();
+            return of(test, name, label, address, List.of());
+        }
+
+        void startAndRequireRefusal() throws Exception {
+            process.start();
+            Waiting.until(name + " listens", this::isListening);
+            Answer push = gateway.push(PUSH, "saved 2\n");
+            assertThat(push.status()).as(push.text()).isEqualTo(503);
+            assertThat(push.text()).contains("has this node, n1, as a member").contains("--cluster.join=");
+            Answer scrape = gateway.get("/metrics?collect[]=pushed");
+            assertThat(scrape.status()).isEqualTo(503);
+            assertThat(scrape.text()).contains("has this node, n1, as a member");
+            Answer ready = gateway.get("/-/ready");
+            assertThat(ready.status()).isEqualTo(503);
+            assertThat(ready.text()).contains("has this node, n1, as a member");
+            assertThat(process.log().says("this node takes no pushes: cluster "))
+                    .isTrue();
+            Cli cli = Cli.of(run, List.of(address.admin()));
+            Waiting.until("health names the reason", () -> {
+                Cli.Result health = cli.run("health");
+                return health.exitCode() == DEGRADED && health.out().contains("has this node, n1, as a member");
+            });
+        }
+
+        private boolean isListening() throws InterruptedException {
+            try {
+                return gateway.get("/-/healthy").status() == 200;
+            } catch (IOException e) {
+                return false;
+            }
+        }
+    }
+}

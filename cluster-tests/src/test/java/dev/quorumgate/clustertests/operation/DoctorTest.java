@@ -1,0 +1,152 @@
+package dev.quorumgate.clustertests.operation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import dev.quorumgate.clustertests.harness.Certificates;
+import dev.quorumgate.clustertests.harness.Cli;
+import dev.quorumgate.clustertests.harness.ClusterNode;
+import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.TestCluster;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.Waiting;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.StreamSupport;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Goal: {@code doctor} reports problems with their place and solution, and nothing else.
+ *
+ * <p>Method: a healthy cluster, then one that has lost a node; Prometheus configurations with and without mistakes. The
+ * disks and limits of the test machine vary, so the test only expects that they are reported.
+ */
+@ClusterTest
+class DoctorTest {
+    private static final String SCRAPES = """
+            scrape_configs:
+              - job_name: pushed
+                honor_labels: true
+                params: {"collect[]": [pushed]}
+                static_configs: [{targets: ["balancer:80"]}]
+              - job_name: nodes
+                params: {"collect[]": [node]}
+                static_configs: [{targets: ["a:9091", "b:9091", "c:9091"]}]
+            """;
+
+    @Tag("long")
+    @Test
+    void findsNothingToRepairInAHealthyCluster(TestRun run) throws Exception {
+        TestCluster cluster = run.cluster().nodes(3).start();
+        Path file = Files.writeString(run.folder("prometheus").resolve("prometheus.yml"), SCRAPES);
+        String http = cluster.leader().gateway().url();
+
+        JsonObject report = cluster.cli()
+                .run("doctor", "-o", "json", "--scrape-config=" + file, "--http=" + http)
+                .json();
+
+        assertThat(findings(report))
+                .contains(
+                        "ok quorum cluster",
+                        "ok ports n1",
+                        "ok ports n2",
+                        "ok ports n3",
+                        "ok clocks n1",
+                        "ok versions cluster",
+                        "ok http " + http,
+                        "ok scrape config jobs pushed, nodes")
+                // All on one machine, which is true here.
+                .contains("warning addresses n1, n2, n3")
+                .noneMatch(finding -> finding.matches("error (quorum|ports|clocks|members|http|endpoints|scrape).*"))
+                .anyMatch(finding -> finding.matches("\\w+ disk n2"))
+                .anyMatch(finding -> finding.matches("\\w+ file limit n3"));
+    }
+
+    @Tag("long")
+    @Test
+    void reportsMissingMembersAndWhatToDo(TestRun run) throws Exception {
+        TestCluster cluster = run.cluster().nodes(3).start();
+        List<ClusterNode> followers = cluster.followers();
+        ClusterNode lost = followers.get(0);
+        ClusterNode other = followers.get(1);
+        lost.kill();
+
+        Cli.Result result = cluster.cli()
+                .run("doctor", "-o", "json", "--http=" + lost.gateway().url());
+
+        assertThat(result.exitCode()).as(result.toString()).isEqualTo(1);
+        assertThat(findings(result.json()))
+                .contains(
+                        "error quorum cluster",
+                        "error members " + lost.name(),
+                        "error ports " + other.name() + " to " + lost.name(),
+                        "error http " + lost.gateway().url())
+                .doesNotContain("ok quorum cluster");
+        assertThat(result.json().getAsJsonArray("findings").toString())
+                .contains(lost.address().raft());
+        for (JsonElement each : result.json().getAsJsonArray("findings")) {
+            JsonObject finding = each.getAsJsonObject();
+            assertThat(finding.get("advice").getAsString().isEmpty())
+                    .as(finding.toString())
+                    .isEqualTo(finding.get("result").getAsString().equals("ok"));
+        }
+        assertThat(cluster.cli().run("doctor", "--node=" + lost.name()).exitCode())
+                .isEqualTo(3);
+    }
+
+    @Test
+    void checksAPrometheusFileWithoutAReachableNode(TestRun run) throws Exception {
+        Path file = Files.writeString(
+                run.folder("prometheus").resolve("prometheus.yml"), SCRAPES.replace("honor_labels: true", ""));
+
+        Cli.Result result = Cli.of(run, List.of("127.0.0.1:9")).run("doctor", "--scrape-config=" + file);
+
+        assertThat(result.exitCode()).as(result.toString()).isEqualTo(4);
+        assertThat(result.out())
+                .containsPattern("endpoints +error +127.0.0.1:9")
+                .contains("honor_labels: true");
+        assertThat(Cli.of(run, List.of("127.0.0.1:9"))
+                        .run("doctor", "--scrape-config=" + file + ".none")
+                        .exitCode())
+                .isEqualTo(2);
+    }
+
+    /** Otherwise it would be found out by the next start, which fails. */
+    @Tag("long")
+    @Test
+    void reportsACertificateThatPreventsARestart(TestRun run) throws Exception {
+        Path folder = run.folder("web");
+        Certificates certificates = Certificates.make(folder, "web");
+        Path config = Files.writeString(
+                folder.resolve("web.yml"), "tls_server_config: {cert_file: web.crt, key_file: web.key}\n");
+        TestCluster cluster =
+                run.cluster().nodes(1).flags("--web.config.file=" + config).build();
+        cluster.startAll();
+        ClusterNode node = cluster.node("n1");
+        node.log().awaitSaying("is ready");
+        String url = "https://" + node.address().http();
+        Cli cli = cluster.cli();
+
+        Cli.Result trusting = cli.run("doctor", "--http=" + url, "--http-ca-file=" + certificates.authority());
+        Cli.Result distrusting = cli.run("doctor", "--http=" + url);
+        Files.writeString(certificates.key("web"), "damaged");
+
+        assertThat(trusting.out()).containsPattern("http +ok +" + url);
+        assertThat(distrusting.out()).containsPattern("http +error +" + url).contains("--http-ca-file");
+        Waiting.until(
+                "there is an alarm", () -> cli.require("alarm", "list").out().contains("BAD_CONFIG"));
+        assertThat(cli.run("doctor").out()).contains("BAD_CONFIG", "web.key");
+    }
+
+    private static List<String> findings(JsonObject report) {
+        return StreamSupport.stream(report.getAsJsonArray("findings").spliterator(), false)
+                .map(JsonElement::getAsJsonObject)
+                .map(row -> row.get("result").getAsString() + " "
+                        + row.get("check").getAsString() + " "
+                        + row.get("where").getAsString())
+                .toList();
+    }
+}

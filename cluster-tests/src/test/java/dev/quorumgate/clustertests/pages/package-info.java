@@ -1,0 +1,5 @@
+/** The web pages in a real browser. */
+@NullMarked
+package dev.quorumgate.clustertests.pages;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,260 @@
+package dev.quorumgate.clustertests.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.clustertests.harness.ClusterNode;
+import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.Folders;
+import dev.quorumgate.clustertests.harness.TestCluster;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.machine.SmallDisk;
+import dev.quorumgate.clustertests.history.PushLoad;
+import dev.quorumgate.clustertests.history.Scenario;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Goal: a node with a damaged or full disk never serves wrong data and never looks alive. It stops with a message about the
+ * damage and the solution, and the others continue.
+ *
+ * <p>Method: one byte of a log segment or snapshot is changed while the node is down. Or its disk, a small file system in
+ * memory, is filled under load, or a folder is deleted.
+ */
+@ClusterTest
+class DamageTest {
+    private static final int CANNOT_START = 1;
+    private static final int CANNOT_APPLY = 10;
+    private static final int LOG_FAILED = 11;
+    private static final int RAFT_STOPPED = 13;
+    private static final int NO_SPACE = 14;
+    private static final int PUSHES = 60;
+    private static final int BODY_BYTES = 4 << 10;
+    private static final int DISK_MEGABYTES = 48;
+
+    @Tag("long")
+    @Test
+    void refusesToStartWithADamagedLog(TestRun run) throws Exception {
+        TestCluster cluster = run.cluster().flags(TestCluster.NO_ELECTION).start();
+        ClusterNode damaged = cluster.followers().get(0);
+        Scenario scenario = Scenario.begin(run, cluster);
+        PushLoad load = scenario.load(cluster.except(damaged));
+        load.awaitMore(PUSHES);
+        damaged.kill();
+        Path segment = DamagedFiles.newest(damaged.storage(), "log_.*");
+        // In the first third: what follows the last entry is no damage but room for more.
+        DamagedFiles.changeByte(segment, 1000);
+
+        damaged.start();
+
+        assertThat(damaged.process().awaitExit()).isEqualTo(CANNOT_START);
+        assertThat(damaged.log().linesOfThisLife())
+                .last()
+                .asString()
+                .startsWith("quorumgate serve: the Raft log in '" + damaged.storage())
+                .contains("is damaged", "put an intact copy of the data folder back");
+        load.awaitMore(PUSHES);
+        scenario.endAndCheck();
+    }
+
+    /** It would go on acknowledging pushes into files that are gone with its process. */
+    @Test
+    void aNodeStopsWhenItsDataFolderIsDeleted(TestRun run) throws Exception {
+        ClusterNode node = startWithPushes(run, 1);
+
+        Folders.delete(node.storage());
+
+        assertThat(node.process().awaitExit()).isEqualTo(LOG_FAILED);
+        assertThat(node.log().lines())
+                .last()
+                .asString()
+                .contains("stopped: ", "was deleted while this node was running");
+    }
+
+    /** Ratis takes such an entry for one that was not written to its end, and deletes it with all that follow. */
+    @Test
+    void aSingleNodeKeepsEntriesAfterADamagedLength(TestRun run) throws Exception {
+        ClusterNode node = startWithPushes(run, 5);
+        node.kill();
+        Path segment = DamagedFiles.newest(node.storage(), "log_inprogress_.*");
+        List<Long> entries = DamagedFiles.entries(segment);
+        assertThat(entries).hasSizeGreaterThan(5);
+        long length = entries.get(entries.size() - 5);
+        DamagedFiles.flipBit(segment, length, 6);
+        Map<Path, String> before = DamagedFiles.digests(node.storage().resolve("raft"));
+
+        node.start();
+
+        assertThat(node.process().awaitExit()).isEqualTo(CANNOT_START);
+        assertThat(node.log().linesOfThisLife())
+                .last()
+                .asString()
+                .startsWith("quorumgate serve: the Raft log in '" + node.storage())
+                .contains("log segment '" + segment + "' is damaged at byte " + length + ": entry ")
+                .contains("Nothing was changed", "put an intact copy of the data folder back", "recover plan");
+        assertThat(DamagedFiles.digests(node.storage().resolve("raft"))).isEqualTo(before);
+
+        DamagedFiles.flipBit(segment, length, 6);
+        node.start();
+        TestCluster.awaitReady(node);
+        assertThat(node.gateway().scrapePushed().text()).contains("job=\"j0\"", "job=\"j4\"");
+    }
+
+    /** A power failure leaves zeros where sectors were not written yet. */
+    @Test
+    void startsWithoutAHalfWrittenEntry(TestRun run) throws Exception {
+        ClusterNode node = startWithPushes(run, 5);
+        String acknowledged = node.gateway().scrapePushed().text();
+        node.gateway().push("/job/half", "m{text=\"" + "x".repeat(BODY_BYTES) + "\"} 1\n");
+        node.kill();
+        Path segment = DamagedFiles.newest(node.storage(), "log_inprogress_.*");
+        List<Long> entries = DamagedFiles.entries(segment);
+        long half = entries.get(entries.size() - 1);
+        DamagedFiles.zero(segment, (half / 512 + 2) * 512);
+
+        node.start();
+        assertThat(node.process().awaitExit()).isEqualTo(CANNOT_START);
+        assertThat(node.log().linesOfThisLife())
+                .last()
+                .asString()
+                .contains("the log ends with entry ", ", but this node has applied entry ");
+
+        Files.delete(DamagedFiles.newest(node.storage(), "applied")); // an entry that was not on disk was never applied
+        node.start();
+
+        TestCluster.awaitReady(node);
+        assertThat(node.gateway().scrapePushed().text()).isEqualTo(acknowledged);
+        assertThat(node.log().linesOfThisLife())
+                .anyMatch(line -> line.contains("was not completely written when this node stopped")
+                        && line.contains("cut off at byte " + half + " of log segment '" + segment + "'"));
+    }
+
+    private static ClusterNode startWithPushes(TestRun run, int pushes) throws Exception {
+        ClusterNode node = run.cluster().nodes(1).start().node("n1");
+        for (int i = 0; i < pushes; i++) {
+            assertThat(node.gateway().push("/job/j" + i, "m " + i + "\n").status())
+                    .isEqualTo(200);
+        }
+        return node;
+    }
+
+    @Tag("long")
+    @Test
+    void refusesToStartWithADamagedSnapshot(TestRun run) throws Exception {
+        TestCluster cluster = run.cluster().start();
+        ClusterNode damaged = cluster.followers().get(0);
+        Scenario scenario = Scenario.begin(run, cluster);
+        PushLoad load = scenario.load(cluster.except(damaged));
+        load.awaitMore(PUSHES);
+        assertThat(damaged.process().stop()).isZero(); // takes a snapshot
+        Path table = DamagedFiles.newest(damaged.storage().resolve("raft"), ".*\\.sst");
+        DamagedFiles.changeByte(table, Files.size(table) / 3);
+
+        damaged.start();
+
+        assertThat(damaged.process().awaitExit()).isEqualTo(CANNOT_START);
+        assertThat(damaged.log().linesOfThisLife())
+                .last()
+                .asString()
+                .startsWith("quorumgate serve: snapshot '" + damaged.storage())
+                .contains("is damaged", "Stop another member, copy its newest folder");
+        load.awaitMore(PUSHES);
+        scenario.endAndCheck();
+    }
+
+    @Tag("long")
+    @Test
+    void aNodeWithAFullDiskStopsAndTheOthersContinue(TestRun run) throws Exception {
+        TestCluster cluster = run.cluster()
+                .flags("--raft.snapshot-log-size=256KiB", "--storage.reserve=16MiB")
+                .build();
+        Map<ClusterNode, SmallDisk> disks = new HashMap<>();
+        for (ClusterNode node : cluster.all()) {
+            disks.put(node, SmallDisk.under(run, node, DISK_MEGABYTES));
+        }
+        cluster.startAll();
+        cluster.awaitAllReady();
+        ClusterNode victim = cluster.leader();
+        Scenario scenario = Scenario.begin(run, cluster);
+        PushLoad load = scenario.load(cluster.except(victim), BODY_BYTES);
+        load.awaitMore(PUSHES);
+
+        SmallDisk disk = Objects.requireNonNull(disks.get(victim));
+        disk.fill();
+
+        assertThat(victim.process().awaitExit()).isIn(CANNOT_APPLY, LOG_FAILED, NO_SPACE);
+        assertThat(victim.log().linesOfThisLife())
+                .last()
+                .asString()
+                .containsPattern("stopped: .*(No space left|are free)");
+        load.awaitMore(PUSHES);
+        disk.free();
+        victim.start();
+        TestCluster.awaitReady(victim);
+        scenario.endAndCheck();
+    }
+
+    @Tag("long")
+    @Test
+    void aNodeThatLosesItsStoreWritesItAgain(TestRun run) throws Exception {
+        TestCluster cluster = run.cluster().flags("--raft.snapshot-entries=50").start();
+        ClusterNode victim = cluster.leader();
+
+        Scenario scenario = Scenario.begin(run, cluster);
+        PushLoad load = scenario.load(cluster.except(victim), BODY_BYTES);
+        load.awaitMore(PUSHES);
+        Path live = victim.storage().resolve("live");
+
+        Files.move(live, live.resolveSibling("elsewhere"));
+
+        Waiting.until("the store exists again", () -> Files.exists(live.resolve("CURRENT")));
+        load.awaitMore(PUSHES);
+        assertThat(victim.process().stop()).isZero();
+        victim.start();
+        TestCluster.awaitReady(victim);
+        scenario.endAndCheck();
+    }
+
+    @Test
+    @Tag("long")
+    void aNodeThatLosesItsLogStopsAndTheOthersContinue(TestRun run) throws Exception {
+        TestCluster cluster =
+                run.cluster().flags("--raft.snapshot-log-size=256KiB").start();
+        ClusterNode victim = cluster.leader();
+        Path log =
+                DamagedFiles.newest(victim.storage().resolve("raft"), "log_.*").resolveSibling("");
+
+        // Ratis mostly stops without a log message. Of all its failures, this one looks most alive. A leader with a new
+        // entry may report the log first.
+        loseAndFindAgain(log, Set.of(RAFT_STOPPED, LOG_FAILED), "Ra(tis|ft log)", victim, run, cluster);
+    }
+
+    /** Files that are open stay usable; the node notices with the next one that it makes. */
+    private static void loseAndFindAgain(
+            Path folder, Set<Integer> exitCodes, String reason, ClusterNode victim, TestRun run, TestCluster cluster)
+            throws Exception {
+        Scenario scenario = Scenario.begin(run, cluster);
+        PushLoad load = scenario.load(cluster.except(victim), BODY_BYTES);
+        load.awaitMore(PUSHES);
+        Path elsewhere = folder.resolveSibling("elsewhere");
+
+        Files.move(folder, elsewhere);
+
+        assertThat(victim.process().awaitExit()).isIn(exitCodes);
+        assertThat(victim.log().linesOfThisLife())
+                .anyMatch(line -> line.matches(".*this node stops: .*" + reason + ".*"));
+        load.awaitMore(PUSHES);
+        Folders.delete(folder);
+        Files.move(elsewhere, folder);
+        victim.start();
+        TestCluster.awaitReady(victim);
+        scenario.endAndCheck();
+    }
+}

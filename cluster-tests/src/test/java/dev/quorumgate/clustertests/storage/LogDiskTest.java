@@ -1,0 +1,50 @@
+package dev.quorumgate.clustertests.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.clustertests.harness.ClusterNode;
+import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.TestCluster;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.machine.SmallDisk;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Goal: the log may be on a separate disk. Method: a mounted file system at the folder {@code raft}, with the files of a new
+ * disk.
+ */
+@ClusterTest
+class LogDiskTest {
+    private static final int MEGABYTES = 96;
+
+    @Test
+    void restartsAndBacksUpANode(TestRun run) throws Exception {
+        TestCluster cluster =
+                run.cluster().nodes(1).flags("--storage.reserve=24MiB").build();
+        ClusterNode node = cluster.node("n1");
+        Path raft = Files.createDirectories(node.storage().resolve("raft"));
+        SmallDisk disk = SmallDisk.at(run, node, raft, MEGABYTES);
+        Files.createDirectory(raft.resolve("lost+found"));
+        node.start();
+        TestCluster.awaitReady(node);
+        assertThat(node.gateway().push("/job/a", "m 1\n").status()).isEqualTo(200);
+        String stored = node.gateway().scrapePushed().text();
+
+        assertThat(node.process().stop()).isZero(); // takes a snapshot
+        node.start();
+
+        TestCluster.awaitReady(node);
+        assertThat(node.gateway().scrapePushed().text()).isEqualTo(stored);
+        Path backup = run.folder("backups").resolve("backup");
+        cluster.cli().require("backup", "save", backup.toString());
+        disk.fill();
+        Waiting.until(
+                "pushes are refused",
+                () -> node.gateway().push("/job/b", "m 1\n").status() == 507);
+        assertThat(node.log().linesOfThisLife())
+                .anyMatch(line -> line.contains("are free on the disk of '" + raft + "'"));
+    }
+}

@@ -1,0 +1,232 @@
+package dev.quorumgate.clustertests.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.quorumgate.clustertests.harness.ClusterNode;
+import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.Folders;
+import dev.quorumgate.clustertests.harness.Shell;
+import dev.quorumgate.clustertests.harness.TestCluster;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.machine.SlowDisk;
+import dev.quorumgate.clustertests.harness.machine.SlowLinks;
+import dev.quorumgate.clustertests.history.PushLoad;
+import dev.quorumgate.clustertests.history.Scenario;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Goal: a node that was away for longer than the log of the others reaches back gets their state as a snapshot, and is then
+ * equal to them. Taking a snapshot does not delay clients.
+ *
+ * <p>Method: snapshots after few entries and small log segments, so that the others have deleted the log that the node would
+ * need; its own log line proves that it was a snapshot that brought it up.
+ */
+@ClusterTest
+class SnapshotTest {
+    private static final String[] SMALL_SNAPSHOTS = {"--raft.snapshot-entries=50", "--raft.snapshot-log-size=256KiB"};
+    private static final int BODY_BYTES = 4 << 10;
+    private static final int PUSHES_BEFORE = 20;
+    private static final int LARGE_BODY_BYTES = 2 << 20;
+    private static final long SLOW_BYTES_PER_SECOND = 1 << 20;
+    private static final String INSTALLED = "installed a snapshot from the leader";
+
+    @Test
+    void aFollowerBehindTheLogCatchesUpBySnapshot(TestRun run) throws Exception {
+        TestCluster cluster = run.cluster().flags(SMALL_SNAPSHOTS).start();
+        ClusterNode away = cluster.followers().get(0);
+        Scenario scenario = Scenario.begin(run, cluster);
+        PushLoad load = scenario.load(cluster.except(away), BODY_BYTES);
+        load.awaitMore(PUSHES_BEFORE);
+        long lastIndexOfIts = appliedIndex(away);
+        away.kill();
+
+        awaitLogBegins(cluster.except(away), lastIndexOfIts + 2);
+        away.start();
+        TestCluster.awaitReady(away);
+
+        away.log().awaitSaying(INSTALLED);
+        scenario.endAndCheck();
+        assertRestartsAsItIs(away, cluster);
+    }
+
+    @Tag("long")
+    @Test
+    void aJoiningMemberCatchesUpBySnapshot(TestRun run) throws Exception {
+        TestCluster cluster = run.cluster().flags(SMALL_SNAPSHOTS).start();
+        Scenario scenario = Scenario.begin(run, cluster);
+        scenario.load(cluster.all(), BODY_BYTES).awaitMore(PUSHES_BEFORE);
+        awaitLogBegins(cluster.all(), 2);
+
+        ClusterNode late = cluster.join("n4");
+        late.start();
+        cluster.cli().require("member", "add", late.address().member("n4"), "--wait=30s", "--timeout=60s");
+        TestCluster.awaitReady(late);
+
+        late.log().awaitSaying(INSTALLED);
+        scenario.endAndCheck();
+        assertRestartsAsItIs(late, cluster);
+    }
+
+    /** A power failure must not find the old snapshots and the log deleted, and the new snapshot only in the page cache. */
+    @Tag("long")
+    @Test
+    void aReceivedSnapshotIsOnDiskBeforeItReplacesTheOthers(TestRun run) throws Exception {
+        assumeTrue(Shell.has("strace"), "skipped: the program 'strace' is missing");
+        Path trace = run.folder("trace").resolve("calls");
+        String tracer = "strace -D -f -y -qq --seccomp-bpf -e trace=fsync,/^rename -o " + trace;
+        TestCluster cluster = run.cluster()
+                .nodes(1)
+                .flags(SMALL_SNAPSHOTS)
+                .prefixOf("n2", List.of(tracer.split(" ")))
+                .start();
+        Scenario.begin(run, cluster).load(cluster.all(), BODY_BYTES).awaitMore(PUSHES_BEFORE);
+        awaitLogBegins(cluster.all(), 2);
+        ClusterNode late = cluster.join("n2");
+        late.start();
+
+        cluster.cli().require("member", "add", late.address().member("n2"), "--wait=30s", "--timeout=60s");
+
+        late.log().awaitSaying(INSTALLED);
+        List<String> calls = Files.readAllLines(trace);
+        List<String> before = calls.stream()
+                .takeWhile(call -> !call.matches(".*rename.*/sm\".*"))
+                .toList();
+        assertThat(before)
+                .hasSizeLessThan(calls.size())
+                .anyMatch(call -> call.matches(".*fsync.*/tmp/snapshot-.*\\.sst>.*"))
+                .anyMatch(call -> call.matches(".*fsync.*/tmp/snapshot-.*/CURRENT>.*"));
+    }
+
+    /** Many snapshots are taken while one is on its way; each would replace the one before but one. */
+    @Tag("long")
+    @Test
+    void finishesOverASlowNetworkDuringPushes(TestRun run) throws Exception {
+        SlowLinks links = SlowLinks.create(run, Duration.ZERO);
+        TestCluster cluster =
+                run.cluster().network(links).flags(SMALL_SNAPSHOTS).start();
+        ClusterNode away = cluster.followers().get(0);
+        List<ClusterNode> others = cluster.except(away);
+        String body = "m{text=\"" + random(LARGE_BODY_BYTES) + "\"} 1\n";
+        for (int i = 0; i < 8; i++) {
+            assertThat(others.get(0).gateway().push("/job/large" + i, body).status())
+                    .isEqualTo(200);
+        }
+        long lastIndexOfIts = appliedIndex(away);
+        away.kill();
+        Scenario scenario = Scenario.begin(run, cluster);
+        scenario.load(others, BODY_BYTES);
+        awaitLogBegins(others, lastIndexOfIts + 2);
+
+        links.limitTo(SLOW_BYTES_PER_SECOND);
+        away.start();
+        away.log().awaitSaying(INSTALLED);
+        links.limitTo(Long.MAX_VALUE);
+        TestCluster.awaitReady(away);
+
+        scenario.endAndCheck();
+        assertThat(Folders.filesBelow(away.storage().resolve("raft")))
+                .noneMatch(file -> away.storage().relativize(file).toString().contains("/tmp/"));
+    }
+
+    @Test
+    void pushesAndScrapesDoNotWaitForASnapshot(TestRun run) throws Exception {
+        ClusterNode node = run.cluster()
+                .nodes(1)
+                .flags("--raft.snapshot-entries=10")
+                .prefixOf("n1", SlowDisk.prefixForSnapshots(Duration.ofMinutes(10)))
+                .start()
+                .node("n1");
+        for (int i = 0; i < 10; i++) {
+            assertThat(node.gateway().push("/job/before", "m 1\n").status()).isEqualTo(200);
+        }
+        Waiting.until("a snapshot is being written", () -> isWritingSnapshot(node));
+
+        assertThat(node.gateway().push("/job/meanwhile", "m 2\n").status()).isEqualTo(200);
+
+        assertThat(node.gateway().scrapePushed().text()).contains("job=\"meanwhile\"} 2");
+        assertThat(isWritingSnapshot(node)).isTrue();
+        node.kill(); // a stop would wait for the snapshot
+    }
+
+    private static boolean isWritingSnapshot(ClusterNode node) throws IOException {
+        try (Stream<Path> paths = Files.find(
+                node.storage().resolve("raft"), 3, (path, any) -> path.endsWith("checkpoint.unfinished.tmp"))) {
+            return paths.findAny().isPresent();
+        }
+    }
+
+    /** Text that RocksDB cannot compress. */
+    private static String random(int length) {
+        return new Random(1)
+                .ints(length, 'a', 'z' + 1)
+                .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
+                .toString();
+    }
+
+    /** Ratis deletes the whole log if a snapshot is newer. The node must not treat that as a lost log. */
+    @Tag("long")
+    @Test
+    void restartsWithOnlyTheSnapshotFromTheLeader(TestRun run) throws Exception {
+        TestCluster cluster = run.cluster().flags(SMALL_SNAPSHOTS).start();
+        ClusterNode away = cluster.followers().get(0);
+        away.kill();
+        List<ClusterNode> others = cluster.except(away);
+        String body = "m{text=\"" + "x".repeat(BODY_BYTES) + "\"} 1\n";
+        for (int i = 0; i < 200; i++) {
+            assertThat(others.get(0).gateway().push("/job/j" + i % 10, body).status())
+                    .isEqualTo(200);
+        }
+        for (ClusterNode other : others) {
+            cluster.cli().require("snapshot", "create", other.name());
+        }
+        awaitLogBegins(others, 10);
+
+        away.start();
+        TestCluster.awaitReady(away);
+
+        away.log().awaitSaying(INSTALLED);
+        assertThat(firstLogIndex(away.storage())).as("it has no log").isZero();
+        assertRestartsAsItIs(away, cluster);
+    }
+
+    /** A restart must also begin with the installed snapshot. */
+    private static void assertRestartsAsItIs(ClusterNode node, TestCluster cluster) throws Exception {
+        node.kill();
+        node.start();
+        TestCluster.awaitReady(node);
+
+        cluster.awaitEqualStates();
+        assertThat(node.log().says(INSTALLED)).as("needs another snapshot").isFalse();
+    }
+
+    private static long appliedIndex(ClusterNode node) throws Exception {
+        return (long) node.gateway().nodeMetrics().valueOf("quorumgate_raft_applied_index");
+    }
+
+    /** Waits until none of the nodes has the log before {@code index} any more. */
+    private static void awaitLogBegins(List<ClusterNode> nodes, long index) {
+        for (ClusterNode node : nodes) {
+            Waiting.until(node + " has deleted its log up to " + index, () -> firstLogIndex(node.storage()) > index);
+        }
+    }
+
+    /** From the names of Ratis's segment files, {@code log_FIRST-LAST} and {@code log_inprogress_FIRST}. */
+    private static long firstLogIndex(Path storage) throws IOException {
+        return Folders.filesBelow(storage.resolve("raft")).stream()
+                .map(file -> file.getFileName().toString())
+                .filter(name -> name.matches("log_(inprogress_)?\\d+.*"))
+                .mapToLong(name -> Long.parseLong(name.replaceAll("log_(?:inprogress_)?(\\d+).*", "$1")))
+                .min()
+                .orElse(0);
+    }
+}

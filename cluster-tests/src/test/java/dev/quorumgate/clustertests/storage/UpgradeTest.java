@@ -1,0 +1,319 @@
+package dev.quorumgate.clustertests.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+
+import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Build;
+import dev.quorumgate.clustertests.harness.Cli;
+import dev.quorumgate.clustertests.harness.ClusterNode;
+import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.Gateway;
+import dev.quorumgate.clustertests.harness.NodeAddress;
+import dev.quorumgate.clustertests.harness.NodeProcess;
+import dev.quorumgate.clustertests.harness.OlderBuild;
+import dev.quorumgate.clustertests.harness.Program;
+import dev.quorumgate.clustertests.harness.Shell;
+import dev.quorumgate.clustertests.harness.TestCluster;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.shipped.ComposedCluster;
+import dev.quorumgate.clustertests.history.PushLoad;
+import dev.quorumgate.clustertests.history.Scenario;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDB;
+
+/**
+ * Goal: an upgrade needs only a restart. A downgrade that cannot work destroys nothing; the node reports what is too new and
+ * stops.
+ *
+ * <p>Method: data folders of earlier versions, from the test resources of the module {@code node}, are started unchanged,
+ * and with a higher format number.
+ */
+@ClusterTest
+class UpgradeTest {
+    private static final int CANNOT_START = 1;
+    private static final int CANNOT_APPLY = 10;
+    private static final Path FORMATS = Build.root().resolve("node/src/test/resources/formats");
+    /** The first revision whose data and clients later ones promise to serve. */
+    private static final String FIRST_PROMISED = "c496888";
+
+    /** The second such revision. It has rules, but does not bound the work of an entry. */
+    private static final String FIRST_WITH_RULES = "bec091d";
+
+    private static final int PUSHES_EACH_PHASE = 60;
+    private static final int FIRST_PORT = 11_501;
+    private static final String NEWER = "99";
+    private static final byte[] META_KEY = {1};
+
+    private final NodeAddress address = NodeAddress.onLoopback();
+    private final Gateway gateway = new Gateway(address.httpUri());
+
+    static List<Path> versions() throws IOException {
+        try (Stream<Path> folders = Files.list(FORMATS)) {
+            return folders.filter(Files::isDirectory).sorted().toList();
+        }
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("versions")
+    void opensTheDataOfAnEarlierVersion(Path version, TestRun run) throws Exception {
+        NodeProcess node = node(run, unpacked(version, run));
+
+        node.start();
+        Waiting.until("the node is ready", gateway::isReady);
+
+        Answer scrape = scrape();
+        assertThat(scrape.text()).isEqualTo(Files.readString(version.resolve("data-scrape.txt")));
+        assertThat(scrape.header("Quorumgate-State-Hash"))
+                .isEqualTo(Files.readString(version.resolve("data-hash.txt")).strip());
+        assertThat(gateway.push("/job/new", "new 1\n").status()).isEqualTo(200);
+        Answer written = scrape();
+        assertThat(node.stop()).isZero();
+        node.start();
+        Waiting.until("the node is ready", gateway::isReady);
+        assertThat(scrape().text()).isEqualTo(written.text()).contains("new{instance=\"\",job=\"new\"} 1\n");
+    }
+
+    @Test
+    void stopsAtAnEntryOfANewerVersion(TestRun run) throws Exception {
+        Path data = unpacked(FORMATS.resolve("v0.1"), run);
+        Path segment = find(data, "log_inprogress_11");
+        Files.write(segment, LogSegment.withLastEntry(Files.readAllBytes(segment), UpgradeTest::ofANewerFormat));
+        NodeProcess node = node(run, data);
+
+        node.start();
+
+        assertThat(node.awaitExit()).isEqualTo(CANNOT_APPLY);
+        assertThat(node.log().lines())
+                .anySatisfy(line -> assertThat(line)
+                        .contains("this node stops: cannot apply log entry ")
+                        .contains("has format 99, this node reads up to 7; upgrade it, its data is intact"));
+    }
+
+    @Test
+    void refusesAStoreOfANewerVersion(TestRun run) throws Exception {
+        Path data = unpacked(FORMATS.resolve("v0.1"), run);
+        raiseFormat(find(data, "snapshot.*"));
+        NodeProcess node = node(run, data);
+
+        node.start();
+
+        assertRefuses(
+                node, "the store in '", "has format 99, this program reads up to 4; upgrade it, the data is intact");
+        assertThat(node.log().lines()).last().asString().doesNotContain("damaged", "copy its newest folder");
+    }
+
+    @Test
+    void refusesADataFolderOfANewerVersion(TestRun run) throws Exception {
+        Path data = unpacked(FORMATS.resolve("v0.1"), run);
+        Path identity = data.resolve("identity");
+        Files.writeString(identity, Files.readString(identity).replaceFirst("format=\\d+", "format=" + NEWER));
+        NodeProcess node = node(run, data);
+
+        node.start();
+
+        assertRefuses(node, "'" + identity + "' has format 99", "upgrade it, the data is intact");
+    }
+
+    /** Recorded at these addresses, below those that tests are given. */
+    @Test
+    void keepsTheMembersOfAnEarlierVersion(TestRun run) throws Exception {
+        Path folder = run.folder("unpacked");
+        Path record = FORMATS.resolve("v0.1/members.tar.gz");
+        Shell.require(List.of("tar", "-xzf", record.toString(), "-C", folder.toString()));
+        List<Member> members = Stream.of(1, 2, 3)
+                .map(i -> Member.of(run, i, folder.resolve("members/n" + i)))
+                .toList();
+
+        for (int start = 0; start < 2; start++) {
+            for (Member member : members) {
+                member.process().start();
+            }
+            for (Member member : members) {
+                Waiting.until("all are ready", member.gateway()::isReady);
+                assertThat(member.gateway().scrapePushed().text())
+                        .contains("a{instance=\"\",job=\"before\"} 1\n", "b{instance=\"\",job=\"behind\"} 2\n");
+            }
+            for (Member member : members) {
+                assertThat(member.process().stop()).isZero();
+            }
+        }
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(strings = {FIRST_PROMISED, FIRST_WITH_RULES})
+    void aRollingUpgradeFailsNoPush(String revision, TestRun run) throws Exception {
+        Program older = OlderBuild.orThisOne(run, revision);
+        assumeFalse(older == Program.QUORUMGATE, "there is no older version");
+        ComposedCluster compose = ComposedCluster.create(run, older, Map.of());
+        compose.startNodes();
+        TestCluster cluster = compose.cluster();
+        Gateway balancer = compose.startHaProxy();
+        Scenario scenario = Scenario.beginBehind(run, cluster, balancer);
+        PushLoad load = scenario.load(balancer);
+        int oldNodes = cluster.all().size();
+
+        for (ClusterNode node : cluster.all()) {
+            load.awaitMore(PUSHES_EACH_PHASE);
+            cluster.cli().require("drain", node.name());
+            assertThat(node.process().stop()).isZero();
+            load.awaitMore(PUSHES_EACH_PHASE);
+            ClusterNode upgraded = compose.upgraded(node, Program.QUORUMGATE);
+            upgraded.start();
+            TestCluster.awaitReady(upgraded);
+            cluster.cli().require("health", "--wait=60s");
+            // Rules need a format that the remaining old nodes cannot read.
+            Cli.Result rules = Cli.of(run, List.of(upgraded.address().admin()))
+                    .runWith(
+                            "rules: [{match: 'job=\"none\"', max_groups: 0, expire_after: 1h}]", "rules", "apply", "-");
+            assertThat(rules.exitCode() == 0)
+                    .as("%s", rules)
+                    .isEqualTo(--oldNodes == 0 || revision.equals(FIRST_WITH_RULES));
+            // The new fields of a deletion must have no effect while an old node applies it, too.
+            assertThat(upgraded.gateway().push("/job/gone", "gone 1\n").status())
+                    .isEqualTo(200);
+            assertThat(upgraded.gateway()
+                            .send("DELETE", "/api/v2/groups?match=job%3D%22gone%22", "")
+                            .text())
+                    .contains("\"deleted\":1");
+        }
+        assertThat(balancer.push("/job/none", "").status()).isEqualTo(429);
+        load.awaitMore(PUSHES_EACH_PHASE);
+        // What the older version refuses is taken once all members know better.
+        assertThat(balancer.push("/job/one", "stated 1\n").status()).isEqualTo(200);
+        assertThat(balancer.push("/job/two", "# TYPE stated gauge\nstated 2\n").status())
+                .isEqualTo(200);
+
+        assertThat(balancer.delete("/job/one").status()).isEqualTo(202);
+        assertThat(cluster.cli()
+                        .require("group", "restore", "--match={job=\"one\"}")
+                        .out())
+                .containsPattern("restored +1");
+        scenario.endAndCheck();
+    }
+
+    /** Such a member takes pushes, so the voters must not begin a format at which it would stop. */
+    @Tag("long")
+    @Test
+    void aNonVoterOfTheOldVersionKeepsWorking(TestRun run) throws Exception {
+        Program older = OlderBuild.orThisOne(run, FIRST_WITH_RULES);
+        assumeFalse(older == Program.QUORUMGATE, "there is no older version");
+        TestCluster cluster = run.cluster().nodes(1).program(older).start();
+        ClusterNode voter = cluster.leader();
+        ClusterNode nonVoter = cluster.join("n2");
+        nonVoter.start();
+        cluster.cli().require("member", "add", nonVoter.address().member("n2"), "--wait=30s");
+        TestCluster.awaitReady(nonVoter);
+        assertThat(voter.process().stop()).isZero();
+
+        List<String> flags = List.of(
+                "--cluster.node-id=n1",
+                "--cluster.initial-members=" + voter.address().member("n1"),
+                "--web.listen-address=" + voter.address().http(),
+                "--storage.path=" + voter.storage());
+        run.node("n1-upgraded", flags).start();
+        Waiting.until("the voter is ready", voter.gateway()::isReady);
+
+        for (int i = 0; i < PUSHES_EACH_PHASE; i++) {
+            assertThat(nonVoter.gateway().push("/job/j", "m " + i + "\n").status())
+                    .isEqualTo(200);
+            assertThat(nonVoter.gateway().scrapePushed().text()).contains("job=\"j\"} " + i + "\n");
+        }
+    }
+
+    /** A member of a cluster of three, at the addresses of the recorded one. */
+    private record Member(NodeProcess process, Gateway gateway) {
+        static Member of(TestRun run, int number, Path storage) {
+            String members = Stream.of(1, 2, 3)
+                    .map(i -> "n" + i + "=127.0.0.1:" + (FIRST_PORT + 3 * i - 2) + ":" + (FIRST_PORT + 3 * i - 1))
+                    .collect(Collectors.joining(","));
+            String http = "127.0.0.1:" + (FIRST_PORT + 3 * number - 3);
+            List<String> flags = List.of(
+                    "--cluster.node-id=n" + number,
+                    "--cluster.initial-members=" + members,
+                    "--web.listen-address=" + http,
+                    "--shutdown.delay=0s",
+                    "--storage.path=" + storage);
+            return new Member(run.node("n" + number, flags), new Gateway(URI.create("http://" + http)));
+        }
+    }
+
+    private Answer scrape() throws Exception {
+        return gateway.get("/metrics?collect%5B%5D=pushed", "text/plain;escaping=allow-utf-8");
+    }
+
+    private static void assertRefuses(NodeProcess node, String... words) throws InterruptedException {
+        assertThat(node.awaitExit()).isEqualTo(CANNOT_START);
+        assertThat(node.log().lines())
+                .last()
+                .asString()
+                .startsWith("quorumgate serve: ")
+                .contains(words);
+    }
+
+    private NodeProcess node(TestRun run, Path data) {
+        return run.node(
+                "n1",
+                List.of(
+                        "--web.listen-address=" + address.http(),
+                        "--cluster.listen-address=" + address.raft(),
+                        "--admin.listen-address=" + address.admin(),
+                        "--push.enable-utf8-names",
+                        "--storage.path=" + data));
+    }
+
+    private static Path unpacked(Path version, TestRun run) throws Exception {
+        Path folder = run.folder("unpacked");
+        Shell.require(List.of("tar", "-xzf", version.resolve("data.tar.gz").toString(), "-C", folder.toString()));
+        return folder.resolve("data");
+    }
+
+    private static Path find(Path folder, String name) throws IOException {
+        try (Stream<Path> files = Files.walk(folder)) {
+            return files.filter(file -> file.getFileName().toString().matches(name))
+                    .findFirst()
+                    .orElseThrow();
+        }
+    }
+
+    /** The format is the first field of an entry: its tag, and a number below 128. */
+    private static LogEntryProto ofANewerFormat(LogEntryProto entry) {
+        StateMachineLogEntryProto command = entry.getStateMachineLogEntry();
+        byte[] data = command.getLogData().toByteArray();
+        data[1] = Byte.parseByte(NEWER);
+        return entry.toBuilder()
+                .setStateMachineLogEntry(command.toBuilder().setLogData(ByteString.copyFrom(data)))
+                .build();
+    }
+
+    /** Without its checksum, which it has at the end: the version before had none. */
+    private static void raiseFormat(Path snapshot) throws Exception {
+        RocksDB.loadLibrary();
+        try (Options options = new Options();
+                RocksDB database = RocksDB.open(options, snapshot.toString())) {
+            byte[] meta = database.get(META_KEY);
+            byte[] newer = new byte[meta.length - 1 - Long.BYTES];
+            System.arraycopy(meta, 0, newer, 0, newer.length);
+            newer[1] = Byte.parseByte(NEWER);
+            database.put(META_KEY, newer);
+        }
+    }
+}

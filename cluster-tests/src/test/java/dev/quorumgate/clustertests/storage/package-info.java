@@ -1,0 +1,5 @@
+/** The data folder: snapshots, backups, upgrades, and disks that are damaged or full. */
+@NullMarked
+package dev.quorumgate.clustertests.storage;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** The requests that a seed makes. Start at {@link dev.quorumgate.differential.random.RandomRequests}. */
+@NullMarked
+package dev.quorumgate.differential.random;
+
+import org.jspecify.annotations.NullMarked;
