@@ -10,9 +10,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The node's classes as the JVM keeps them once they are loaded (class data sharing). Made once for each build of the node by
- * a node that starts, works a little and stops; halves the time of all starts after that.
+ * the training run of the launcher, so it has the classes of leaders, followers and gRPC clients. It halves the time of a start.
  */
 public final class ClassArchive {
+    private static final String TRAINING_RUN = "dev.quorumgate.app.TrainingRun";
+
     private static @Nullable List<String> options;
 
     private ClassArchive() {}
@@ -42,31 +44,10 @@ public final class ClassArchive {
         Folders.delete(folder);
         Folders.create(folder);
         Path unfinished = folder.resolve("unfinished.jsa");
-        work(folder, List.of("-XX:ArchiveClassesAtExit=" + unfinished));
+        List<String> command = new ArrayList<>(
+                JavaCommand.of(folder, List.of("-XX:ArchiveClassesAtExit=" + unfinished), Build.nodeClassPath()));
+        command.addAll(List.of(TRAINING_RUN, folder.resolve("data").toString(), "0"));
+        Shell.require(command);
         return Files.move(unfinished, archive, StandardCopyOption.ATOMIC_MOVE);
-    }
-
-    /** A separate node: started, used once, stopped. */
-    private static void work(Path folder, List<String> options) throws IOException, InterruptedException {
-        NodeAddress address = NodeAddress.onLoopback();
-        List<String> command = new ArrayList<>(JavaCommand.of(folder, options, Build.nodeClassPath()));
-        command.addAll(List.of(
-                QuorumgateProgram.MAIN_CLASS,
-                "serve",
-                "--web.listen-address=" + address.http(),
-                "--cluster.listen-address=" + address.raft(),
-                "--admin.listen-address=" + address.admin(),
-                "--storage.path=" + folder.resolve("data")));
-        Gateway gateway = new Gateway(address.httpUri());
-        NodeProcess node = new NodeProcess("archive", command, folder.resolve("log"));
-        try {
-            node.start();
-            Waiting.until("the node that makes the class archive is ready", gateway::isReady);
-            gateway.push("/job/archive", "m 1\n");
-            gateway.scrape();
-            node.stop();
-        } finally {
-            node.end();
-        }
     }
 }
