@@ -8,13 +8,16 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Programs of others that tests use; a test that needs one which cannot be had is skipped and says so. */
 public final class ClientTools {
     private static final Path CLIENTS = Build.root().resolve("cluster-tests/src/test/clients");
+    private static final Set<String> compiled = new HashSet<>();
 
     private ClientTools() {}
 
@@ -67,23 +70,40 @@ public final class ClientTools {
         return Shell.run(command, environment(access, own), "");
     }
 
-    /** Runs a Java program from its source, with the libraries that Maven has put into {@code target/clients/}. */
+    /** Runs a Java program with the libraries that Maven has put into {@code target/clients/}. */
     public static Shell.Result java(String libraries, String program, ClientAccess access, String... arguments)
             throws IOException, InterruptedException {
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        Path folder = Build.target().resolve("clients").resolve(libraries);
+        String classPath = folder + ":" + folder + "/*";
+        compile(program, classPath, folder);
         List<String> command = Stream.concat(
-                        Stream.of(
-                                java,
-                                "-XX:TieredStopAtLevel=1",
-                                "-cp",
-                                Build.target().resolve("clients").resolve(libraries) + "/*",
-                                CLIENTS.resolve("java")
-                                        .resolve(program + ".java")
-                                        .toString(),
-                                access.url()),
+                        Stream.of(tool("java"), "-XX:TieredStopAtLevel=1", "-cp", classPath, program, access.url()),
                         Arrays.stream(arguments))
                 .toList();
         return Shell.run(command, access.environment(), "");
+    }
+
+    /** Once for each run of the tests, because compiling takes longer than pushing. */
+    private static synchronized void compile(String program, String classPath, Path folder)
+            throws IOException, InterruptedException {
+        if (!compiled.contains(program)) {
+            String source = CLIENTS.resolve("java").resolve(program + ".java").toString();
+            Shell.require(List.of(
+                    tool("javac"),
+                    "-J-XX:TieredStopAtLevel=1",
+                    "-encoding",
+                    "UTF-8",
+                    "-cp",
+                    classPath,
+                    "-d",
+                    folder.toString(),
+                    source));
+            compiled.add(program);
+        }
+    }
+
+    private static String tool(String name) {
+        return Path.of(System.getProperty("java.home"), "bin", name).toString();
     }
 
     /** Runs a shell command as users copy it, with {@code URL} set. */
