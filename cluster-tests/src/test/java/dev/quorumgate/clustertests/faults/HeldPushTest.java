@@ -34,6 +34,7 @@ class HeldPushTest {
     /** A time of today in seconds is a double with a resolution of a quarter of a microsecond. */
     private static final double RESOLUTION = 1e-6;
 
+    @Tag("long")
     @Test
     void pushesWaitForANewLeaderWhenTheLeaderIsKilled(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().start();
