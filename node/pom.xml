@@ -217,8 +217,8 @@
         <configuration>
           <!-- Many of these tests wait for elections and time-outs of nodes in their own JVM. -->
           <forkCount>3</forkCount>
-          <!-- The tests are too short for the optimizing compiler to pay off. -->
-          <argLine>${test.jvm.args} -XX:TieredStopAtLevel=1</argLine>
+          <!-- The tests are too short for the optimizing compiler to pay off. The serial collector takes the least processor time. -->
+          <argLine>${test.jvm.args} -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC</argLine>
         </configuration>
       </plugin>
       <plugin>

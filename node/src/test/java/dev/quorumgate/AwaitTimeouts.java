@@ -10,5 +10,7 @@ public final class AwaitTimeouts implements LauncherSessionListener {
     @Override
     public void launcherSessionOpened(LauncherSession session) {
         Awaitility.setDefaultTimeout(Duration.ofSeconds(60));
+        // This is also the delay before the first look. The default is 100 ms.
+        Awaitility.setDefaultPollInterval(Duration.ofMillis(20));
     }
 }

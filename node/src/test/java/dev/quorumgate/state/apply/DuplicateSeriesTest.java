@@ -21,11 +21,12 @@ import org.junit.jupiter.api.Test;
 /** Goal: one push cannot hold up everybody else's. */
 class DuplicateSeriesTest {
     private static final int LABELS = 10;
+    private static final Groups MANY_SHAPES = withAGroupForEachSetOfLabelNames();
 
     /** Today's search is much cheaper for these pushes, but old entries must keep their results. */
     @Test
     void entriesOfFormat6KeepTheirLimitOnComparisons() {
-        Groups groups = withAGroupForEachSetOfLabelNames();
+        Groups groups = MANY_SHAPES;
         List<Command.Push> pushes = IntStream.range(0, 400)
                 .mapToObj(i -> (Command.Push) push("large" + i, 20))
                 .toList();
@@ -47,7 +48,7 @@ class DuplicateSeriesTest {
     /** Two million lookups, or a comparison with the thousand groups. The test expects the latter, with the right result. */
     @Test
     void searchesByFamilyWhereThatIsCheaper() {
-        Groups groups = withAGroupForEachSetOfLabelNames();
+        Groups groups = MANY_SHAPES;
         Transition large = CommandExecutor.apply(groups, batch(groups, push("large", 2000)));
         Groups withLarge = large.next();
 
@@ -71,7 +72,7 @@ class DuplicateSeriesTest {
 
     @Test
     void findsGroupsByAnyOfManySeries() {
-        Groups groups = withAGroupForEachSetOfLabelNames();
+        Groups groups = MANY_SHAPES;
         GroupingKey held = TestPushes.key("large", "l3", "v", "l7", "v");
         groups = CommandExecutor.apply(
                         groups,
