@@ -86,6 +86,8 @@
     <gson.version>2.14.0</gson.version>
     <client.exporter.version>1.5.1</client.exporter.version>
     <client.simpleclient.version>0.16.0</client.simpleclient.version>
+    <!-- Two classes at a time. Not for the long tests, many of which need all cores. -->
+    <tests.parallel>false</tests.parallel>
   </properties>
 
   <build>
@@ -234,6 +236,7 @@
           <systemPropertyVariables>
             <!-- The JDK's HTTP client tries a refused connection a second time unless it is told not to. -->
             <jdk.httpclient.disableRetryConnect>true</jdk.httpclient.disableRetryConnect>
+            <junit.jupiter.execution.parallel.enabled>${tests.parallel}</junit.jupiter.execution.parallel.enabled>
           </systemPropertyVariables>
         </configuration>
       </plugin>

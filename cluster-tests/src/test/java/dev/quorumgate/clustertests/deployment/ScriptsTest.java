@@ -18,6 +18,7 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * are free. They would build the program first; the tests use the existing build.
  */
 @ClusterTest
+@Isolated("the first start of the launcher runs a whole cluster, and must end in time")
 class ScriptsTest {
     private static final String PUSH =
             "echo 'some_metric 3.14' | curl -sSf --data-binary @- http://127.0.0.1:%d/metrics" + "/job/some_job";

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Goal: losing one node of three at any moment fails no push, loses nothing acknowledged and makes no scrape wrong.
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
  * without it, then it comes back; then everything is compared.
  */
 @ClusterTest
+@Isolated("a node must catch up while the load goes on")
 class KillTest {
     private static final int PUSHES_EACH_PHASE = 100;
 

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Goal: a node without a majority reports that within its timeouts, with the names of the missing members. It stays alive,
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
  * <p>Method: kill -9 of two nodes of three, requests to the third, then the two start again.
  */
 @ClusterTest
+@Isolated("it measures how long answers take")
 class MajorityLossTest {
     private static final String[] SHORT_TIMEOUTS = {"--push.timeout=3s", "--scrape.timeout=2s"};
     private static final Duration PUSH_TIMEOUT = Duration.ofSeconds(3);

@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Goal: no scrape of any node misses a push that was acknowledged before the scrape began, not even from a leader that does
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Timeout;
  * of Ratis alone must find stale ones, which shows that the test can fail.
  */
 @ClusterTest
+@Isolated("scrapes must arrive before the old leader notices that it is alone")
 class StaleReadTest {
     private static final int ROUNDS = 4;
     private static final int ROUNDS_LONG = 60;

@@ -19,6 +19,7 @@ import java.net.Socket;
 import java.net.URI;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Goal: SIGTERM and {@code /-/quit} stop a node cleanly. It transfers leadership, requests to the other nodes do not fail,
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
  * two parts, with {@code /-/quit} between them.
  */
 @ClusterTest
+@Isolated("a node must start within the shutdown delay of another")
 class StopTest {
     private static final int PUSHES_EACH_PHASE = 60;
     private static final String HEAD = """

@@ -51,7 +51,7 @@ public final class Build {
     }
 
     /** Puts the packaged node where {@code scripts/quorumgate} puts what it has built, so that it need not build. */
-    public static void publishNodeJar() {
+    public static synchronized void publishNodeJar() {
         Path jar = nodeJar();
         Path published = jar.resolveSibling("quorumgate-node.jar");
         try {

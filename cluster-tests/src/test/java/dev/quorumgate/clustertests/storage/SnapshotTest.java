@@ -23,6 +23,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Goal: a node that was away for longer than the log of the others reaches back gets their state as a snapshot, and is then
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.Test;
  * need; its own log line proves that it was a snapshot that brought it up.
  */
 @ClusterTest
+@Isolated("a node must catch up while the load goes on")
 class SnapshotTest {
     private static final String[] SMALL_SNAPSHOTS = {"--raft.snapshot-entries=50", "--raft.snapshot-log-size=256KiB"};
     private static final int BODY_BYTES = 4 << 10;

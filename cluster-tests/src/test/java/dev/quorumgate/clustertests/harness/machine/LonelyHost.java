@@ -7,12 +7,15 @@ import dev.quorumgate.clustertests.harness.TestRun;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * A network namespace with nothing in it but its own 127.0.0.1: all ports are free there, also the ones that our scripts
  * and flags name by default. Needs root and {@code ip} of iproute2.
  */
 public final class LonelyHost {
+    private static final AtomicInteger count = new AtomicInteger();
+
     private final String namespace;
 
     private LonelyHost(String namespace) {
@@ -21,7 +24,7 @@ public final class LonelyHost {
 
     /** Makes one that is gone after the test; skips the test where that cannot be done. */
     public static LonelyHost create(TestRun run) throws IOException, InterruptedException {
-        LonelyHost host = new LonelyHost("qg" + ProcessHandle.current().pid() + "-lonely");
+        LonelyHost host = new LonelyHost("qg" + ProcessHandle.current().pid() + "-lonely" + count.incrementAndGet());
         assumeTrue(Shell.has("ip"), "skipped: the program 'ip' (Debian: iproute2) is missing");
         Shell.Result made = Shell.run(List.of("ip", "netns", "add", host.namespace));
         assumeTrue(

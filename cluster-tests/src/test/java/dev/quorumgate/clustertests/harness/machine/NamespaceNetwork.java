@@ -49,7 +49,7 @@ public final class NamespaceNetwork implements Network {
     }
 
     /** Makes the network; skips the test where that cannot be done. */
-    public static NamespaceNetwork create(TestRun run) throws IOException, InterruptedException {
+    public static synchronized NamespaceNetwork create(TestRun run) throws IOException, InterruptedException {
         assumeTrue(Shell.has("ip"), "skipped: the program 'ip' (Debian: iproute2) is missing");
         deleteLeftovers();
         String probe = "qg" + ProcessHandle.current().pid() + "-probe";
