@@ -354,7 +354,7 @@
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
               <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/jte/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
+              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/jte/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
             </compilerArgs>
             <annotationProcessorPaths>
               <path>
@@ -512,7 +512,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- For one test at a time: compiles without the checks that every full build makes. See scripts/test. -->
+      <!-- Compiles without the checks of a full build. scripts/test runs its tests in this profile. -->
       <id>quick</id>
       <properties>
         <enforcer.skip>true</enforcer.skip>
@@ -533,6 +533,13 @@
             </plugin>
           </plugins>
         </pluginManagement>
+      </build>
+    </profile>
+    <profile>
+      <!-- The checks that 'quick' leaves out, in a folder of their own, so that scripts/test can make them during the tests. -->
+      <id>checks</id>
+      <build>
+        <directory>${project.basedir}/target/checks</directory>
       </build>
     </profile>
     <profile>
