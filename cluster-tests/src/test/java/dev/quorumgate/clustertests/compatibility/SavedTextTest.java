@@ -20,6 +20,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -35,6 +37,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class SavedTextTest {
     private static final String JOB = "saved";
     private static final String GROUP = "/job/" + JOB;
+    private static final List<String> OVER_HTTP = List.of("text", "gzip", "several");
+    private static final String COMMAND_LINE = "command line";
     private static final String CLEAN = """
             # HELP backup_size_bytes Größe des Backups.
             # TYPE backup_size_bytes gauge
@@ -90,11 +94,31 @@ class SavedTextTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("saved")
     void storesTheCleanForm(String name, byte[] body) throws Exception {
+        assertStoresTheCleanForm(body, OVER_HTTP);
+    }
+
+    @Tag("long")
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("saved")
+    void theCommandLineStoresTheCleanForm(String name, byte[] body) throws Exception {
+        assertStoresTheCleanForm(body, List.of(COMMAND_LINE));
+    }
+
+    /** Each command starts a JVM, so the other cases are long tests. */
+    @Test
+    void theCommandLinePassesOnTheBodyAndTheCause() throws Exception {
+        byte[] ofPowerShell = in(StandardCharsets.UTF_16LE, "\uFEFF" + CLEAN.replace("\n", "\r\n"));
+
+        assertStoresTheCleanForm(ofPowerShell, List.of(COMMAND_LINE));
+        assertThat(push(COMMAND_LINE, bytes("m{a=\"1\"}\u00A0 1\n"))).contains("error", "U+00A0 (no-break space)");
+    }
+
+    private static void assertStoresTheCleanForm(byte[] body, List<String> ways) throws Exception {
         assertThat(gateway.push(GROUP, CLEAN).status()).isEqualTo(200);
         String clean = shown();
         assertThat(clean).contains("Größe des Backups.\n", "backup_seconds_bucket");
 
-        for (String way : List.of("text", "gzip", "several", "command line")) {
+        for (String way : ways) {
             gateway.delete(GROUP);
             assertThat(push(way, body)).as(way).doesNotContain("error");
             assertThat(shown()).as(way).isEqualTo(clean);
@@ -119,9 +143,16 @@ class SavedTextTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("misunderstood")
     void isRefusedWithTheRealCause(String body, String cause) throws Exception {
-        for (String way : List.of("text", "gzip", "several", "command line")) {
+        for (String way : OVER_HTTP) {
             assertThat(push(way, bytes(body))).as(way).contains("error", cause);
         }
+    }
+
+    @Tag("long")
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("misunderstood")
+    void theCommandLineReportsTheRealCause(String body, String cause) throws Exception {
+        assertThat(push(COMMAND_LINE, bytes(body))).contains("error", cause);
     }
 
     /** What the node says, or the program that has asked it. */
@@ -144,7 +175,7 @@ class SavedTextTest {
                                         + "\"},\"body_base64\":\""
                                         + Base64.getEncoder().encodeToString(body) + "\"}]}")
                         .text();
-            case "command line" ->
+            case COMMAND_LINE ->
                 cluster.cli()
                         .run("push", "--job", JOB, "--replace", file.toString())
                         .out();
