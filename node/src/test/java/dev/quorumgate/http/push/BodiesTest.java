@@ -82,7 +82,7 @@ class BodiesTest extends SharedServer {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("sound")
+    @MethodSource("valid")
     void takesABodyWithItsLengthOrInChunks(String name, String encoding, String type, byte[] body) throws IOException {
         String[] headers = {"Content-Encoding: " + encoding, "Content-Type: " + type};
 
@@ -125,7 +125,7 @@ class BodiesTest extends SharedServer {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("unsound")
+    @MethodSource("invalid")
     void refusesWhatItCannotDecode(String name, String encoding, byte[] body, String text) throws IOException {
         for (Reply reply : new Reply[] {
             server.ask("PUT", GROUP, body, "Content-Encoding: " + encoding),

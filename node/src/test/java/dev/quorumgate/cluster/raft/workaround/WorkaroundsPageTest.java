@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Whoever upgrades Ratis relies on this page, so it must fit the code. */
+/** An upgrade of Ratis relies on this page, so it must fit the code. */
 class WorkaroundsPageTest {
     private static final Path PAGE = Path.of("../docs/internals/ratis-workarounds.md");
     private static final Path CLASSES = Path.of("src/main/java/dev/quorumgate/cluster/raft/workaround");
