@@ -18,7 +18,6 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -29,7 +28,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * are free. They would build the program first; the tests use the existing build.
  */
 @ClusterTest
-@Isolated("the first start of the launcher runs a whole cluster, and must end in time")
 class ScriptsTest {
     private static final String PUSH =
             "echo 'some_metric 3.14' | curl -sSf --data-binary @- http://127.0.0.1:%d/metrics" + "/job/some_job";
@@ -53,12 +51,24 @@ class ScriptsTest {
         Build.publishNodeJar();
     }
 
+    /** The run that makes the class archive takes half a minute, and the harness makes its own archive with the same run. */
+    @Test
+    void servesWithoutAnyFlagAndWithoutAClassArchive(TestRun run) throws Exception {
+        assertThat(serve(run, "QUORUMGATE_JAVA_OPTS=-Xshare:off")).noneMatch(line -> line.contains("preparing fast starts"));
+    }
+
+    @Tag("long")
     @Test
     void servesWithoutAnyFlag(TestRun run) throws Exception {
+        assertThat(serve(run, "QUORUMGATE_JAVA_OPTS=")).noneMatch(line -> line.contains("will take longer"));
+    }
+
+    /** Starts, uses and stops a node as the README does, and returns its log. */
+    private static List<String> serve(TestRun run, String variable) throws Exception {
         LonelyHost host = LonelyHost.create(run);
         Path folder = run.folder("empty");
         List<String> command = new ArrayList<>(host.commandPrefix());
-        command.addAll(List.of("env", "-C", folder.toString(), script("quorumgate")));
+        command.addAll(List.of("env", "-C", folder.toString(), variable, script("quorumgate")));
         NodeProcess node = run.process("quorumgate", command);
         node.start();
 
@@ -73,6 +83,7 @@ class ScriptsTest {
                 .isEmpty();
         assertThat(node.log().lines()).anyMatch(line -> line.contains("curl --data-binary @- http://localhost:9091"));
         assertThat(node.stop()).isZero();
+        return node.log().lines();
     }
 
     @ParameterizedTest

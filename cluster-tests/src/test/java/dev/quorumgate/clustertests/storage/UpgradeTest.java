@@ -71,6 +71,13 @@ class UpgradeTest {
         }
     }
 
+    @Test
+    void opensTheDataOfTheOldestVersion(TestRun run) throws Exception {
+        opensTheDataOfAnEarlierVersion(versions().get(0), run);
+    }
+
+    /** {@code PreviousFormatsTest} replays the entries and loads the stores of all these versions more quickly. */
+    @Tag("long")
     @ParameterizedTest(name = "{0}")
     @MethodSource("versions")
     void opensTheDataOfAnEarlierVersion(Path version, TestRun run) throws Exception {
