@@ -54,7 +54,8 @@ class ScriptsTest {
     /** The run that makes the class archive takes half a minute, and the harness makes its own archive with the same run. */
     @Test
     void servesWithoutAnyFlagAndWithoutAClassArchive(TestRun run) throws Exception {
-        assertThat(serve(run, "QUORUMGATE_JAVA_OPTS=-Xshare:off")).noneMatch(line -> line.contains("preparing fast starts"));
+        assertThat(serve(run, "QUORUMGATE_JAVA_OPTS=-Xshare:off"))
+                .noneMatch(line -> line.contains("preparing fast starts"));
     }
 
     @Tag("long")

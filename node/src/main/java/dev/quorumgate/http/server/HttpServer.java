@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import org.eclipse.jetty.ee10.servlet.ServletContextHandler;
 import org.eclipse.jetty.http.HttpCompliance;
 import org.eclipse.jetty.http.UriCompliance;
 import org.eclipse.jetty.server.ConnectionFactory;
@@ -69,8 +70,7 @@ public final class HttpServer implements Closeable {
             config.http.prefer405over404 = true;
             config.router.ignoreTrailingSlashes = false; // the Pushgateway redirects them
             config.jetty.threadPool = pool;
-            config.jetty.modifyServletContextHandler(
-                    context -> context.getSessionHandler().setUsingCookies(false));
+            config.jetty.modifyServletContextHandler(HttpServer::configure);
             config.jetty.modifyHttpConfiguration(HttpServer::configure);
             config.jetty.modifyServer(server -> configure(server, web.routePrefix()));
             passed.ifPresentOrElse(
@@ -193,6 +193,12 @@ public final class HttpServer implements Closeable {
     private ConnectionFactory[] connectionFactories(HttpConfiguration http) {
         return tls.map(each -> each.connectionFactories(new HttpConfiguration(http)))
                 .orElseGet(() -> new ConnectionFactory[] {new HttpConnectionFactory(http)});
+    }
+
+    private static void configure(ServletContextHandler context) {
+        context.getSessionHandler().setUsingCookies(false);
+        // Jetty would keep the last thousand paths, each of which may have a megabyte. There are no filters.
+        context.getServletHandler().setFilterChainsCached(false);
     }
 
     private static void configure(HttpConfiguration http) {

@@ -3,11 +3,13 @@ package dev.quorumgate.http.server;
 import dev.quorumgate.gateway.request.RequestException;
 import io.javalin.http.Context;
 import io.javalin.http.Header;
+import jakarta.servlet.ServletRequest;
+import jakarta.servlet.ServletRequestWrapper;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.eclipse.jetty.ee10.servlet.ServletContextRequest;
+import org.eclipse.jetty.ee10.servlet.ServletApiRequest;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpURI;
 import org.eclipse.jetty.server.Request;
@@ -38,17 +40,20 @@ public final class NormalizedRequest extends Request.Wrapper {
     NormalizedRequest(Request sent, String prefix) {
         super(sent);
         this.prefix = prefix;
-        this.uri = HttpURI.build()
-                .path(normalize())
-                .query(sent.getHttpURI().getQuery())
-                .asImmutable();
+        HttpURI sentUri = sent.getHttpURI();
+        String routed = normalize();
+        this.uri = routed.equals(sentUri.getPath())
+                ? sentUri
+                : HttpURI.build().path(routed).query(sentUri.getQuery()).asImmutable();
         this.headers = sent.getHeaders().contains(Header.X_HTTP_METHOD_OVERRIDE)
                 ? HttpFields.build(sent.getHeaders()).remove(Header.X_HTTP_METHOD_OVERRIDE)
                 : sent.getHeaders();
     }
 
     static NormalizedRequest of(Context ctx) {
-        return Request.as(ServletContextRequest.getServletContextRequest(ctx.req()), NormalizedRequest.class);
+        // This is called several times for each request, and a search by attribute takes longer.
+        ServletRequest ofJetty = ((ServletRequestWrapper) ctx.req()).getRequest();
+        return Request.as(((ServletApiRequest) ofJetty).getRequest(), NormalizedRequest.class);
     }
 
     private String normalize() {

@@ -17,6 +17,7 @@ import dev.quorumgate.http.TestServer;
 import dev.quorumgate.http.webconfig.WebConfigFile;
 import dev.quorumgate.state.command.Command;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -24,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -203,6 +205,30 @@ class ProtocolTest extends SharedServer {
         assertThat(reply.status()).isEqualTo(405);
         assertThat(reply.hasHeader("Set-Cookie")).isFalse();
         assertThat(server.get("/-/healthy").hasHeader("Server")).isFalse();
+    }
+
+    /** Each path may have a megabyte, so a cache of them could fill the heap. */
+    @Test
+    void keepsNoPathsOfPastRequests() throws IOException {
+        List<WeakReference<String>> paths = new CopyOnWriteArrayList<>();
+        try (HttpServer recording = server.serveWith(
+                "/long/*", ctx -> paths.add(new WeakReference<>(ctx.req().getPathInfo())))) {
+            for (String path : List.of("/long/first", "/long/second")) {
+                try (RawConnection connection =
+                        RawConnection.open(recording.addresses().get(0).port())) {
+                    assertThat(connection
+                                    .send(RawConnection.head("GET", path))
+                                    .receive()
+                                    .status())
+                            .isEqualTo(200);
+                }
+            }
+
+            await().until(() -> {
+                System.gc();
+                return paths.get(0).get() == null;
+            });
+        }
     }
 
     @Test
