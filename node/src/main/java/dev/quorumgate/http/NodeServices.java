@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  * The parts of a node that its HTTP routes use.
  *
  * @param nodeName of this node, for responses
- * @param commands appends what is not a push
+ * @param commands appends deletions and restores
  * @param confirmsLeadership asks a majority whether this node leads
  * @param refusals records refused pushes
  * @param maxStaleness how long scrapes may show the last confirmed view

@@ -1,4 +1,4 @@
-/** What is shipped beside the node: scripts, packages, deployment files, and the commands in the documents. */
+/** Tests of the scripts, packages, deployment files, and the commands in the documents. */
 @NullMarked
 package dev.quorumgate.clustertests.deployment;
 

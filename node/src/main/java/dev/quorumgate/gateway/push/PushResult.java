@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What has become of a push, or of a request with several. Each protocol turns it into its own response. */
+/** The result of a push, or of a request with several pushes. Each protocol turns it into its own response. */
 public sealed interface PushResult {
     Size size();
 
-    /** What was parsed; nothing if the request was refused before that. */
+    /** The number of parsed families and series. Both are zero if the request was refused before parsing. */
     record Size(int families, long series) {
         static final Size NONE = new Size(0, 0);
     }

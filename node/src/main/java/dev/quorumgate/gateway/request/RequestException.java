@@ -16,7 +16,7 @@ public final class RequestException extends RuntimeException {
 
     private final transient SortedMap<String, Object> details;
 
-    /** @param text first what is wrong, then what to do; without a line feed at the end */
+    /** @param text the cause, followed by the remedy, without a final line feed */
     public RequestException(Reason reason, String text) {
         this(reason, text, null);
     }

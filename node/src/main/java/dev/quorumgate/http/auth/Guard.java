@@ -8,7 +8,7 @@ import io.javalin.http.Context;
 import io.javalin.security.RouteRole;
 import java.util.Set;
 
-/** What is checked before a route runs, besides the password. The rights for groups are checked where the groups are known. */
+/** A check that runs after the password check and before a route. Each route checks the rights for groups itself. */
 public enum Guard implements RouteRole {
     /** The client needs the right {@code admin} for all groups, because the route shows or stops the node itself. */
     ADMIN,

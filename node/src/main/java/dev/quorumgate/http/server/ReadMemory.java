@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The memory that reads use beyond the groups: the cache of scrapes, and the replaced groups that the views of unfinished responses keep on
- * the heap. Both give way when the heap is nearly full. Thread-safe.
+ * the heap. Both are released when the heap is nearly full. Thread-safe.
  */
 public final class ReadMemory {
     private static final Logger logger = LoggerFactory.getLogger(ReadMemory.class);

@@ -7,7 +7,7 @@ import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.rpc.CallId;
 
 /**
- * Makes the leader tell this follower its commit index. Ratis sends it only with the next entry or heartbeat, so a read right
+ * Requests the commit index from the leader. Ratis sends it only with the next entry or heartbeat, so a read right
  * after a write would wait for a quarter of the election timeout. The leader answers a dummy read with a heartbeat at once.
  * Thread-safe.
  */

@@ -4,7 +4,7 @@ import java.util.regex.Pattern;
 
 /**
  * Recognizes a transfer of leadership that Ratis 3.3.0 never ends. If a transfer fails as it begins, Ratis sets no timeout, and
- * refuses all writes until the next election. Only its message tells this failure from others.
+ * refuses all writes until the next election. Only the error message identifies this failure.
  */
 public final class StuckTransfer {
     private static final Pattern FAILED_AT_ONCE =

@@ -60,7 +60,7 @@ final class CommandQueue {
         }
     }
 
-    /** Records what late commands are told; empty after a batch was stored. */
+    /** Sets the reason that is reported for commands that time out. It is empty after a batch was stored. */
     void setLastRefusal(String reason) {
         lastRefusal = reason;
     }
