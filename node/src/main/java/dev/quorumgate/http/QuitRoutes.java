@@ -4,8 +4,7 @@ import dev.quorumgate.http.server.Answer;
 import dev.quorumgate.http.server.NormalizedRequest;
 import dev.quorumgate.http.server.Requests;
 import io.javalin.http.Context;
-import io.javalin.http.MethodNotAllowedResponse;
-import java.util.Map;
+import io.javalin.http.Header;
 
 /**
  * Stops the node by {@code /-/quit}.
@@ -35,9 +34,10 @@ final class QuitRoutes {
     void hint(Context ctx) {
         if (Requests.isHead(ctx)) {
             boolean isOutsidePrefix = ctx.path().startsWith(NormalizedRequest.OUTSIDE_PREFIX);
-            throw new MethodNotAllowedResponse(
-                    "", Map.of("availableMethods", isOutsidePrefix ? "GET" : "GET, POST, PUT"));
+            ctx.header(Header.ALLOW, isOutsidePrefix ? "GET, OPTIONS" : "GET, OPTIONS, POST, PUT");
+            Answer.error(ctx, 405, "Method Not Allowed");
+        } else {
+            Answer.text(ctx, 405, "Only POST or PUT requests allowed.");
         }
-        Answer.text(ctx, 405, "Only POST or PUT requests allowed.");
     }
 }
