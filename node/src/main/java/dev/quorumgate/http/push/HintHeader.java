@@ -30,9 +30,7 @@ final class HintHeader {
         if (hint instanceof Hint.Repeated) {
             return "a push with this Idempotency-Key was added before, so this one changed nothing";
         }
-        if (hint instanceof Hint.PushedSince) {
-            return "the group was pushed here after the imported time, and was not changed";
-        }
+        // The other hints concern imports, which do not use HTTP.
         String other = ((Hint.AlternatingSources) hint).otherHost();
         return "host " + shown(other)
                 + " and this host keep replacing the same group, so the metrics of one of them "

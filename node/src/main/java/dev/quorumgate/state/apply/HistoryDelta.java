@@ -14,6 +14,7 @@ import dev.quorumgate.state.view.History;
 import dev.quorumgate.state.view.IdempotencyKeys;
 import dev.quorumgate.state.view.PushHistory;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -89,6 +90,24 @@ final class HistoryDelta {
         }
     }
 
+    /** Records that an import has offered a group, so that its deletions are remembered from now on. */
+    void imported(GroupingKey key) {
+        imported(key, deletedAtNanos(key));
+    }
+
+    private void imported(GroupingKey key, long deletedAtNanos) {
+        work.spendExcused(JOB_STEPS, 0);
+        history = history.with(history.imports().with(key.hash64(), deletedAtNanos));
+    }
+
+    /** Returns when a group was last deleted or expired, as far as that is remembered; otherwise 0. */
+    long deletedAtNanos(GroupingKey key) {
+        DeletedGroup deleted = deleted(key);
+        return Math.max(
+                deleted == null ? 0 : deleted.deletedAtNanos(),
+                Objects.requireNonNullElse(history.imports().deletedAtNanos().get(key.hash64()), 0L));
+    }
+
     /**
      * Puts a group that is about to be deleted into the trash. Earlier deletions make room for it in {@link #limitTrash}.
      *
@@ -96,6 +115,9 @@ final class HistoryDelta {
      * @return false if the deletion has filled the trash, so that the group does not fit
      */
     boolean deleting(Group group, long deletion) {
+        if (history.imports().deletedAtNanos().get(group.key().hash64()) != null) {
+            imported(group.key(), timeNanos);
+        }
         DeletedGroup earlier = deleted(group.key());
         if (!isEnabled
                 || (!group.wasPushed() && earlier != null && earlier.group().wasPushed())) {

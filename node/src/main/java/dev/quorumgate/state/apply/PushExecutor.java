@@ -41,9 +41,22 @@ final class PushExecutor {
     }
 
     Outcome one(Command.Push push, Optional<UUID> idempotencyKey, long sequence) {
-        if (isOutdated(push)) {
-            return new Outcome.Accepted(0, Optional.of(new Hint.PushedSince()));
+        return push.imported().isPresent()
+                ? imported(push, push.imported().get().notAfter(timeNanos), idempotencyKey, sequence)
+                : pushed(push, idempotencyKey, sequence);
+    }
+
+    private Outcome imported(Command.Push push, Command.Times times, Optional<UUID> idempotencyKey, long sequence) {
+        Optional<Hint> skipped = new ImportCheck(delta, history).reasonToSkip(push, times);
+        Outcome outcome =
+                skipped.isPresent() ? new Outcome.Accepted(0, skipped) : pushed(push, idempotencyKey, sequence);
+        if (delta.work().isBounded() && outcome instanceof Outcome.Accepted) {
+            history.imported(push.key());
         }
+        return outcome;
+    }
+
+    private Outcome pushed(Command.Push push, Optional<UUID> idempotencyKey, long sequence) {
         Outcome outcome = all(List.of(push), idempotencyKey, sequence);
         if (!outcome.equals(Outcome.ACCEPTED) || push.scope() != Command.Scope.GROUP) {
             return outcome;
@@ -54,14 +67,6 @@ final class PushExecutor {
                 .filter(any -> aggregationOf(push).isEmpty())
                 .<Outcome>map(host -> new Outcome.Accepted(0, Optional.of(new Hint.AlternatingSources(host))))
                 .orElse(outcome);
-    }
-
-    /** Returns whether the push is an import that is too old: the group was pushed here later. */
-    private boolean isOutdated(Command.Push push) {
-        Group group = push.imported().isPresent() ? delta.group(push.key()) : null;
-        return group != null
-                && group.pushTimeNanos()
-                        > push.imported().orElseThrow().notAfter(timeNanos).pushedAtNanos();
     }
 
     /** Applies all pushes or none. They get consecutive sequence numbers. */
@@ -139,8 +144,11 @@ final class PushExecutor {
     }
 
     private Outcome refuse(Command.Push push, Refusal refusal, int position, long sequence) {
-        // After a limit, a failure time would fill the store further.
-        if (refusal.cause() == Outcome.Cause.INCONSISTENT || refusal.cause() == Outcome.Cause.NOT_ADDABLE) {
+        // After a limit, a failure time would fill the store further. After an import, it would blame a job that has
+        // not pushed.
+        boolean isImport = push.imported().isPresent() && delta.work().isBounded();
+        if (!isImport
+                && (refusal.cause() == Outcome.Cause.INCONSISTENT || refusal.cause() == Outcome.Cause.NOT_ADDABLE)) {
             fail(new Command.RecordFailure(push.key(), refusal.reason(), push.limits(), push.source()), sequence);
         }
         return new Outcome.Rejected(refusal.cause(), refusal.reason(), position);

@@ -93,7 +93,7 @@ final class PushTransaction {
     private void replaceGroup(@Nullable Group old) {
         GroupingKey key = old == null ? push.key() : old.key(); // so that equal keys are stored once
         long since = old == null ? sequence : old.since();
-        Group.Failure failure = old == null ? failureBefore() : old.failure();
+        Group.Failure failure = failure(old);
         long pushedAtNanos = pushedAtNanos();
         RecentPushers sources = old == null ? RecentPushers.NONE : old.sources();
         // It is normal that several sources add to one group (POST).
@@ -130,10 +130,15 @@ final class PushTransaction {
                 .orElse(timeNanos);
     }
 
-    private Group.Failure failureBefore() {
+    /** Returns the last failure of the group, here or in the gateway that it is imported from. */
+    private Group.Failure failure(@Nullable Group old) {
         long failedAtNanos = push.imported()
                 .map(times -> times.notAfter(timeNanos).failedAtNanos())
                 .orElse(0L);
+        if (old != null
+                && (old.failure().timeNanos() >= failedAtNanos || !delta.work().isBounded())) {
+            return old.failure();
+        }
         return failedAtNanos == 0
                 ? Group.Failure.NEVER
                 : new Group.Failure(failedAtNanos, "refused by the gateway that it was imported from", push.source());

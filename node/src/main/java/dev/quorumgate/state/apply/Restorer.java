@@ -87,6 +87,10 @@ public final class Restorer {
         history = history.with(history.keys().with(use));
     }
 
+    public void imported(long keyHash, long deletedAtNanos) {
+        history = history.with(history.imports().with(keyHash, deletedAtNanos));
+    }
+
     public void sender(AppliedBatches.Sender sender) {
         history = history.with(history.batches().with(sender));
     }

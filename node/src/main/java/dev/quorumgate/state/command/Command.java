@@ -62,13 +62,21 @@ public sealed interface Command {
 
     /**
      * When another gateway accepted a push and last refused one, in Unix nanoseconds. Times after that of the log entry are
-     * replaced by it. If the group was pushed here later, it does not change.
+     * replaced by it. If the group was pushed or deleted here later, it does not change.
      *
      * @param failedAtNanos 0 for never
+     * @param undoesDeletion whether a group that was deleted here later is stored nevertheless
      */
-    record Times(long pushedAtNanos, long failedAtNanos) {
+    record Times(long pushedAtNanos, long failedAtNanos, boolean undoesDeletion) {
+        public Times(long pushedAtNanos, long failedAtNanos) {
+            this(pushedAtNanos, failedAtNanos, false);
+        }
+
         public Times notAfter(long nanos) {
-            return new Times(Math.max(0, Math.min(pushedAtNanos, nanos)), Math.max(0, Math.min(failedAtNanos, nanos)));
+            return new Times(
+                    Math.max(0, Math.min(pushedAtNanos, nanos)),
+                    Math.max(0, Math.min(failedAtNanos, nanos)),
+                    undoesDeletion);
         }
     }
 

@@ -34,6 +34,12 @@ public sealed interface Hint {
     /** An import did not change a group, because the group was pushed here later. */
     record PushedSince() implements Hint {}
 
+    /** An import did not bring a group back, because the group was deleted here later. */
+    record DeletedSince() implements Hint {}
+
+    /** An import did not change a group, because the group has these metrics and times already. */
+    record Unchanged() implements Hint {}
+
     /**
      * Two hosts replace a group in turn.
      *

@@ -115,7 +115,8 @@ final class CommandDecoder {
                 push.hasImported()
                         ? Optional.of(new Command.Times(
                                 push.getImported().getPushedAtNanos(),
-                                push.getImported().getFailedAtNanos()))
+                                push.getImported().getFailedAtNanos(),
+                                push.getImported().getUndoesDeletion()))
                         : Optional.empty());
     }
 

@@ -127,7 +127,8 @@ final class CommandEncoder implements Command.Cases<dev.quorumgate.proto.log.Com
         push.imported()
                 .ifPresent(times -> encoded.getImportedBuilder()
                         .setPushedAtNanos(times.pushedAtNanos())
-                        .setFailedAtNanos(times.failedAtNanos()));
+                        .setFailedAtNanos(times.failedAtNanos())
+                        .setUndoesDeletion(times.undoesDeletion()));
         if (!push.limits().equals(StoreLimits.UNLIMITED)) {
             encoded.setLimits(encode(push.limits()));
         }

@@ -81,6 +81,10 @@ public final class OutcomeCodec {
             encoded.setRepeatedKey(true);
         } else if (hint instanceof Hint.PushedSince) {
             encoded.setPushedSince(true);
+        } else if (hint instanceof Hint.DeletedSince) {
+            encoded.setDeletedSince(true);
+        } else if (hint instanceof Hint.Unchanged) {
+            encoded.setUnchanged(true);
         }
     }
 
@@ -115,6 +119,8 @@ public final class OutcomeCodec {
                     case GROUPS_OF_JOB -> Optional.of(new Hint.NoSuchGroup(one.getGroupsOfJob()));
                     case ALTERNATING_HOST -> Optional.of(new Hint.AlternatingSources(one.getAlternatingHost()));
                     case PUSHED_SINCE -> Optional.of(new Hint.PushedSince());
+                    case DELETED_SINCE -> Optional.of(new Hint.DeletedSince());
+                    case UNCHANGED -> Optional.of(new Hint.Unchanged());
                     case NOT_RESTORABLE -> Optional.of(new Hint.NotRestorable(one.getNotRestorable()));
                     case REPEATED_KEY -> Optional.of(new Hint.Repeated());
                     case HINT_NOT_SET -> Optional.empty();

@@ -7,7 +7,7 @@ import java.util.UUID;
 
 /**
  * Keys of the records. The first byte is the kind, in the order in which a start needs them: meta, names, groups, deleted groups, jobs,
- * rules, idempotency keys, senders, backlog.
+ * rules, idempotency keys, senders, backlog, imported keys.
  *
  * <p>The families of a group follow its record: {@code 03 <grouping key> 00 00} and {@code 03 <grouping key> 00 00 <name>}. {@code 00 00} sorts
  * before anything that can follow in a longer grouping key.
@@ -22,6 +22,7 @@ final class StoreKeys {
     static final byte IDEMPOTENCY_KEY = 7;
     static final byte SENDER = 8;
     static final byte BACKLOG = 9;
+    static final byte IMPORTED = 10;
 
     private StoreKeys() {}
 
@@ -65,6 +66,10 @@ final class StoreKeys {
 
     static byte[] sender(String id) {
         return named(SENDER, id);
+    }
+
+    static byte[] imported(long keyHash) {
+        return named(IMPORTED, Long.toString(keyHash));
     }
 
     private static byte[] named(byte kind, String name) {

@@ -115,6 +115,8 @@ public final class StoreLoader {
                 case StoreKeys.IDEMPOTENCY_KEY -> restorer.key(RuleRecords.keyOf(id, records.value()));
                 case StoreKeys.SENDER -> restorer.sender(RuleRecords.senderOf(id, records.value()));
                 case StoreKeys.BACKLOG -> restorer.backlog(BacklogRecords.backlogOf(records.value()));
+                case StoreKeys.IMPORTED ->
+                    restorer.imported(Long.parseLong(id), StoreRecords.importedOf(records.value()));
                 default -> throw new IllegalStateException("a record has the unknown kind " + records.key()[0]);
             }
         }

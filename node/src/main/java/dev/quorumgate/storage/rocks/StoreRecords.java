@@ -10,6 +10,7 @@ import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.proto.store.FamilyRecord;
 import dev.quorumgate.proto.store.GroupRecord;
 import dev.quorumgate.proto.store.HeldType;
+import dev.quorumgate.proto.store.ImportedRecord;
 import dev.quorumgate.proto.store.JobRecord;
 import dev.quorumgate.proto.store.MetaRecord;
 import dev.quorumgate.proto.store.NameRecord;
@@ -192,5 +193,16 @@ final class StoreRecords {
     private static MetricType type(int number, String name) {
         return MetricType.ofNumber(number)
                 .orElseThrow(() -> new IllegalStateException("'" + name + "' has the unknown type " + number));
+    }
+
+    static byte[] imported(long deletedAtNanos) {
+        return ImportedRecord.newBuilder()
+                .setDeletedAtNanos(deletedAtNanos)
+                .build()
+                .toByteArray();
+    }
+
+    static long importedOf(byte[] value) throws InvalidProtocolBufferException {
+        return ImportedRecord.parseFrom(value).getDeletedAtNanos();
     }
 }

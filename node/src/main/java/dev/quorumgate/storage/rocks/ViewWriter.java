@@ -84,6 +84,12 @@ final class ViewWriter {
                 .visitDifferences(
                         before.batches().senders(),
                         (id, old, now) -> put(StoreKeys.sender(id), now == null ? null : RuleRecords.sender(now)));
+        after.imports()
+                .deletedAtNanos()
+                .visitDifferences(
+                        before.imports().deletedAtNanos(),
+                        (hash, old, now) ->
+                                put(StoreKeys.imported(hash), now == null ? null : StoreRecords.imported(now)));
         after.trash().byKey().visitDifferences(before.trash().byKey(), (group, old, now) -> {
             byte[] key = StoreKeys.deleted(group);
             put(key, now == null ? null : StoreRecords.deleted(now));

@@ -7,13 +7,18 @@ import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Hint;
+import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.Groups;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Goal: a group that comes from another gateway keeps its times, and takes nothing from one that was pushed here since. */
 class ImportedPushTest {
@@ -52,6 +57,76 @@ class ImportedPushTest {
         assertThat(group().failure().timeNanos()).isEqualTo(NOW);
     }
 
+    @Test
+    void changesNothingTheSecondTime() {
+        apply(NOW, imported(5, 3));
+        long hash = groups.position().stateHash();
+
+        assertThat(apply(NOW, imported(5, 3))).isEqualTo(skipped(new Hint.Unchanged()));
+        assertThat(groups.position().stateHash()).isEqualTo(hash);
+        assertThat(apply(NOW, imported(5, 7))).isEqualTo(Outcome.ACCEPTED);
+        assertThat(group().failure().timeNanos()).isEqualTo(7);
+        assertThat(apply(NOW, imported(new Command.Times(5, 7), 2)))
+                .as("other values")
+                .isEqualTo(Outcome.ACCEPTED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void leavesAGroupDeletedLongAfterTheTrashHasForgottenIt(boolean byWipe) {
+        long later = Duration.ofDays(400).toNanos();
+        apply(NOW, imported(5, 0));
+        apply(2 * NOW, byWipe ? new Command.Wipe() : new Command.Delete(KEY));
+
+        assertThat(apply(later, imported(5, 0))).isEqualTo(skipped(new Hint.DeletedSince()));
+        assertThat(apply(later, imported(2 * NOW - 1, 0))).isEqualTo(skipped(new Hint.DeletedSince()));
+        assertThat(groups.history().trash().byKey().isEmpty()).isTrue();
+        assertThat(groups.byKey().isEmpty()).isTrue();
+        assertThat(apply(later, imported(2 * NOW + 1, 0)))
+                .as("pushed there after the deletion")
+                .isEqualTo(Outcome.ACCEPTED);
+    }
+
+    @Test
+    void leavesAGroupDeletedThatWasNeverImported() {
+        apply(10, TestPushes.put(KEY, TestPushes.family("here", MetricType.GAUGE, TestPushes.metric(1))));
+        apply(20, new Command.Delete(KEY));
+
+        assertThat(apply(NOW, imported(5, 0))).isEqualTo(skipped(new Hint.DeletedSince()));
+        assertThat(apply(NOW, imported(new Command.Times(5, 0, true), 1))).isEqualTo(Outcome.ACCEPTED);
+        assertThat(group().familyNames()).containsExactly("there");
+    }
+
+    @Test
+    void aRefusedImportLeavesNoGroup() {
+        apply(
+                10,
+                TestPushes.put(
+                        TestPushes.key("b"),
+                        TestPushes.family(
+                                "there",
+                                MetricType.COUNTER,
+                                TestPushes.metric(1).as(MetricType.COUNTER))));
+
+        assertThat(apply(NOW, imported(5, 0))).isInstanceOf(Outcome.Rejected.class);
+        assertThat(groups.byKey().get(KEY)).isNull();
+    }
+
+    @Test
+    void entriesOfEarlierFormatsKeepTheirEffect() {
+        List<Command> commands = List.of(imported(5, 0), new Command.Delete(KEY), imported(5, 0), imported(5, 7));
+
+        groups = CommandExecutor.apply(groups, new Batch(0, NOW, commands, LogFormat.RULES, OptionalLong.of(1 << 20)))
+                .next();
+
+        assertThat(group().failure().timeNanos()).isZero();
+        assertThat(groups.history().imports().deletedAtNanos().isEmpty()).isTrue();
+    }
+
+    private static Outcome skipped(Hint why) {
+        return new Outcome.Accepted(0, Optional.of(why));
+    }
+
     private Group group() {
         return Objects.requireNonNull(groups.byKey().get(KEY));
     }
@@ -64,7 +139,11 @@ class ImportedPushTest {
     }
 
     private static Command imported(long pushedAtNanos, long failedAtNanos) {
-        Command command = TestPushes.put(KEY, TestPushes.family("there", MetricType.GAUGE, TestPushes.metric(1)));
-        return ((Command.Push) command).importedWith(new Command.Times(pushedAtNanos, failedAtNanos));
+        return imported(new Command.Times(pushedAtNanos, failedAtNanos), 1);
+    }
+
+    private static Command imported(Command.Times times, int value) {
+        Command command = TestPushes.put(KEY, TestPushes.family("there", MetricType.GAUGE, TestPushes.metric(value)));
+        return ((Command.Push) command).importedWith(times);
     }
 }

@@ -37,6 +37,10 @@ public final class Views {
         lines.add(groups.backlog().toString());
         groups.history().keys().byId().forEachEntry((id, use) -> lines.add(use.toString()));
         groups.history().batches().senders().forEachEntry((id, sender) -> lines.add(sender.toString()));
+        groups.history()
+                .imports()
+                .deletedAtNanos()
+                .forEachEntry((key, nanos) -> lines.add("imported " + key + " " + nanos));
         return lines;
     }
 
@@ -85,6 +89,7 @@ public final class Views {
         restorer.backlog(view.backlog());
         view.history().keys().byId().forEachEntry((id, use) -> restorer.key(use));
         view.history().batches().senders().forEachEntry((id, sender) -> restorer.sender(sender));
+        view.history().imports().deletedAtNanos().forEachEntry(restorer::imported);
         return restorer.finish(view.position());
     }
 }

@@ -208,6 +208,8 @@ class CommandCodecTest {
                 new Outcome.Accepted(0, Optional.of(new Hint.NoSuchGroup(0))),
                 new Outcome.Accepted(0, Optional.of(new Hint.AlternatingSources("10.0.0.1"))),
                 new Outcome.Accepted(0, Optional.of(new Hint.PushedSince())),
+                new Outcome.Accepted(0, Optional.of(new Hint.DeletedSince())),
+                new Outcome.Accepted(0, Optional.of(new Hint.Unchanged())),
                 Outcome.ACCEPTED,
                 new Outcome.Forgotten(),
                 new Outcome.Accepted(0, Optional.of(new Hint.Repeated())),
@@ -215,8 +217,8 @@ class CommandCodecTest {
                 new Outcome.Rejected(Outcome.Cause.INCONSISTENT, "", 0));
         ByteString encoded = OutcomeCodec.encode(outcomes);
 
-        assertThat(OutcomeCodec.decode(encoded, 11)).isEqualTo(outcomes);
-        assertThatThrownBy(() -> OutcomeCodec.decode(encoded, 2)).hasMessage("11 outcomes for 2 commands");
+        assertThat(OutcomeCodec.decode(encoded, 13)).isEqualTo(outcomes);
+        assertThatThrownBy(() -> OutcomeCodec.decode(encoded, 2)).hasMessage("13 outcomes for 2 commands");
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.quorumgate.storage.rocks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.proto.store.MetaRecord;
 import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.apply.RandomLog;
@@ -11,6 +12,7 @@ import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.ImportedKeys;
 import dev.quorumgate.state.view.Views;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -79,6 +81,23 @@ class GroupStoreTest {
 
             assertThat(content.appliedTerm()).isEqualTo(7);
             assertThat(Views.dump(content.groups())).isEqualTo(Views.dump(atCheckpoint));
+        }
+    }
+
+    @Test
+    void remembersTheDeletionOfAnImportedGroup() throws IOException {
+        GroupingKey key = TestPushes.key("a");
+        Command.Times times = new Command.Times(5, 0);
+        List<Command> commands = List.of(
+                ((Command.Push) TestPushes.put(key)).importedWith(times),
+                ((Command.Push) TestPushes.put(TestPushes.key("b"))).importedWith(times),
+                new Command.Delete(key));
+        fill(folder.resolve("live"), List.of(new Batch(0, 100, commands)), folder.resolve("checkpoint"));
+
+        try (GroupStore store = GroupStore.open(folder.resolve("checkpoint"), CLUSTER)) {
+            ImportedKeys imports = store.load().groups().history().imports();
+            assertThat(imports.deletedAtNanos().size()).isEqualTo(2);
+            assertThat(imports.deletedAtNanos().get(key.hash64())).isEqualTo(100);
         }
     }
 
