@@ -32,17 +32,18 @@ LABEL org.opencontainers.image.title="Quorumgate" \
       org.opencontainers.image.description="A replicated, durable, drop-in replacement for the Prometheus Pushgateway" \
       org.opencontainers.image.licenses="Apache-2.0"
 COPY --from=build /opt/quorumgate /opt/quorumgate
-COPY docker/healthy /usr/local/bin/healthy
+COPY docker/entrypoint docker/healthy /usr/local/bin/
 # Created here, because the archives depend on the times of the files, and the user below cannot write there.
 RUN /opt/quorumgate/bin/quorumgate prepare \
  && ln -s /opt/quorumgate/bin/quorumgate /usr/local/bin/quorumgate \
  && mkdir /data && chown 65534:65534 /data
 USER 65534:65534
-ENV QUORUMGATE_STORAGE_PATH=/data
+# Only a default: with --persistence.file, a new data folder goes beside that file, onto the volume of the Pushgateway.
+ENV QUORUMGATE_DEFAULT_STORAGE_PATH=/data
 VOLUME /data
 WORKDIR /data
 EXPOSE 9091 9191 9192
 # A stopping node finishes its requests first. Allow more time than the default of "docker stop": --stop-timeout 60.
 STOPSIGNAL SIGTERM
 HEALTHCHECK --interval=10s --timeout=3s --start-period=60s --retries=3 CMD ["healthy"]
-ENTRYPOINT ["/opt/quorumgate/bin/quorumgate"]
+ENTRYPOINT ["/usr/local/bin/entrypoint"]

@@ -5,6 +5,8 @@ import dev.quorumgate.admin.service.GroupAccess;
 import dev.quorumgate.app.bootstrap.ClusterBootstrap;
 import dev.quorumgate.app.bootstrap.DataFolderCheck;
 import dev.quorumgate.app.bootstrap.OwnClusterReader;
+import dev.quorumgate.app.bootstrap.Takeover;
+import dev.quorumgate.app.bootstrap.TakeoverGate;
 import dev.quorumgate.app.lifecycle.Closer;
 import dev.quorumgate.app.lifecycle.GracefulDrain;
 import dev.quorumgate.app.lifecycle.ServiceManager;
@@ -135,6 +137,10 @@ final class NodeAssembly implements Closeable {
                 parts.opened("data folder", DataFolder.openAfterStop(config.storage(), PREDECESSOR_MAX, logger::info));
         data = folder;
         DiskWatch.requireRoom(config.storage(), config.storageReserveBytes());
+        Optional<Takeover> takeover = Takeover.due(config);
+        if (takeover.isPresent()) {
+            takeover.get().begin();
+        }
         DataFolder.Identity identity = DataFolderCheck.of(folder, cluster);
         folder.rememberStart(new StartLine(config.shownFlags().given()));
         NodeIdentity own = new NodeIdentity(folder, identity);
@@ -152,17 +158,24 @@ final class NodeAssembly implements Closeable {
         supervisor.closeAtEnd(node::closeStore);
         parts.opened("alarms", alarms).watch(bootstrap.self().id(), node, client, supervisor.readiness(), supervisor);
         alarms.watchFiles(() -> tls.flatMap(NodeTls::problem).or(webConfig::problem));
-        CommandLog commands = node.commandLog();
+        TakeoverGate gate = new TakeoverGate(this::unreadyBecause);
+        GroupsReader ownReader = new OwnClusterReader(node, node.foreignMembership());
+        GroupsReader reader = takeover.isEmpty()
+                ? ownReader
+                : gate.before(ownReader, config.scrape().timeout());
+        CommandLog commands = takeover.isEmpty()
+                ? node.commandLog()
+                : gate.before(node.commandLog(), config.push().timeout());
         supervisor.readiness().askAlso(node.foreignMembership()::refusal);
         NodeAdmin admin = parts.opened("node admin", nodeAdmin(own, bootstrap, node, client));
         NodeMetrics metrics = metrics(identity, node);
         RuleMetrics ruleMetrics = metrics.showRules(node::latest);
         metrics.showCertificates(() -> certificateEnds(tls, webConfig));
-        NodeServices services = services(identity, node, commands, metrics, admin);
+        NodeServices services = services(identity, node, reader, commands, metrics, admin);
         PeerEndpoint peers = parts.opened(
                 "peer service", new PeerEndpoint(own::clusterId, handshake, node, admin::reportAt, alarms));
-        AdminEndpoint operators = parts.opened(
-                "admin service", adminEndpoint(admin, channels, services.pushes(), node, commands, webConfig));
+        AdminEndpoint operators =
+                parts.opened("admin service", adminEndpoint(admin, channels, services, node, commands, webConfig));
         RpcServer rpc = parts.opened(
                 "admin port",
                 startRpcServer(
@@ -191,6 +204,10 @@ final class NodeAssembly implements Closeable {
                 this::showWaiting);
         awaitFirstRead(node);
         handshake.confirmed();
+        if (takeover.isPresent()) {
+            takeover.get().run(node, node.commandLog(), this::showWaiting);
+            gate.open();
+        }
         parts.opened("expiry", LeaderTasks.startExpiry(node, commands, ruleMetrics));
         parts.opened("backlog", LeaderTasks.startBacklogWatch(node, commands));
         if (!config.scrape().maxStaleness().isZero()) {
@@ -252,7 +269,7 @@ final class NodeAssembly implements Closeable {
                 cluster.listenAddress().port(),
                 tls,
                 config.storage(),
-                commandBytesMax(),
+                config.push().commandBytesMax(),
                 config.push().timeout(),
                 config.scrape().timeout(),
                 config.raft().electionTimeout(),
@@ -265,7 +282,7 @@ final class NodeAssembly implements Closeable {
                 bootstrap.markingRemoval(supervisor),
                 alarms.admission(),
                 unloaded -> alarms.readMemory().giveWay(unloaded, List.of()),
-                () -> supervisor.readiness().unreadyBecause().orElse("this node is starting"));
+                this::unreadyBecause);
     }
 
     private NodeAdmin nodeAdmin(NodeIdentity own, ClusterBootstrap bootstrap, RaftNode node, PeerClient client) {
@@ -285,7 +302,7 @@ final class NodeAssembly implements Closeable {
     private AdminEndpoint adminEndpoint(
             NodeAdmin admin,
             RpcChannels channels,
-            PushService pushes,
+            NodeServices services,
             RaftNode node,
             CommandLog commands,
             WebConfigFile webConfig) {
@@ -297,9 +314,9 @@ final class NodeAssembly implements Closeable {
                 node,
                 channels,
                 new GroupAccess(
-                        new OwnClusterReader(node, node.foreignMembership()),
+                        services.reader(),
                         commands,
-                        pushes,
+                        services.pushes(),
                         user -> webConfig.state().config().canLogIn(user)),
                 refusals.tally(),
                 backups,
@@ -340,8 +357,12 @@ final class NodeAssembly implements Closeable {
     }
 
     private NodeServices services(
-            DataFolder.Identity identity, RaftNode node, CommandLog commands, NodeMetrics metrics, NodeAdmin admin) {
-        GroupsReader reader = new OwnClusterReader(node, node.foreignMembership());
+            DataFolder.Identity identity,
+            RaftNode node,
+            GroupsReader reader,
+            CommandLog commands,
+            NodeMetrics metrics,
+            NodeAdmin admin) {
         CommandAppender appender = new CommandAppender(commands);
         return new NodeServices(
                 identity.node(),
@@ -394,19 +415,19 @@ final class NodeAssembly implements Closeable {
         return before;
     }
 
+    private String unreadyBecause() {
+        return supervisor.readiness().unreadyBecause().orElse("this node is starting");
+    }
+
     private void showWaiting(String waiting) {
         logger.info(waiting);
         supervisor.readiness().unready(waiting);
     }
 
-    /** Each metric gets the grouping labels, so a push may become larger than its body. */
-    private int commandBytesMax() {
-        return Math.multiplyExact(2, config.push().bodyBytesMax());
-    }
-
     /** The largest request from other nodes and operators, including pushes that only another node accepts. */
     private int messageBytesMax() {
-        return Math.max(2 * commandBytesMax(), RaftSettings.entryBytesMax(commandBytesMax())) + (1 << 20);
+        int commandBytesMax = config.push().commandBytesMax();
+        return Math.max(2 * commandBytesMax, RaftSettings.entryBytesMax(commandBytesMax)) + (1 << 20);
     }
 
     private RpcServer startRpcServer(

@@ -1,38 +1,89 @@
 package dev.quorumgate.app;
 
+import dev.quorumgate.app.bootstrap.DataFolderCheck;
+import dev.quorumgate.app.bootstrap.Takeover;
 import dev.quorumgate.app.wiring.FreeAddress;
+import dev.quorumgate.app.wiring.NodeTls;
+import dev.quorumgate.cluster.alarms.DiskWatch;
+import dev.quorumgate.cluster.recovery.DataCheck;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.http.server.HttpServer;
+import dev.quorumgate.http.webconfig.WebConfigFile;
 import dev.quorumgate.storage.folder.DataFolder;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** {@code serve --check}: reports what would prevent a node from starting, without starting it. */
 final class Preflight {
+    /** How much is checked. Each scope includes those before it. */
+    enum Scope {
+        /** The flags and the files that they name. This works while the node runs. */
+        CONFIG,
+        /** That no other process uses the addresses or the data folder. */
+        ADDRESSES,
+        /** The content of the data folder, and the file of a Pushgateway. This takes about as long as a start. */
+        ALL
+    }
+
     private interface Check {
         void run() throws IOException, InterruptedException;
     }
 
-    private Preflight() {}
+    private final NodeConfig config;
+    private final List<String> problems = new ArrayList<>();
 
-    /** One line for each problem. */
-    static List<String> problems(NodeConfig config) {
-        NodeConfig.Cluster cluster = config.cluster();
-        List<String> problems = new ArrayList<>();
-        // first, because a stopping process uses its addresses until it releases the folder
-        run(() -> DataFolder.requireLeft(config.storage(), NodeAssembly.PREDECESSOR_MAX), problems);
-        run(() -> HttpServer.requireFree(config.web()), problems);
-        run(() -> FreeAddress.require("--cluster.listen-address", cluster.listenAddress()), problems);
-        run(() -> FreeAddress.require("--admin.listen-address", cluster.adminListenAddress()), problems);
-        return problems;
+    private Preflight(NodeConfig config) {
+        this.config = config;
     }
 
-    private static void run(Check check, List<String> problems) {
+    /** One line for each problem. */
+    static List<String> problems(NodeConfig config, Scope scope) {
+        Preflight preflight = new Preflight(config);
+        preflight.checkFiles();
+        if (scope != Scope.CONFIG) {
+            // first, because a stopping process uses its addresses until it releases the folder
+            preflight.run(() -> preflight.checkDataFolder(scope == Scope.ALL));
+            preflight.checkAddresses();
+        }
+        if (scope == Scope.ALL) {
+            preflight.run(() -> Takeover.due(config));
+        }
+        return preflight.problems;
+    }
+
+    private void checkFiles() {
+        run(() -> WebConfigFile.open(config.web().configFile()).close());
+        run(() -> NodeTls.open(config.cluster()).ifPresent(NodeTls::close));
+    }
+
+    private void checkAddresses() {
+        run(() -> HttpServer.requireFree(config.web()));
+        run(() ->
+                FreeAddress.require("--cluster.listen-address", config.cluster().listenAddress()));
+        run(() -> FreeAddress.require("--admin.listen-address", config.cluster().adminListenAddress()));
+    }
+
+    private void checkDataFolder(boolean withContent) throws IOException, InterruptedException {
+        Path disk = DataFolder.requireWritable(config.storage());
+        run(() -> DiskWatch.requireRoom(disk, config.storageReserveBytes()));
+        Optional<DataFolder> used = DataFolder.openIfUsedBefore(config.storage(), NodeAssembly.PREDECESSOR_MAX);
+        if (used.isPresent()) {
+            try (DataFolder folder = used.get()) {
+                if (withContent) {
+                    DataCheck.requireReadable(folder, DataFolderCheck.dryRun(folder, config.cluster()));
+                }
+            }
+        }
+    }
+
+    private void run(Check check) {
         try {
             check.run();
         } catch (IOException e) {
-            problems.add(String.valueOf(e.getMessage()));
+            String.valueOf(e.getMessage()).lines().forEach(problems::add);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

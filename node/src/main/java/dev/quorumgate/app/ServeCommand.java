@@ -13,6 +13,9 @@ import dev.quorumgate.gateway.telemetry.BuildInfo;
 import java.io.IOException;
 import java.security.Security;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,8 +25,10 @@ final class ServeCommand {
     private static final Logger logger = LoggerFactory.getLogger(ServeCommand.class);
 
     private static final Set<String> HELP = Set.of("-h", "--help", "--help-long", "--help-man");
-    /** Checks the flags and the addresses, and starts nothing. */
-    private static final String CHECK = "--check";
+    private static final Map<String, Preflight.Scope> CHECKS = Map.of(
+            "--check", Preflight.Scope.ALL,
+            "--check=addresses", Preflight.Scope.ADDRESSES,
+            "--check=config", Preflight.Scope.CONFIG);
 
     private ServeCommand() {}
 
@@ -33,8 +38,9 @@ final class ServeCommand {
 
     static void run(List<String> arguments) {
         if (arguments.stream().anyMatch(HELP::contains)) {
-            System.out.print("usage: quorumgate serve [--check] [flags]\n\n"
-                    + "With --check the flags are read, and the addresses tried, and nothing is started.\n\n"
+            System.out.print("usage: quorumgate serve [--check[=config|addresses]] [flags]\n\n"
+                    + "--check reports everything that would stop a start, and starts nothing. --check=config reads only the flags\n"
+                    + "and the files that they name, so it works while the node runs. --check=addresses also tries the addresses.\n\n"
                     + flagsText());
             return;
         }
@@ -45,14 +51,18 @@ final class ServeCommand {
         NodeConfig config;
         try {
             config = NodeConfigReader.read(
-                    arguments.stream().filter(each -> !each.equals(CHECK)).toList(), System.getenv());
+                    arguments.stream().filter(each -> !CHECKS.containsKey(each)).toList(), System.getenv());
         } catch (InvalidConfigException e) {
             complain(e);
             System.exit(NodeExitCode.USAGE.number());
             return;
         }
-        if (arguments.contains(CHECK)) {
-            List<String> problems = Preflight.problems(config);
+        Optional<Preflight.Scope> check =
+                arguments.stream().map(CHECKS::get).filter(Objects::nonNull).findFirst();
+        if (check.isPresent()) {
+            Logging.configure(config.log());
+            List<String> problems = Preflight.problems(config, check.get());
+            Logging.end();
             problems.forEach(problem -> System.err.println("quorumgate serve: " + problem));
             System.exit((problems.isEmpty() ? NodeExitCode.STOPPED : NodeExitCode.CANNOT_START).number());
         }

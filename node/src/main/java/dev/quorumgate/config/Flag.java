@@ -24,6 +24,10 @@ enum Flag {
     WEB_PUBLIC_HEALTH(
             "--web.public-health=true",
             "Answer /-/healthy, /-/ready and /-/leader without a password, so that load balancers need none."),
+    WEB_TRUSTED_PROXIES(
+            "--web.trusted-proxies=",
+            "Addresses or networks of load balancers, such as 10.0.0.5,10.1.0.0/16. For their requests, the address of"
+                    + " the client is taken from X-Forwarded-For."),
     WEB_TELEMETRY_PATH("--web.telemetry-path=/metrics", "Path of the metrics."),
     WEB_EXTERNAL_URL(
             "--web.external-url=",
@@ -39,13 +43,14 @@ enum Flag {
             "Allow requests that delete all groups: PUT /api/v1/admin/wipe and DELETE /api/v2/groups?all=true."),
     PERSISTENCE_FILE(
             "--persistence.file=",
-            "Accepted for compatibility with the Pushgateway, without effect. The file is neither read nor"
-                    + " written."),
+            "File of a Pushgateway. A node with a new data folder takes over its groups, once. The file is never changed."),
     PERSISTENCE_INTERVAL(
             "--persistence.interval=5m",
             "Accepted for compatibility with the Pushgateway, without effect. Every push is on disk before"
                     + " it is answered."),
-    STORAGE_PATH("--storage.path=./data", "Data folder."),
+    STORAGE_PATH(
+            "--storage.path=./data",
+            "Data folder. With --persistence.file=FILE, the default is FILE.quorumgate, unless ./data is in use."),
     STORAGE_RESERVE(
             "--storage.reserve=256MiB",
             "Disk space to keep free. With less, the node raises the alarm NOSPACE. Pushes are refused when"
@@ -108,6 +113,9 @@ enum Flag {
             "--push.enable-utf8-names=false",
             "Accept any UTF-8 characters in names of metrics and labels. In paths, such names can also be"
                     + " written with the prefix U__."),
+    PUSH_DROP_TIMESTAMPS(
+            "--push.drop-timestamps=false",
+            "Remove the timestamps of pushed samples. Without this flag, a push with a timestamp is refused."),
     PUSH_MAX_BODY_SIZE(
             "--push.max-body-size=8MiB",
             "Maximum size of a push, before and after decompression. Use the same value on all nodes."),

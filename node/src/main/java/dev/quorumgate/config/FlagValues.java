@@ -67,12 +67,9 @@ final class FlagValues {
             Optional<Flag> negated = negated(name);
             Optional<Flag> flag = negated.or(() -> Flag.named(name));
             if (flag.isEmpty()) {
-                problems.add("--" + name + ": unknown flag"
-                        + Spelling.likely(
-                                        name,
-                                        Flag.all().stream().map(Flag::flagName).toList())
-                                .map(near -> "; did you mean --" + near + "?")
-                                .orElse("; --help lists them all"));
+                String value = hasValue ? parts[1] : valueFollows ? arguments.get(i + 1) : "";
+                problems.add(
+                        "--" + name + ": " + ForeignFlags.advice(name, value).orElseGet(() -> unknown(name)));
                 i += valueFollows ? 1 : 0; // its value, if it is a separate argument, is not another mistake
             } else if (negated.isPresent() && hasValue) {
                 problems.add("--" + name + ": takes no value; write " + flag.get() + "=true or =false");
@@ -86,6 +83,13 @@ final class FlagValues {
                 problems.add(flag.get(), "needs a value");
             }
         }
+    }
+
+    private static String unknown(String name) {
+        return "unknown flag"
+                + Spelling.likely(name, Flag.all().stream().map(Flag::flagName).toList())
+                        .map(near -> "; did you mean --" + near + "?")
+                        .orElse("; --help lists them all");
     }
 
     /** The switch that {@code --no-switch} turns off. */

@@ -11,6 +11,7 @@ import java.util.Optional;
  * The configuration of a node, created by {@link NodeConfigReader}. Each part of the program gets its own part of it.
  *
  * @param storage the data folder
+ * @param pushgatewayFile the file whose groups a node with a new data folder takes over
  * @param storageReserveBytes space to keep free on its disk
  * @param trashBytes room for deleted groups
  * @param shutdownDelay how long a stopping node keeps serving
@@ -20,6 +21,7 @@ import java.util.Optional;
 public record NodeConfig(
         Web web,
         Path storage,
+        Optional<Path> pushgatewayFile,
         long storageReserveBytes,
         long trashBytes,
         Duration shutdownDelay,
@@ -38,6 +40,7 @@ public record NodeConfig(
      * @param systemdSocket whether to serve on the socket that systemd passes
      * @param configFile TLS, passwords and so on, in the format of the Prometheus exporters
      * @param publicHealth whether health checks need no password
+     * @param trustedProxies the peers whose {@code X-Forwarded-For} is believed
      * @param externalUrl URL of this node for users, without a slash at the end; empty for the address that it listens on
      * @param prometheusUrl for links to graphs, without a slash at the end
      * @param telemetryPath of the scrape, without the prefix
@@ -50,6 +53,7 @@ public record NodeConfig(
             boolean systemdSocket,
             Optional<Path> configFile,
             boolean publicHealth,
+            List<AddressRange> trustedProxies,
             Optional<String> externalUrl,
             Optional<String> prometheusUrl,
             String telemetryPath,
@@ -63,6 +67,7 @@ public record NodeConfig(
                     false,
                     Optional.empty(),
                     false,
+                    List.of(),
                     Optional.empty(),
                     Optional.empty(),
                     "/metrics",
@@ -106,10 +111,17 @@ public record NodeConfig(
      *
      * @param checked whether they are compared with other groups
      * @param utf8Names whether names may have any characters
+     * @param dropsTimestamps whether the timestamps of samples are removed instead of refused
      * @param bodyBytesMax before and after decompression
      * @param timeout how long they may wait for a leader
      */
-    public record Push(boolean checked, boolean utf8Names, int bodyBytesMax, Duration timeout) {}
+    public record Push(
+            boolean checked, boolean utf8Names, boolean dropsTimestamps, int bodyBytesMax, Duration timeout) {
+        /** Each metric gets the grouping labels, so a push may become larger than its body. */
+        public int commandBytesMax() {
+            return Math.multiplyExact(2, bodyBytesMax);
+        }
+    }
 
     /**
      * Limits for stored data and pushes; {@link #NONE} has none.

@@ -50,18 +50,21 @@ public final class NodeConfigReader {
     public static NodeConfig read(List<String> arguments, Map<String, String> environment)
             throws InvalidConfigException {
         NodeConfigReader reader = new NodeConfigReader(arguments, environment);
-        NodeConfig config = reader.read(Environment.warnings(environment));
+        NodeConfig config = reader.read(environment);
         if (!reader.problems.isEmpty()) {
             throw new InvalidConfigException(reader.problems);
         }
         return config;
     }
 
-    private NodeConfig read(List<String> warningsOfEnvironment) {
+    private NodeConfig read(Map<String, String> environment) {
         NodeConfig.Web web = web();
+        Optional<Path> pushgatewayFile = optionalPath(Flag.PERSISTENCE_FILE);
+        Path storage = values.isGiven(Flag.STORAGE_PATH) ? storage() : DefaultStorage.of(environment, pushgatewayFile);
         return new NodeConfig(
                 web,
-                storage(),
+                storage,
+                pushgatewayFile,
                 bytes(Flag.STORAGE_RESERVE, 16 << 20, 1L << 50),
                 bytes(Flag.STORAGE_TRASH_SIZE, 0, 1L << 40),
                 duration(Flag.SHUTDOWN_DELAY, Duration.ZERO, Duration.ofMinutes(1)),
@@ -69,6 +72,7 @@ public final class NodeConfigReader {
                 new NodeConfig.Push(
                         !bool(Flag.PUSH_DISABLE_CONSISTENCY_CHECK),
                         bool(Flag.PUSH_ENABLE_UTF8_NAMES),
+                        bool(Flag.PUSH_DROP_TIMESTAMPS),
                         (int) bytes(Flag.PUSH_MAX_BODY_SIZE, 1 << 10, 256L << 20),
                         duration(Flag.PUSH_TIMEOUT, Duration.ofMillis(100), Duration.ofMinutes(5))),
                 new NodeConfig.Limits(
@@ -89,15 +93,16 @@ public final class NodeConfigReader {
                         choice(Flag.LOG_LEVEL, NodeConfig.Log.Level.values()),
                         choice(Flag.LOG_FORMAT, NodeConfig.Log.Format.values()),
                         bool(Flag.LOG_ACCESS)),
-                shownFlags(web.routePrefix()),
-                warnings(warningsOfEnvironment));
+                shownFlags(web.routePrefix(), storage),
+                warnings(Environment.warnings(environment)));
     }
 
     /** The values of all flags, two of them as the Pushgateway shows them. */
-    private ShownFlags shownFlags(String routePrefix) {
+    private ShownFlags shownFlags(String routePrefix, Path storage) {
         SortedMap<String, String> shown = new TreeMap<>();
         Flag.all().forEach(flag -> shown.put(flag.flagName(), String.join(",", values.getAll(flag))));
         shown.put(Flag.WEB_ROUTE_PREFIX.flagName(), routePrefix);
+        shown.put(Flag.STORAGE_PATH.flagName(), storage.toString());
         Duration interval = duration(Flag.PERSISTENCE_INTERVAL, Duration.ZERO, Duration.ofDays(3650));
         shown.put(Flag.PERSISTENCE_INTERVAL.flagName(), Quantities.text(interval));
         String url = values.get(Flag.WEB_EXTERNAL_URL);
@@ -111,10 +116,8 @@ public final class NodeConfigReader {
 
     private List<String> warnings(List<String> ofEnvironment) {
         List<String> warnings = new ArrayList<>(ofEnvironment);
-        if (values.isGiven(Flag.PERSISTENCE_FILE) || values.isGiven(Flag.PERSISTENCE_INTERVAL)) {
-            warnings.add(Flag.PERSISTENCE_FILE + " and " + Flag.PERSISTENCE_INTERVAL
-                    + " have no effect: every push is on disk before it is answered, under " + Flag.STORAGE_PATH + "='"
-                    + values.get(Flag.STORAGE_PATH) + "'; a file of the Pushgateway is neither read nor written");
+        if (values.isGiven(Flag.PERSISTENCE_INTERVAL)) {
+            warnings.add(Flag.PERSISTENCE_INTERVAL + " has no effect: every push is on disk before it is answered");
         }
         if (values.isGiven(Flag.CLUSTER_NODE_ID)
                 && values.get(Flag.CLUSTER_INITIAL_MEMBERS).isEmpty()
@@ -138,9 +141,9 @@ public final class NodeConfigReader {
                         .map(text -> address(Flag.WEB_LISTEN_ADDRESS, text))
                         .toList(),
                 bool(Flag.WEB_SYSTEMD_SOCKET),
-                Optional.of(path(Flag.WEB_CONFIG_FILE))
-                        .filter(path -> !path.toString().isEmpty()),
+                optionalPath(Flag.WEB_CONFIG_FILE),
                 bool(Flag.WEB_PUBLIC_HEALTH),
+                trustedProxies(),
                 Optional.of(externalUrl.toString().replaceFirst("/$", "")).filter(url -> !url.isEmpty()),
                 prometheusUrl(),
                 telemetryPath,
@@ -181,6 +184,20 @@ public final class NodeConfigReader {
             problems.add(Flag.WEB_EXTERNAL_URL, "not a URL: '" + text + "': " + e.getReason());
         }
         return URI.create("");
+    }
+
+    private List<AddressRange> trustedProxies() {
+        List<AddressRange> ranges = new ArrayList<>();
+        for (String text : values.get(Flag.WEB_TRUSTED_PROXIES).split("[,\\s]+", -1)) {
+            Optional<AddressRange> range = AddressRange.parse(text);
+            range.ifPresent(ranges::add);
+            if (range.isEmpty() && !text.isEmpty()) {
+                problems.add(
+                        Flag.WEB_TRUSTED_PROXIES,
+                        "expected an IP address or a network, such as 10.0.0.5 or 10.1.0.0/16, got '" + text + "'");
+            }
+        }
+        return List.copyOf(ranges);
     }
 
     private Optional<String> prometheusUrl() {
@@ -318,6 +335,10 @@ public final class NodeConfigReader {
                 .filter(flag -> values.get(flag).isEmpty())
                 .forEach(flag -> problems.add(flag, "needed as well: TLS between nodes takes all three files"));
         return Optional.of(new NodeConfig.TlsFiles(path(certificate), path(key), path(authorities)));
+    }
+
+    private Optional<Path> optionalPath(Flag flag) {
+        return Optional.of(path(flag)).filter(path -> !path.toString().isEmpty());
     }
 
     private Path path(Flag flag) {

@@ -33,6 +33,7 @@ import dev.quorumgate.http.server.Refusals;
 import dev.quorumgate.http.server.RequestBodies;
 import dev.quorumgate.http.server.SendingSlots;
 import dev.quorumgate.http.server.ServerLimits;
+import dev.quorumgate.http.server.TrustedProxies;
 import dev.quorumgate.http.server.UnmatchedRequests;
 import dev.quorumgate.http.webconfig.WebConfigFile;
 import dev.quorumgate.state.select.InvalidParameterException;
@@ -100,6 +101,9 @@ public final class NodeApi {
     private void aroundEachRequest(JavalinConfig config) {
         AuthHandler passwords = new AuthHandler(webConfig::state, web, limits.bodies(), node.metrics());
         CsrfCheck csrf = new CsrfCheck(web);
+        if (!web.trustedProxies().isEmpty()) {
+            config.jetty.modifyHttpConfiguration(http -> http.addCustomizer(new TrustedProxies(web.trustedProxies())));
+        }
         config.events.serverStopped(passwords::close);
 
         config.routes.before(Failures::rememberContext);

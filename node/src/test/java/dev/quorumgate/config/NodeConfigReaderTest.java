@@ -38,7 +38,7 @@ class NodeConfigReaderTest {
         assertThat(config.cluster().self()).isEqualTo(new Member("n1", "127.0.0.1", 9191, 9192));
         assertThat(config.cluster().listenAddress()).isEqualTo(new ListenAddress("127.0.0.1", 9191));
         assertThat(config.cluster().adminListenAddress()).isEqualTo(new ListenAddress("127.0.0.1", 9192));
-        assertThat(config.push()).isEqualTo(new NodeConfig.Push(true, false, 8 << 20, Duration.ofSeconds(6)));
+        assertThat(config.push()).isEqualTo(new NodeConfig.Push(true, false, false, 8 << 20, Duration.ofSeconds(6)));
         assertThat(config.limits()).isEqualTo(NodeConfig.Limits.UNLIMITED);
         assertThat(config.scrape()).isEqualTo(new NodeConfig.Scrape(Duration.ofSeconds(5), Duration.ZERO));
         assertThat(config.raft()).isEqualTo(new NodeConfig.Raft(Duration.ofSeconds(1), 20_000, 64 << 20));
@@ -89,6 +89,8 @@ class NodeConfigReaderTest {
                 "--web.systemd-socket",
                 "--web.config.file=web.yml",
                 "--web.public-health",
+                "--web.trusted-proxies=10.1.0.0/16, ::1",
+                "--push.drop-timestamps",
                 "--web.enable-lifecycle",
                 "--web.enable-admin-api",
                 "--persistence.file=/var/lib/prometheus/pushgateway.data",
@@ -106,6 +108,9 @@ class NodeConfigReaderTest {
                         true,
                         Optional.of(Path.of("web.yml")),
                         true,
+                        List.of(
+                                AddressRange.parse("10.1.0.0/16").orElseThrow(),
+                                AddressRange.parse("::1/128").orElseThrow()),
                         Optional.of("https://example.org/x"),
                         Optional.of("http://prometheus:9090"),
                         "/m",
@@ -117,7 +122,7 @@ class NodeConfigReaderTest {
         assertThat(config.storage()).isEqualTo(Path.of("/var/lib/q"));
         assertThat(config.cluster().self()).isEqualTo(new Member("n7", "q7.example", 2, 3));
         assertThat(config.cluster().listenAddress()).isEqualTo(new ListenAddress("10.0.0.7", 1));
-        assertThat(config.push()).isEqualTo(new NodeConfig.Push(false, true, 1 << 20, Duration.ofSeconds(90)));
+        assertThat(config.push()).isEqualTo(new NodeConfig.Push(false, true, true, 1 << 20, Duration.ofSeconds(90)));
         assertThat(config.scrape()).isEqualTo(new NodeConfig.Scrape(Duration.ofSeconds(2), Duration.ofMinutes(10)));
         assertThat(config.raft()).isEqualTo(new NodeConfig.Raft(Duration.ofMillis(300), 50, 1_000_000));
         assertThat(config.log())
@@ -428,15 +433,53 @@ class NodeConfigReaderTest {
     }
 
     @Test
-    void warnsThatThePersistenceFileHasNoEffect() throws InvalidConfigException {
-        assertThat(read().warnings()).isEmpty();
-        for (String flag : List.of("--persistence.file=/var/lib/p", "--persistence.interval=1h")) {
-            assertThat(read(flag, "--storage.path=/s").warnings())
-                    .singleElement()
-                    .asString()
-                    .startsWith("--persistence.file and --persistence.interval have no effect")
-                    .contains("--storage.path='/s'");
-        }
+    void warnsThatThePersistenceIntervalHasNoEffect() throws InvalidConfigException {
+        assertThat(read("--persistence.file=/var/lib/p").warnings()).isEmpty();
+        assertThat(read("--persistence.interval=1h").warnings())
+                .singleElement()
+                .asString()
+                .startsWith("--persistence.interval has no effect");
+    }
+
+    @Test
+    void keepsNewDataBesideTheFileOfAPushgateway(@TempDir Path temp) throws Exception {
+        Path usual = temp.resolve("data");
+        Path beside = temp.resolve("pg.data.quorumgate");
+        Map<String, String> image = Map.of("QUORUMGATE_DEFAULT_STORAGE_PATH", usual.toString());
+        String flag = "--persistence.file=" + temp.resolve("pg.data");
+
+        assertThat(NodeConfigReader.read(List.of("--persistence.file="), image).storage())
+                .isEqualTo(usual);
+        assertThat(NodeConfigReader.read(List.of(flag), image).storage()).isEqualTo(beside);
+        assertThat(NodeConfigReader.read(List.of(flag), image).warnings()).isEmpty();
+        assertThat(NodeConfigReader.read(List.of(flag, "--storage.path=/s"), image)
+                        .storage())
+                .isEqualTo(Path.of("/s"));
+        assertThat(NodeConfigReader.read(List.of("--persistence.file=" + temp), image)
+                        .storage())
+                .isEqualTo(temp.resolve("quorumgate"));
+
+        Files.createFile(Files.createDirectory(usual).resolve("identity"));
+        assertThat(NodeConfigReader.read(List.of(flag), image).storage())
+                .as("a folder of an earlier release")
+                .isEqualTo(usual);
+        Files.createFile(Files.createDirectory(beside).resolve("identity"));
+        assertThat(NodeConfigReader.read(List.of(flag), image).storage()).isEqualTo(beside);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            --metric.timetolive=120s        | match: '{}', expire_after: 120s, keep_push_time: 0s
+            --metric.timetolive 1h30m       | expire_after: 1h30m,
+            --metric.timetolive=$(x)        | expire_after: TIME,
+            --metric.timetolive=0s          | remove the flag
+            --web.local-assets=/usr/share   | remove the flag
+            --web.trusted-proxies=lb.example | got 'lb.example'
+            --web.trusted-proxies=10.0.0.0/33 | got '10.0.0.0/33'
+            --web.trusted-proxies=10.0.0.256 | got '10.0.0.256'
+            """)
+    void saysWhatToWriteInstead(String arguments, String advice) {
+        assertThatThrownBy(() -> read(arguments.split(" "))).hasMessageContaining(advice);
     }
 
     @Test

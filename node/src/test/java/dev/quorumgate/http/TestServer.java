@@ -7,6 +7,7 @@ import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.model.SampleReport;
 import dev.quorumgate.common.concurrent.PauseWatch;
+import dev.quorumgate.config.AddressRange;
 import dev.quorumgate.config.ListenAddress;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.gateway.push.MemoryBudget;
@@ -99,8 +100,8 @@ public final class TestServer implements AutoCloseable {
         metrics = new NodeMetrics(build, setup.instance);
         memory = new MemoryBudget(setup.bodyMemory);
         CommandAppender appender = new CommandAppender(log, setup.pauses, setup.held);
-        NodeConfig.Push push =
-                new NodeConfig.Push(setup.checked, setup.utf8Names, BODY_BYTES_MAX, Duration.ofSeconds(15));
+        NodeConfig.Push push = new NodeConfig.Push(
+                setup.checked, setup.utf8Names, setup.dropsTimestamps, BODY_BYTES_MAX, Duration.ofSeconds(15));
         NodeServices services = new NodeServices(
                 NODE,
                 new PushService(PushSettings.of(push, setup.limits), log, appender, memory),
@@ -131,6 +132,7 @@ public final class TestServer implements AutoCloseable {
                 false,
                 Optional.empty(),
                 setup.publicHealth,
+                setup.trustedProxies,
                 Optional.of(setup.externalUrl).filter(url -> !url.isEmpty()),
                 Optional.empty(),
                 setup.telemetryPath,
@@ -199,6 +201,8 @@ public final class TestServer implements AutoCloseable {
         private String externalUrl = "";
         private Optional<Path> webConfig = Optional.empty();
         private boolean publicHealth;
+        private boolean dropsTimestamps;
+        private List<AddressRange> trustedProxies = List.of();
         private Optional<String> instance = Optional.empty();
         private String host = "localhost";
         private long bodyMemory = 64L << 20;
@@ -265,6 +269,16 @@ public final class TestServer implements AutoCloseable {
 
         public Setup restingMax(int connections) {
             restingMax = connections;
+            return this;
+        }
+
+        public Setup dropsTimestamps() {
+            dropsTimestamps = true;
+            return this;
+        }
+
+        public Setup trustedProxies(AddressRange... proxies) {
+            trustedProxies = List.of(proxies);
             return this;
         }
 

@@ -61,6 +61,7 @@ class DeploymentFilesTest {
                 "QUORUMGATE_TLS_CERT_FILE",
                 "QUORUMGATE_TLS_KEY_FILE",
                 "QUORUMGATE_JAVA_OPTS",
+                "QUORUMGATE_DEFAULT_STORAGE_PATH",
                 "QUORUMGATE_CACHE");
         for (String file : List.of(
                 "compose.yaml",

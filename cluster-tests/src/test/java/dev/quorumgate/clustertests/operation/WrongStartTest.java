@@ -110,6 +110,72 @@ class WrongStartTest {
     }
 
     @Test
+    void theCheckReportsEveryProblemOfAStart(TestRun run) throws Exception {
+        Path files = run.folder("files");
+        Path web = Files.writeString(
+                files.resolve("web.yml"), "http_server_config: {headers: {Cache-Control: no-store}}\n");
+        NodeProcess check = lone(
+                run,
+                "check",
+                NodeAddress.onLoopback(),
+                "--check",
+                "--web.config.file=" + web,
+                "--cluster.tls-cert-file=" + files.resolve("gone.pem"),
+                "--cluster.tls-key-file=" + web,
+                "--cluster.tls-ca-file=" + web,
+                "--storage.path=" + web.resolve("data"),
+                "--persistence.file=" + web);
+
+        check.start();
+
+        assertThat(check.awaitExit()).isEqualTo(CANNOT_START);
+        assertThat(String.join("\n", check.log().lines()))
+                .containsSubsequence("Cache-Control", "gone.pem", "is not a folder", "not a file of a Pushgateway");
+    }
+
+    @Tag("long")
+    @Test
+    void theCheckReadsTheDataFolder(TestRun run) throws Exception {
+        NodeAddress address = NodeAddress.onLoopback();
+        Gateway gateway = new Gateway(address.httpUri());
+        NodeProcess node = lone(run, "node", address, "--raft.snapshot-entries=10");
+        node.start();
+        Waiting.until("the node is ready", gateway::isReady);
+        for (int i = 0; i < 20; i++) {
+            gateway.push("/job/a", "m 1\n");
+        }
+        NodeProcess whileRunning = lone(run, "while-running", address, "--check=config");
+        whileRunning.start();
+        assertThat(whileRunning.awaitExit()).isZero();
+        node.stop();
+
+        NodeProcess check = lone(run, "check", address, "--check");
+        check.start();
+        assertThat(check.awaitExit()).isZero();
+        NodeProcess otherName = lone(run, "other-name", address, "--check", "--cluster.node-id=n2");
+        otherName.start();
+        assertRefuses(otherName, "belongs to node 'n1'");
+        try (Stream<Path> files = Files.walk(run.folder("data").resolve("raft"))) {
+            for (Path table :
+                    files.filter(file -> file.toString().endsWith(".sst")).toList()) {
+                Files.write(table, new byte[(int) Files.size(table)]);
+            }
+        }
+        check.start();
+        assertRefuses(check, "snapshot", "is unusable");
+    }
+
+    @Test
+    void reportsADamagedFileOfAPushgateway(TestRun run) throws Exception {
+        Path file = Files.write(run.folder("volume").resolve("pg.data"), new byte[] {41, -1, -115, 4});
+        NodeProcess node = lone(run, "n1", NodeAddress.onLoopback(), "--persistence.file=" + file);
+
+        node.start();
+
+        assertRefuses(node, "--persistence.file: '" + file + "' is cut off", "move it away");
+    }
+
+    @Test
     void reportsTheProcessThatUsesTheDataFolder(TestRun run) throws Exception {
         NodeAddress address = NodeAddress.onLoopback();
         NodeProcess first = lone(run, "first", address);

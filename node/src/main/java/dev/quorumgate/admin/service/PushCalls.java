@@ -30,7 +30,8 @@ final class PushCalls {
                 request.getReplaceGroup() ? Command.Scope.GROUP : Command.Scope.NAMED_FAMILIES,
                 request.getContentType(),
                 request.hasPushedAtNanos()
-                        ? Optional.of(new Command.Times(request.getPushedAtNanos(), request.getFailedAtNanos()))
+                        ? Optional.of(new Command.Times(
+                                request.getPushedAtNanos(), request.getFailedAtNanos(), request.getUndoDeletion()))
                         : Optional.empty());
         RawBody body = RawBody.of(request.getBody().asReadOnlyByteBuffer());
         return reply(deadline.await(
@@ -53,6 +54,9 @@ final class PushCalls {
         Optional<Hint> hint = ((PushResult.Accepted) result).hint();
         return reply.setStatus(OK)
                 .setPushedSince(hint.filter(Hint.PushedSince.class::isInstance).isPresent())
+                .setDeletedSince(
+                        hint.filter(Hint.DeletedSince.class::isInstance).isPresent())
+                .setUnchanged(hint.filter(Hint.Unchanged.class::isInstance).isPresent())
                 .build();
     }
 }

@@ -26,12 +26,21 @@ public final class DataFolderCheck {
     private DataFolderCheck() {}
 
     /**
-     * The identity of the folder.
+     * Returns the identity of the folder, and writes it if it is new.
      *
      * @throws IOException if it belongs to another node; the message names it
      * @throws RemovedException if its node was removed
      */
     public static DataFolder.Identity of(DataFolder folder, NodeConfig.Cluster flags) throws IOException {
+        DataFolder.Identity identity = dryRun(folder, flags);
+        if (!folder.identity().equals(Optional.of(identity))) {
+            folder.mark(identity);
+        }
+        return identity;
+    }
+
+    /** Like {@link #of}, but writes nothing. */
+    public static DataFolder.Identity dryRun(DataFolder folder, NodeConfig.Cluster flags) throws IOException {
         Optional<DataFolder.Identity> known = folder.identity();
         if (known.isPresent() && known.get().state() == DataFolder.Identity.State.REMOVED) {
             throw new RemovedException(known.get().removedBecause().orElse("this node was removed from its cluster"));
@@ -40,9 +49,7 @@ public final class DataFolderCheck {
             // the folder keeps its incarnation, because other members may know it from an abandoned first start
             String incarnation = known.map(DataFolder.Identity::incarnation)
                     .orElseGet(() -> UUID.randomUUID().toString());
-            DataFolder.Identity fresh = fresh(flags, incarnation);
-            folder.mark(fresh);
-            return fresh;
+            return fresh(flags, incarnation);
         }
         check(folder, known.get(), flags);
         requireVoteAndLog(folder, known.get());
@@ -149,9 +156,7 @@ public final class DataFolderCheck {
                 new Member(known.id(), flags.self().raftAddress(), flags.self().adminAddress());
         if (before.isEmpty()
                 && known.announced().filter(at -> !at.equals(announced(flags))).isPresent()) {
-            DataFolder.Identity elsewhere = known.waitingElsewhere(freshId(flags), announced(flags));
-            folder.mark(elsewhere);
-            return elsewhere;
+            return known.waitingElsewhere(freshId(flags), announced(flags));
         }
         if (before.isEmpty() || before.get().equals(now) || members.get().all().size() == 1) {
             return known;
@@ -163,10 +168,8 @@ public final class DataFolderCheck {
                     + " --cluster.join=HOST:ADMINPORT of another member to its flags, then run: quorumgate member replace "
                     + known.node() + " " + now);
         }
-        DataFolder.Identity moving = known.moving(freshId(flags), announced(flags));
-        folder.mark(moving);
         logger.info("this node moves from {} to {}", before.get(), now);
-        return moving;
+        return known.moving(freshId(flags), announced(flags));
     }
 
     private static NodeId freshId(NodeConfig.Cluster flags) {

@@ -98,16 +98,26 @@ public final class PushService {
         try {
             List<PushedFamily> families = body.parse(push.contentType(), settings.names());
             usage.addFamilies(push.key(), families);
+            if (settings.dropsTimestamps()) {
+                families =
+                        families.stream().map(PushedFamily::withoutTimestamps).toList();
+            }
             Command command =
                     PushCommands.command(push.key(), families, push.scope(), settings.rules(), client.source());
-            return push.importedTimes().isPresent() && command instanceof Command.Push valid
-                    ? valid.importedWith(push.importedTimes().get())
-                    : command;
+            return push.importedTimes().map(times -> imported(command, times)).orElse(command);
         } catch (MalformedPushException e) {
             throw malformed(e);
         } catch (LimitExceededException e) {
             throw new RequestException(Reason.PUSH_LIMIT, Outcome.Rejected.WORDS + ": " + e.getMessage());
         }
+    }
+
+    /** A refused import records no failure, because the job has not pushed here. */
+    private static Command imported(Command command, Command.Times times) {
+        if (command instanceof Command.RecordFailure failure) {
+            throw RequestException.of(new Outcome.Rejected(Outcome.Cause.INCONSISTENT, failure.reason(), 0));
+        }
+        return ((Command.Push) command).importedWith(times);
     }
 
     private static PushResult result(GroupingKey key, Outcome outcome, ParseLimits.Usage usage) {

@@ -11,9 +11,10 @@ import dev.quorumgate.state.rules.StoreLimits;
  *
  * @param names which names metrics and labels may have
  * @param rules what pushes are checked against; they travel with each push
+ * @param dropsTimestamps whether the timestamps of samples are removed; otherwise a push with one is refused
  * @param bodyBytesMax how large a body may be, before and after decompression
  */
-public record PushSettings(NameRules names, PushRules rules, int bodyBytesMax) {
+public record PushSettings(NameRules names, PushRules rules, boolean dropsTimestamps, int bodyBytesMax) {
     public static PushSettings of(NodeConfig.Push push, NodeConfig.Limits limits) {
         return new PushSettings(
                 push.utf8Names() ? NameRules.UTF8 : NameRules.LEGACY,
@@ -25,6 +26,7 @@ public record PushSettings(NameRules names, PushRules rules, int bodyBytesMax) {
                                 limits.labelNameBytes(),
                                 limits.labelValueBytes()),
                         new StoreLimits(limits.groups(), limits.series())),
+                push.dropsTimestamps(),
                 push.bodyBytesMax());
     }
 }

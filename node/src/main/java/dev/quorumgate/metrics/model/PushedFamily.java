@@ -8,6 +8,11 @@ public record PushedFamily(FamilyMetadata metadata, List<PushedMetric> metrics) 
         return metadata.name();
     }
 
+    public PushedFamily withoutTimestamps() {
+        return new PushedFamily(
+                metadata, metrics.stream().map(PushedMetric::withoutTimestamp).toList());
+    }
+
     public MetricType type() {
         return metadata.type();
     }

@@ -55,6 +55,10 @@ public final class PushedMetric {
         return new PushedMetric(newLabels, value, timestamp, fitsType);
     }
 
+    PushedMetric withoutTimestamp() {
+        return timestamp.isEmpty() ? this : new PushedMetric(labels, value, Optional.empty(), fitsType);
+    }
+
     /** Returns the same number as a value of another plain type. */
     public PushedMetric as(MetricType type) {
         byte[] typed = value.clone();

@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The data folder of a node. It is locked while it is open, and marked with the identity of the node. Other classes own
@@ -72,11 +73,42 @@ public final class DataFolder implements Closeable {
         return folder.orElseThrow(() -> inUse(path));
     }
 
-    /** Checks that no process uses the folder. Waits like {@link #openAfterStop}, and creates nothing. */
-    public static void requireLeft(Path path, Duration timeout) throws IOException, InterruptedException {
-        if (Files.exists(DataLayout.lock(path))) {
-            openAfterStop(path, timeout, waiting -> {}).close();
+    /** Like {@link #openAfterStop}, but creates nothing: it is empty for a folder that no node has opened yet. */
+    public static Optional<DataFolder> openIfUsedBefore(Path path, Duration timeout)
+            throws IOException, InterruptedException {
+        return Files.exists(DataLayout.lock(path))
+                ? Optional.of(openAfterStop(path, timeout, waiting -> {}))
+                : Optional.empty();
+    }
+
+    /**
+     * Checks that this user can create the folder or write to it, and creates nothing.
+     *
+     * @return the folder, or the nearest one above it that exists
+     */
+    public static Path requireWritable(Path path) throws IOException {
+        Path existing = path.toAbsolutePath();
+        while (!Files.exists(existing) && existing.getParent() != null) {
+            existing = existing.getParent();
         }
+        if (!Files.isDirectory(existing)) {
+            throw notAFolder(path, null);
+        }
+        if (!Files.isWritable(existing)) {
+            throw notWritable(path, null);
+        }
+        return existing;
+    }
+
+    private static IOException notAFolder(Path path, @Nullable IOException cause) {
+        return new IOException("data folder '" + path + "' is not a folder; choose another --storage.path", cause);
+    }
+
+    private static IOException notWritable(Path path, @Nullable IOException cause) {
+        return new IOException(
+                "data folder '" + path + "' is not writable for user '" + System.getProperty("user.name")
+                        + "'; change its owner, or choose another --storage.path",
+                cause);
     }
 
     private static IOException inUse(Path path) {
@@ -232,12 +264,9 @@ public final class DataFolder implements Closeable {
                     StandardOpenOption.READ,
                     StandardOpenOption.WRITE);
         } catch (AccessDeniedException e) {
-            throw new IOException(
-                    "data folder '" + path + "' is not writable for user '" + System.getProperty("user.name")
-                            + "'; change its owner, or choose another --storage.path",
-                    e);
+            throw notWritable(path, e);
         } catch (FileAlreadyExistsException | NotDirectoryException e) {
-            throw new IOException("data folder '" + path + "' is not a folder; choose another --storage.path", e);
+            throw notAFolder(path, e);
         } catch (IOException e) {
             throw new IOException(
                     "cannot use data folder '" + path + "': " + FileFailure.describe(e)

@@ -1,5 +1,6 @@
 package dev.quorumgate.storage.folder;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
 
@@ -20,6 +21,7 @@ public final class DataLayout {
     private static final String LOCK = "lock";
     private static final String MEMBERS = "members";
     private static final String FLAGS = "flags";
+    private static final String TAKEOVER = "takeover";
     private static final String LIVE = "live";
     private static final String PINS = "pins";
     private static final String REMOVED = "removed";
@@ -29,9 +31,19 @@ public final class DataLayout {
 
     /** The names that a folder may contain if no other program uses it. */
     static final Set<String> OWN_ENTRIES =
-            Set.of(LOCK, IDENTITY, MEMBERS, FLAGS, RAFT, OF_A_NEW_DISK, LIVE, PINS, REMOVED);
+            Set.of(LOCK, IDENTITY, MEMBERS, FLAGS, TAKEOVER, RAFT, OF_A_NEW_DISK, LIVE, PINS, REMOVED);
 
     private DataLayout() {}
+
+    /** Whether a node has used the folder. A log counts too, so that a lost identity file is reported and not overlooked. */
+    public static boolean belongsToANode(Path storage) {
+        return Files.exists(identity(storage)) || Files.exists(raft(storage));
+    }
+
+    /** The file that says whether the groups of a Pushgateway were taken over. */
+    static Path takeover(Path storage) {
+        return storage.resolve(TAKEOVER);
+    }
 
     /** The file that the running node locks. It has the id of its process. */
     static Path lock(Path storage) {

@@ -15,6 +15,8 @@ import dev.quorumgate.proto.client.Metric;
 import dev.quorumgate.proto.client.MetricFamily;
 import dev.quorumgate.proto.client.MetricType;
 import dev.quorumgate.proto.client.Untyped;
+import dev.quorumgate.storage.pushgateway.PushgatewayGroup;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -135,6 +137,38 @@ class BodiesTest extends SharedServer {
             assertThat(reply.text()).startsWith(text.strip());
         }
         assertThat(server.log.commands()).isEmpty();
+    }
+
+    @Test
+    void dropsTimestampsIfTheOperatorWants() throws IOException {
+        try (TestServer dropping = TestServer.with().dropsTimestamps().start()) {
+            String text = "# TYPE h histogram\nh_bucket{le=\"+Inf\"} 1 1234\nh_sum 2 1234\nh_count 1 1234\nm 5 1234\n";
+
+            assertThat(dropping.put("/metrics/job/a", text).status()).isEqualTo(200);
+            assertThat(dropping.post("/metrics/job/a", "# TYPE o gauge\no 7 1234.5\n# EOF\n")
+                            .status())
+                    .isEqualTo(200);
+            Metric metric = Metric.newBuilder()
+                    .setUntyped(Untyped.newBuilder().setValue(9))
+                    .setTimestampMs(1234)
+                    .build();
+            ByteArrayOutputStream protobuf = new ByteArrayOutputStream();
+            MetricFamily.newBuilder()
+                    .setName("p")
+                    .setType(MetricType.UNTYPED)
+                    .addMetric(metric)
+                    .build()
+                    .writeDelimitedTo(protobuf);
+            dropping.ask(
+                    "POST", "/metrics/job/a", protobuf.toByteArray(), "Content-Type: " + PushgatewayGroup.CONTENT_TYPE);
+
+            assertThat(dropping.get("/metrics").text().lines())
+                    .contains(
+                            "h_sum{instance=\"\",job=\"a\"} 2",
+                            "m{instance=\"\",job=\"a\"} 5",
+                            "o{instance=\"\",job=\"a\"} 7",
+                            "p{instance=\"\",job=\"a\"} 9");
+        }
     }
 
     @Test

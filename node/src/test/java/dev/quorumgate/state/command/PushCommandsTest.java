@@ -21,8 +21,9 @@ class PushCommandsTest {
                         TestPushes.key("j"),
                         TestPushes.family("n", MetricType.GAUGE, TestPushes.metric(1)),
                         TestPushes.family("m", MetricType.GAUGE, TestPushes.metric(1), timed))))
-                .isEqualTo("pushed metrics must not have timestamps\n"
-                        + "metric \"m\" {a=\"b\"} has the timestamp 1234; send the value alone");
+                .isEqualTo(
+                        "pushed metrics must not have timestamps\n"
+                                + "metric \"m\" {a=\"b\"} has the timestamp 1234; send the value alone, or start the gateway with --push.drop-timestamps");
     }
 
     @Test

@@ -167,7 +167,7 @@ class DataFolderTest {
         assertThat(told)
                 .containsExactly("waiting for process "
                         + ProcessHandle.current().pid() + " to stop; it uses data folder '" + temp + "'");
-        DataFolder.requireLeft(temp, Duration.ZERO);
+        DataFolder.openIfUsedBefore(temp, Duration.ZERO).orElseThrow().close();
     }
 
     private DataFolder openAfterStop(Consumer<String> tell) {

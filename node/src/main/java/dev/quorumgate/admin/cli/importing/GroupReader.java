@@ -8,13 +8,11 @@ import dev.quorumgate.proto.client.MetricFamily;
 import dev.quorumgate.proto.client.MetricType;
 import dev.quorumgate.state.command.TimeFamilies;
 import dev.quorumgate.state.select.GroupSelector;
-import dev.quorumgate.state.select.Selection;
-import dev.quorumgate.state.select.TooMuchToMatchException;
+import dev.quorumgate.storage.pushgateway.PushgatewayGroup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.DoubleStream;
 
 /**
  * Builds groups from the query API. The API shows the state of one moment, so no group is half old and half new. The scrape
@@ -22,23 +20,22 @@ import java.util.stream.DoubleStream;
  */
 final class GroupReader {
     private static final String LABELS = "labels";
-    private static final double NANOS_PER_SECOND = 1e9;
 
     private final ScrapeIndex scrape;
-    private final Selection selection;
+    private final GroupSelector selector;
     private final ImportWarnings losses;
     private final boolean isScraped;
 
     /** @param isScraped whether there was a scrape */
     GroupReader(ScrapeIndex scrape, GroupSelector selector, boolean isScraped, ImportWarnings losses) {
         this.scrape = scrape;
-        this.selection = new Selection(selector, Long.MAX_VALUE); // no other thread waits for it
+        this.selector = selector;
         this.isScraped = isScraped;
         this.losses = losses;
     }
 
     /** The group from an element of the API's data; empty if it is not selected or cannot be imported. */
-    Optional<SourceGroup> read(Object element) throws SourceException {
+    Optional<PushgatewayGroup> read(Object element) throws SourceException {
         if (!(element instanceof Map<?, ?> told)) {
             throw new SourceException("its query API has a group that is not a JSON object");
         }
@@ -50,16 +47,8 @@ final class GroupReader {
         }
     }
 
-    private boolean isChosen(GroupingKey key) {
-        try {
-            return selection.chooses(key);
-        } catch (TooMuchToMatchException e) {
-            throw new IllegalStateException(e);
-        }
-    }
-
     /** Its series are accounted for, but the group that they belong to is unknown. */
-    private Optional<SourceGroup> withoutLabels(Map<?, ?> told) throws SourceException {
+    private Optional<PushgatewayGroup> withoutLabels(Map<?, ?> told) throws SourceException {
         losses.add(Loss.HIDDEN_LABELS, "families " + told.keySet());
         for (Map.Entry<?, ?> each : told.entrySet()) {
             if (each.getValue() instanceof Map<?, ?> family && isFamily(family)) {
@@ -71,9 +60,9 @@ final class GroupReader {
         return Optional.empty();
     }
 
-    private Optional<SourceGroup> read(GroupingKey key, Map<?, ?> told) throws SourceException {
+    private Optional<PushgatewayGroup> read(GroupingKey key, Map<?, ?> told) throws SourceException {
         String group = Label.format(key.labels());
-        boolean isChosen = isChosen(key);
+        boolean isChosen = selector.matches(key);
         List<MetricFamily> families = new ArrayList<>();
         for (Map.Entry<?, ?> each : told.entrySet()) {
             String name = String.valueOf(each.getKey());
@@ -85,13 +74,12 @@ final class GroupReader {
         if (!isChosen) {
             return Optional.empty();
         }
-        long pushedAtNanos = nanos(told, TimeFamilies.PUSH_TIME.name());
-        if (families.isEmpty() && pushedAtNanos == 0) {
-            losses.add(Loss.NEVER_PUSHED, group);
-            return Optional.empty();
-        }
-        return Optional.of(
-                new SourceGroup(key.labels(), families, pushedAtNanos, nanos(told, TimeFamilies.FAILURE_TIME.name())));
+        return Optional.of(new PushgatewayGroup(
+                        key,
+                        families,
+                        nanos(told, TimeFamilies.PUSH_TIME.name()),
+                        nanos(told, TimeFamilies.FAILURE_TIME.name())))
+                .filter(losses::admits);
     }
 
     private Optional<MetricFamily> family(String name, Map<?, ?> told, String group, ImportWarnings counted)
@@ -165,22 +153,11 @@ final class GroupReader {
                 && metrics.get(0) instanceof Map<?, ?> metric) {
             String seconds = JsonTrees.string(metric, "value");
             try {
-                return nanos(Double.parseDouble(seconds));
+                return PushgatewayGroup.nanosOf(Double.parseDouble(seconds));
             } catch (NumberFormatException e) {
                 throw new SourceException("its query API has a " + family + " that is not a time: " + seconds);
             }
         }
         return 0;
-    }
-
-    /**
-     * Nanoseconds that convert back to exactly the same seconds. Both are rounded, and not every number of nanoseconds does.
-     */
-    private static long nanos(double seconds) {
-        double nanos = seconds * NANOS_PER_SECOND;
-        return (long) DoubleStream.of(nanos, Math.nextUp(nanos), Math.nextDown(nanos))
-                .filter(each -> each / NANOS_PER_SECOND == seconds)
-                .findFirst()
-                .orElse(nanos);
     }
 }

@@ -5,22 +5,20 @@ import dev.quorumgate.admin.cli.base.DurationConverter;
 import dev.quorumgate.admin.cli.base.Endpoints;
 import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.admin.cli.base.OnlineVerb;
-import dev.quorumgate.admin.cli.base.Texts;
-import dev.quorumgate.admin.cli.output.Cell;
-import dev.quorumgate.admin.cli.output.Mood;
-import dev.quorumgate.admin.cli.output.Report;
+import dev.quorumgate.admin.cli.output.OutputFormat;
 import dev.quorumgate.proto.admin.AdminServiceGrpc.AdminServiceBlockingStub;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.InvalidParameterException;
 import dev.quorumgate.state.select.SelectorParser;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -30,18 +28,19 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "import",
         description = {
-            "Copy the groups of a running Pushgateway.",
-            "Each group is copied exactly, with the time of its last push. Groups that were pushed here since "
-                    + "then, and groups"
-                    + " that exist only here, do not change. The command can be repeated."
+            "Copy the groups of a running Pushgateway, or of its file.",
+            "Each group is copied exactly, with the time of its last push. The later event wins: a group does not change if it was"
+                    + " pushed or deleted here after that time. The command can be repeated."
         })
 public final class ImportVerb extends OnlineVerb {
     private static final Duration BETWEEN_WORDS = Duration.ofSeconds(5);
 
     @Parameters(
-            paramLabel = "URL",
-            description = "URL of the Pushgateway, including its path prefix: http://HOST:9091/prefix.")
-    private String url = "";
+            paramLabel = "URL|FILE",
+            description =
+                    "URL of the Pushgateway, including its path prefix: http://HOST:9091/prefix. Or the file that its"
+                            + " --persistence.file names.")
+    private String origin = "";
 
     @Option(
             names = "--match",
@@ -51,6 +50,11 @@ public final class ImportVerb extends OnlineVerb {
 
     @Option(names = "--dry-run", description = "Check each group, but store nothing.")
     private boolean isDryRun;
+
+    @Option(
+            names = "--undo-deletions",
+            description = "Also copy groups that were deleted here after their last push, or have expired.")
+    private boolean undoesDeletions;
 
     @Option(names = "--user", paramLabel = "NAME", description = "User name for the Pushgateway.")
     private @Nullable String user;
@@ -83,14 +87,16 @@ public final class ImportVerb extends OnlineVerb {
     @Override
     protected ExitCode run(Endpoints endpoints) throws Exception {
         GroupSelector selector = selector();
-        SourceAddress address = address();
+        Optional<SourceAddress> address = address();
         AdminServiceBlockingStub cluster = endpoints.stubWithoutDeadline();
-        Source source = Source.open(address, timeout());
+        Source source =
+                address.isPresent() ? UrlSource.open(address.get(), timeout()) : new FileSource(Path.of(origin));
         ImportWarnings losses = new ImportWarnings();
         try (Transfer transfer = new Transfer(
                 request -> cluster.withDeadlineAfter(timeout().toNanos(), TimeUnit.NANOSECONDS)
                         .push(request),
-                isDryRun)) {
+                isDryRun,
+                undoesDeletions)) {
             try {
                 source.read(selector, losses, group -> {
                     transfer.push(group);
@@ -98,12 +104,17 @@ public final class ImportVerb extends OnlineVerb {
                 });
                 transfer.finish();
             } catch (CliException | StatusRuntimeException e) {
-                say("ended after " + transfer.pushed().size() + " groups; it is safe to repeat");
+                if (!transfer.pushed().isEmpty()) {
+                    say("ended after " + transfer.pushed().size() + " groups; it is safe to repeat");
+                }
                 throw e;
             }
-            show(report(address, source, transfer.pushed(), losses));
-            boolean isAnyRefused = transfer.pushed().stream().anyMatch(Transfer.Pushed::isRefused);
-            return isAnyRefused ? ExitCode.FAILED : ExitCode.DONE;
+            ImportReport report = new ImportReport(transfer.pushed(), isDryRun, format() == OutputFormat.TABLE);
+            show(report.of(source, losses));
+            if (report.unlisted() > 0) {
+                say(report.unlisted() + " more groups are not listed; -o json lists all");
+            }
+            return report.count(Transfer.Result.REFUSED) > 0 ? ExitCode.FAILED : ExitCode.DONE;
         }
     }
 
@@ -115,23 +126,33 @@ public final class ImportVerb extends OnlineVerb {
         }
     }
 
-    private SourceAddress address() throws IOException, GeneralSecurityException {
+    /** Returns nothing if the source is a file. */
+    private Optional<SourceAddress> address() throws IOException, GeneralSecurityException {
+        if (!origin.contains("://") && !Files.notExists(Path.of(origin))) {
+            if (user != null || passwordFile != null || authorityFile != null) {
+                throw usage(
+                        "--user, --password-file and --source-ca-file are for a URL, and '" + origin + "' is a file");
+            }
+            return Optional.empty();
+        }
         SourceAddress address;
         try {
-            address = SourceAddress.of(url);
+            address = SourceAddress.of(origin);
         } catch (IllegalArgumentException e) {
-            throw usage("'" + url + "': " + e.getMessage());
+            throw usage("'" + origin + "': " + (origin.contains("://") ? "" : "there is no such file; otherwise ")
+                    + e.getMessage());
         }
         if ((user == null) != (passwordFile == null)) {
             throw usage("--user and --password-file must be used together");
         }
         if (user != null && passwordFile != null) {
-            if (url.startsWith("http:")) {
+            if (origin.startsWith("http:")) {
                 say("the password is sent unencrypted to " + address + "; use https if possible");
             }
             address = address.as(user, read("--password-file", passwordFile).replaceFirst("\\R$", ""));
         }
-        return authorityFile == null ? address : address.trusting(authorities("--source-ca-file", authorityFile));
+        return Optional.of(
+                authorityFile == null ? address : address.trusting(authorities("--source-ca-file", authorityFile)));
     }
 
     private void sayProgress(int groups) {
@@ -139,44 +160,5 @@ public final class ImportVerb extends OnlineVerb {
             spokenNanos = System.nanoTime();
             say(groups + " groups so far");
         }
-    }
-
-    private Report report(SourceAddress address, Source source, List<Transfer.Pushed> groups, ImportWarnings losses) {
-        List<Transfer.Pushed> stored =
-                groups.stream().filter(Transfer.Pushed::isStored).toList();
-        String done = isDryRun ? "would be stored" : "stored";
-        Report report = new Report()
-                .fact("source", Cell.of(address.toString()))
-                .fact("source_version", Cell.of(source.version()))
-                .fact("dry_run", Cell.of(isDryRun))
-                .fact("stored", done, Cell.of(stored.size(), stored.size() + " groups"))
-                .fact(
-                        "series",
-                        Cell.of(stored.stream()
-                                .mapToInt(Transfer.Pushed::series)
-                                .sum()))
-                .fact("newer_here", "pushed here since", groups(groups, Transfer.Pushed::isNewerHere))
-                .fact("refused", groups(groups, Transfer.Pushed::isRefused));
-        Report.Section section = report.section("groups")
-                .column("group")
-                .number("families")
-                .number("series")
-                .column("result");
-        for (Transfer.Pushed each : groups) {
-            section.row(
-                    Texts.group(each.labels()),
-                    Cell.of(each.families()),
-                    Cell.of(each.series()),
-                    each.isRefused()
-                            ? Cell.of("refused: " + each.refusal()).in(Mood.BAD)
-                            : Cell.of(each.isNewerHere() ? "pushed here since, not changed" : done));
-        }
-        losses.appendTo(report);
-        return report;
-    }
-
-    private static Cell groups(List<Transfer.Pushed> all, Predicate<Transfer.Pushed> which) {
-        long count = all.stream().filter(which).count();
-        return Cell.of(count, count + " groups");
     }
 }

@@ -2,6 +2,8 @@ package dev.quorumgate.admin.cli.importing;
 
 import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.admin.cli.output.Report;
+import dev.quorumgate.metrics.model.Label;
+import dev.quorumgate.storage.pushgateway.PushgatewayGroup;
 import java.util.EnumMap;
 import java.util.Map;
 
@@ -36,6 +38,14 @@ public final class ImportWarnings {
     }
 
     private record Met(long count, String first) {}
+
+    /** Returns whether a group is worth an import, and counts it otherwise. */
+    boolean admits(PushgatewayGroup group) {
+        if (!group.wasPushed()) {
+            add(Loss.NEVER_PUSHED, Label.format(group.key().labels()));
+        }
+        return group.wasPushed();
+    }
 
     void add(Loss loss, String where) {
         add(loss, 1, where);

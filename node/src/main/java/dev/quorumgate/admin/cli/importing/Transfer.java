@@ -1,8 +1,10 @@
 package dev.quorumgate.admin.cli.importing;
 
-import dev.quorumgate.metrics.model.Label;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.proto.admin.Label;
 import dev.quorumgate.proto.admin.PushReply;
 import dev.quorumgate.proto.admin.PushRequest;
+import dev.quorumgate.storage.pushgateway.PushgatewayGroup;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.ArrayDeque;
@@ -36,6 +38,7 @@ public final class Transfer implements AutoCloseable {
 
     private final Function<PushRequest, PushReply> cluster;
     private final boolean isDryRun;
+    private final boolean undoesDeletions;
     private final ExecutorService threads = Executors.newFixedThreadPool(AT_A_TIME, task -> {
         Thread thread = new Thread(task, "import");
         thread.setDaemon(true);
@@ -44,41 +47,36 @@ public final class Transfer implements AutoCloseable {
     private final Deque<Future<Pushed>> underWay = new ArrayDeque<>();
     private final List<Pushed> pushed = new ArrayList<>();
 
+    /** What has happened to a group. */
+    public enum Result {
+        STORED,
+        /** The cluster had it with these metrics and times already. */
+        UNCHANGED,
+        /** It was pushed to the cluster later, and stays as it is. */
+        PUSHED_SINCE,
+        /** It was deleted from the cluster later, and stays deleted. */
+        DELETED_SINCE,
+        REFUSED
+    }
+
     /**
      * The result for a group.
      *
-     * @param labels its grouping labels
-     * @param isNewerHere whether it was pushed to the cluster since, and was therefore not changed
      * @param refusal why it was refused; empty if it was not
      */
-    public record Pushed(
-            List<dev.quorumgate.proto.admin.Label> labels,
-            int families,
-            int series,
-            boolean isNewerHere,
-            String refusal) {
-        public Pushed {
-            labels = List.copyOf(labels);
-        }
-
-        public boolean isRefused() {
-            return !refusal.isEmpty();
-        }
-
-        public boolean isStored() {
-            return !isRefused() && !isNewerHere;
-        }
-    }
+    public record Pushed(GroupingKey key, int families, int series, Result result, String refusal) {}
 
     /**
      * A transfer to a cluster.
      *
      * @param cluster pushes a group; called by several threads
      * @param isDryRun whether the cluster only checks the groups
+     * @param undoesDeletions whether groups that were deleted later are stored nevertheless
      */
-    public Transfer(Function<PushRequest, PushReply> cluster, boolean isDryRun) {
+    public Transfer(Function<PushRequest, PushReply> cluster, boolean isDryRun, boolean undoesDeletions) {
         this.cluster = cluster;
         this.isDryRun = isDryRun;
+        this.undoesDeletions = undoesDeletions;
     }
 
     /**
@@ -86,7 +84,7 @@ public final class Transfer implements AutoCloseable {
      *
      * @throws StatusRuntimeException of an earlier group, if it makes no sense to continue
      */
-    public void push(SourceGroup group) {
+    public void push(PushgatewayGroup group) {
         while (underWay.size() >= AT_A_TIME) {
             settleOne();
         }
@@ -124,23 +122,42 @@ public final class Transfer implements AutoCloseable {
         }
     }
 
-    private Pushed send(SourceGroup group) throws InterruptedException {
+    private Pushed send(PushgatewayGroup group) throws InterruptedException {
         PushRequest.Builder request = PushRequest.newBuilder()
-                .setContentType(SourceGroup.CONTENT_TYPE)
+                .addAllLabels(labels(group.key()))
+                .setContentType(PushgatewayGroup.CONTENT_TYPE)
                 .setBody(group.body())
                 // The group as the old gateway has it, without families that an earlier import or another client has
                 // left in the cluster.
                 .setReplaceGroup(true)
                 .setPushedAtNanos(group.pushedAtNanos())
                 .setFailedAtNanos(group.failedAtNanos())
+                .setUndoDeletion(undoesDeletions)
                 .setDryRun(isDryRun);
-        for (Label label : group.labels()) {
-            request.addLabelsBuilder().setName(label.name()).setValue(label.value());
-        }
         PushReply reply = reply(request.build());
-        String refusal = reply.getStatus() == STATUS_OK ? "" : reply.getText().isEmpty() ? "refused" : reply.getText();
-        return new Pushed(
-                request.getLabelsList(), group.families().size(), group.series(), reply.getPushedSince(), refusal);
+        return new Pushed(group.key(), group.families().size(), group.series(), resultOf(reply), reply.getText());
+    }
+
+    static List<Label> labels(GroupingKey key) {
+        return key.labels().stream()
+                .map(label -> Label.newBuilder()
+                        .setName(label.name())
+                        .setValue(label.value())
+                        .build())
+                .toList();
+    }
+
+    private static Result resultOf(PushReply reply) {
+        if (reply.getStatus() != STATUS_OK) {
+            return Result.REFUSED;
+        }
+        if (reply.getPushedSince()) {
+            return Result.PUSHED_SINCE;
+        }
+        if (reply.getDeletedSince()) {
+            return Result.DELETED_SINCE;
+        }
+        return reply.getUnchanged() ? Result.UNCHANGED : Result.STORED;
     }
 
     /** The response of the cluster. An error that concerns this group alone is returned as a refusal. */

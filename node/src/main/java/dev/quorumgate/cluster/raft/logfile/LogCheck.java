@@ -30,18 +30,7 @@ public final class LogCheck {
      */
     public static int run(Path storage, String clusterId, NodeId self) throws IOException {
         OfflineRaft raft = OfflineRaft.in(storage, clusterId);
-        OfflineLog.End end = raft.log().check();
-        if (end.damage().isPresent()) {
-            throw damaged(storage, end.damage().get());
-        }
-        long snapshot = raft.snapshots().stream()
-                .mapToLong(each -> each.at().index())
-                .max()
-                .orElse(-1);
-        long stored = Math.max(end.last().index(), snapshot);
-        if (stored < raft.lastProven(self)) {
-            throw damaged(storage, OfflineRaft.endMissing(stored, raft.lastProven(self)));
-        }
+        OfflineLog.End end = checkedEnd(raft, storage, self);
         if (end.torn().isPresent()) {
             cutOff(end.torn().get());
         }
@@ -56,11 +45,35 @@ public final class LogCheck {
                     end.last().index(),
                     renamed.getFileName());
         }
-        if (snapshot > end.last().index()) {
+        if (snapshotIndex(raft) > end.last().index()) {
             // Ratis then deletes the whole log. An operator may have copied the snapshot from another member.
             new AppliedMark(DataLayout.group(storage, clusterId)).allowEmptyLog();
         }
         return end.largestBytes();
+    }
+
+    /** Fails like {@link #run}, and changes nothing. */
+    public static void dryRun(Path storage, String clusterId, NodeId self) throws IOException {
+        checkedEnd(OfflineRaft.in(storage, clusterId), storage, self);
+    }
+
+    private static OfflineLog.End checkedEnd(OfflineRaft raft, Path storage, NodeId self) throws IOException {
+        OfflineLog.End end = raft.log().check();
+        if (end.damage().isPresent()) {
+            throw damaged(storage, end.damage().get());
+        }
+        long stored = Math.max(end.last().index(), snapshotIndex(raft));
+        if (stored < raft.lastProven(self)) {
+            throw damaged(storage, OfflineRaft.endMissing(stored, raft.lastProven(self)));
+        }
+        return end;
+    }
+
+    private static long snapshotIndex(OfflineRaft raft) throws IOException {
+        return raft.snapshots().stream()
+                .mapToLong(each -> each.at().index())
+                .max()
+                .orElse(-1);
     }
 
     private static void cutOff(OfflineLog.Torn torn) throws IOException {

@@ -11,6 +11,7 @@ import dev.quorumgate.proto.client.Metric;
 import dev.quorumgate.proto.client.MetricFamily;
 import dev.quorumgate.proto.client.MetricType;
 import dev.quorumgate.state.select.GroupSelector;
+import dev.quorumgate.storage.pushgateway.PushgatewayGroup;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -30,7 +31,7 @@ class GroupReaderTest {
     void completesASeriesFromTheScrapeIfItHasNotChanged() throws Exception {
         ScrapeIndex scrape = scrape(counter("c_total", 7));
 
-        List<SourceGroup> groups = read(scrape, group("c_total", "COUNTER", "\"value\":\"7\""));
+        List<PushgatewayGroup> groups = read(scrape, group("c_total", "COUNTER", "\"value\":\"7\""));
 
         assertThat(only(groups).getCounter().hasExemplar()).isTrue();
         assertThat(scrape.unseen()).isEmpty();
@@ -40,7 +41,7 @@ class GroupReaderTest {
     void usesTheApisValueForASeriesPushedMeanwhile() throws Exception {
         ScrapeIndex scrape = scrape(counter("c_total", 7));
 
-        List<SourceGroup> groups = read(scrape, group("c_total", "COUNTER", "\"value\":\"8\""));
+        List<PushgatewayGroup> groups = read(scrape, group("c_total", "COUNTER", "\"value\":\"8\""));
 
         assertThat(only(groups).getCounter())
                 .isEqualTo(Counter.newBuilder().setValue(8).build());
@@ -50,7 +51,7 @@ class GroupReaderTest {
     void reportsWhatOnlyOneSourceHas() throws Exception {
         ScrapeIndex scrape = scrape(counter("gone", 1));
 
-        List<SourceGroup> groups = read(scrape, group("new", "COUNTER", "\"value\":\"8\""));
+        List<PushgatewayGroup> groups = read(scrape, group("new", "COUNTER", "\"value\":\"8\""));
 
         assertThat(only(groups).getCounter().getValue()).isEqualTo(8);
         assertThat(losses.count(Loss.ONLY_TOLD)).isEqualTo(1);
@@ -59,7 +60,7 @@ class GroupReaderTest {
 
     @Test
     void skipsAndNamesANativeHistogramThatChangedMeanwhile() throws Exception {
-        List<SourceGroup> groups = read(
+        List<PushgatewayGroup> groups = read(
                 scrape(), group("n", "HISTOGRAM", "\"buckets\":[[0,\"1\",\"2\",\"3\"]],\"count\":\"3\",\"sum\":\"4\""));
 
         assertThat(groups.get(0).families()).isEmpty();
@@ -68,7 +69,7 @@ class GroupReaderTest {
 
     @Test
     void keepsIntegerAndFloatCounts() throws Exception {
-        List<SourceGroup> groups = read(
+        List<PushgatewayGroup> groups = read(
                 scrape(),
                 group(
                         "h",
@@ -98,7 +99,7 @@ class GroupReaderTest {
 
         assertThat(read(scrape(), data))
                 .singleElement()
-                .satisfies(group -> assertThat(group.labels()).hasSize(4));
+                .satisfies(group -> assertThat(group.key().labels()).hasSize(4));
     }
 
     @Test
@@ -115,16 +116,16 @@ class GroupReaderTest {
                 .hasMessageContaining("\"data\"");
     }
 
-    private List<SourceGroup> read(ScrapeIndex scrape, String group) throws Exception {
+    private List<PushgatewayGroup> read(ScrapeIndex scrape, String group) throws Exception {
         GroupReader reader = new GroupReader(scrape, GroupSelector.ALL, true, losses);
-        List<SourceGroup> groups = new ArrayList<>();
+        List<PushgatewayGroup> groups = new ArrayList<>();
         JsonTrees.readData(
                 in("{\"status\":\"success\",\"data\":[" + group + "]}"),
                 element -> reader.read(element).ifPresent(groups::add));
         return groups;
     }
 
-    private static Metric only(List<SourceGroup> groups) {
+    private static Metric only(List<PushgatewayGroup> groups) {
         assertThat(groups).hasSize(1);
         return groups.get(0).families().get(0).getMetric(0);
     }

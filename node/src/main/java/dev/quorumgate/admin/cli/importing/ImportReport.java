@@ -1,0 +1,96 @@
+package dev.quorumgate.admin.cli.importing;
+
+import dev.quorumgate.admin.cli.base.Texts;
+import dev.quorumgate.admin.cli.importing.Transfer.Pushed;
+import dev.quorumgate.admin.cli.importing.Transfer.Result;
+import dev.quorumgate.admin.cli.output.Cell;
+import dev.quorumgate.admin.cli.output.Mood;
+import dev.quorumgate.admin.cli.output.Report;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The output of an import: a count for each result, and the groups in the order of their keys. */
+final class ImportReport {
+    /** For each result in a table. Refused groups are all listed, because each needs attention. */
+    private static final int ROWS_MAX = 20;
+
+    private final List<Pushed> groups;
+    private final boolean isDryRun;
+    private final List<Pushed> listed = new ArrayList<>();
+
+    /** @param isForPeople whether to list only some groups of each result, and no unchanged ones */
+    ImportReport(List<Pushed> groups, boolean isDryRun, boolean isForPeople) {
+        this.groups = groups;
+        this.isDryRun = isDryRun;
+        for (Result result : Result.values()) {
+            long rows = !isForPeople || result == Result.REFUSED
+                    ? Long.MAX_VALUE
+                    : result == Result.UNCHANGED ? 0 : ROWS_MAX;
+            with(result).sorted(Comparator.comparing(Pushed::key)).limit(rows).forEach(listed::add);
+        }
+        listed.sort(Comparator.comparing(Pushed::key));
+    }
+
+    long count(Result result) {
+        return with(result).count();
+    }
+
+    /** Returns the number of groups that the table leaves out for their number. */
+    long unlisted() {
+        return Math.max(0, groups.size() - count(Result.UNCHANGED) - listed.size());
+    }
+
+    Report of(Source source, ImportWarnings losses) {
+        Report report = new Report()
+                .fact("source", Cell.of(source.name()))
+                .fact("source_version", Cell.of(source.version()))
+                .fact("dry_run", Cell.of(isDryRun))
+                .fact("stored", stored(), total(Result.STORED))
+                .fact(
+                        "series",
+                        Cell.of(with(Result.STORED).mapToLong(Pushed::series).sum()))
+                .fact("unchanged", total(Result.UNCHANGED))
+                .fact("newer_here", "pushed here since", total(Result.PUSHED_SINCE))
+                .fact("deleted_here", "deleted here since", total(Result.DELETED_SINCE))
+                .fact("refused", total(Result.REFUSED));
+        Report.Section section = report.section("groups")
+                .column("group")
+                .number("families")
+                .number("series")
+                .column("result");
+        for (Pushed each : listed) {
+            section.row(
+                    Texts.group(Transfer.labels(each.key())),
+                    Cell.of(each.families()),
+                    Cell.of(each.series()),
+                    result(each));
+        }
+        losses.appendTo(report);
+        return report;
+    }
+
+    private Cell result(Pushed group) {
+        return switch (group.result()) {
+            case STORED -> Cell.of(stored());
+            case UNCHANGED -> Cell.of("unchanged");
+            case PUSHED_SINCE -> Cell.of("pushed here since, not changed");
+            case DELETED_SINCE -> Cell.of("deleted here since; --undo-deletions copies it");
+            case REFUSED -> Cell.of("refused: " + group.refusal()).in(Mood.BAD);
+        };
+    }
+
+    private String stored() {
+        return isDryRun ? "would be stored" : "stored";
+    }
+
+    private Cell total(Result result) {
+        long count = count(result);
+        return Cell.of(count, count + " groups");
+    }
+
+    private Stream<Pushed> with(Result result) {
+        return groups.stream().filter(group -> group.result() == result);
+    }
+}

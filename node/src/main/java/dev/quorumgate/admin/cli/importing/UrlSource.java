@@ -1,0 +1,108 @@
+package dev.quorumgate.admin.cli.importing;
+
+import dev.quorumgate.admin.cli.base.CliException;
+import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.admin.cli.importing.ImportWarnings.Loss;
+import dev.quorumgate.state.select.GroupSelector;
+import dev.quorumgate.storage.pushgateway.PushgatewayGroup;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Reads a running Pushgateway: first its scrape, then its query API, group by group. Used by one thread. */
+public final class UrlSource implements Source {
+    private static final String PROTOBUF = "application/vnd.google.protobuf";
+
+    /** Asks for unescaped names. A gateway that does not know the parameter never escapes names. */
+    private static final String SCRAPE_FORMAT =
+            PROTOBUF + ";proto=io.prometheus.client.MetricFamily;encoding=delimited;escaping=allow-utf-8";
+
+    private static final int OK = 200;
+
+    private final SourceAddress address;
+    private final SourceRequests requests;
+    private final Duration timeout;
+    private String version = "";
+    private String telemetryPath = "/metrics";
+
+    private UrlSource(SourceAddress address, Duration timeout) {
+        this.address = address;
+        this.requests = new SourceRequests(address, timeout);
+        this.timeout = timeout;
+    }
+
+    /**
+     * Connects to a gateway.
+     *
+     * @param timeout for the beginning of each response, and for each pause in it
+     * @throws CliException if it does not answer, or is not a Pushgateway
+     */
+    public static UrlSource open(SourceAddress address, Duration timeout) throws InterruptedException {
+        UrlSource source = new UrlSource(address, timeout);
+        source.readData("/api/v1/status", source::takeStatus);
+        return source;
+    }
+
+    @Override
+    public String name() {
+        return address.toString();
+    }
+
+    @Override
+    public String version() {
+        return version;
+    }
+
+    @Override
+    public void read(GroupSelector selector, ImportWarnings losses, Consumer<PushgatewayGroup> taker)
+            throws InterruptedException {
+        ScrapeIndex scrape = scrape(losses);
+        boolean isScraped = losses.count(Loss.SCRAPE) == 0;
+        GroupReader reader = new GroupReader(scrape, selector, isScraped, losses);
+        readData("/api/v1/metrics", element -> reader.read(element).ifPresent(taker));
+        scrape.unseen().forEach((family, count) -> losses.add(Loss.ONLY_SCRAPED, count, family));
+    }
+
+    private ScrapeIndex scrape(ImportWarnings losses) throws InterruptedException {
+        HttpResponse<InputStream> answer = requests.ask(telemetryPath, SCRAPE_FORMAT);
+        String type = answer.headers().firstValue("Content-Type").orElse("");
+        if (answer.statusCode() != OK || !type.startsWith(PROTOBUF)) {
+            losses.add(
+                    Loss.SCRAPE,
+                    telemetryPath + " answers " + answer.statusCode() + ", " + type + SourceRequests.told(answer));
+            return ScrapeIndex.empty();
+        }
+        try (InputStream body = new BufferedInputStream(new UnstalledStream(answer.body(), timeout))) {
+            return ScrapeIndex.read(body);
+        } catch (IOException e) {
+            losses.add(Loss.SCRAPE, telemetryPath + ": " + e.getMessage());
+            return ScrapeIndex.empty();
+        }
+    }
+
+    private void takeStatus(Object data) throws SourceException {
+        if (data instanceof Map<?, ?> status) {
+            version = JsonTrees.string(JsonTrees.map(status, "build_information"), "version");
+            // where the API reports it
+            Optional.ofNullable(JsonTrees.map(status, "flags").get("web.telemetry-path"))
+                    .filter(path -> path instanceof String text && text.matches("/[\\w./%~-]*"))
+                    .ifPresent(path -> telemetryPath = path.toString());
+        }
+    }
+
+    private void readData(String path, JsonTrees.Taker taker) throws InterruptedException {
+        try (InputStream body = requests.get(path)) {
+            JsonTrees.readData(body, taker);
+        } catch (SourceException e) {
+            throw new CliException(ExitCode.FAILED, address + path + ": " + e.getMessage());
+        } catch (IOException e) {
+            throw new CliException(
+                    ExitCode.UNREACHABLE, address + path + ": the response is incomplete: " + e.getMessage());
+        }
+    }
+}

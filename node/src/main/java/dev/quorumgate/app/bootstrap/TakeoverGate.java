@@ -1,0 +1,65 @@
+package dev.quorumgate.app.bootstrap;
+
+import dev.quorumgate.cluster.log.CommandLog;
+import dev.quorumgate.cluster.log.GroupsReader;
+import dev.quorumgate.cluster.log.NotAppendedException;
+import dev.quorumgate.cluster.log.ReadUnavailableException;
+import dev.quorumgate.state.view.Groups;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Holds the requests of clients until the {@link Takeover} is complete. A scrape would lack groups, a deletion would come too early, and a POST
+ * would make its group newer than the one in the file, with only a part of its metrics. Thread-safe.
+ */
+public final class TakeoverGate {
+    private final CompletableFuture<Boolean> opened = new CompletableFuture<>();
+    private final Supplier<String> reason;
+
+    /** @param reason what the node waits for */
+    public TakeoverGate(Supplier<String> reason) {
+        this.reason = reason;
+    }
+
+    public void open() {
+        opened.complete(true);
+    }
+
+    public CommandLog before(CommandLog log, Duration timeout) {
+        return (command, isWanted) -> whenOpen(() -> log.append(command, isWanted), timeout, NotAppendedException::new);
+    }
+
+    public GroupsReader before(GroupsReader reader, Duration timeout) {
+        return new GroupsReader() {
+            @Override
+            public CompletableFuture<Groups> linearizable() {
+                return whenOpen(reader::linearizable, timeout, ReadUnavailableException::new);
+            }
+
+            @Override
+            public Optional<Duration> sinceConfirmed() {
+                return opened.isDone() ? reader.sinceConfirmed() : Optional.empty();
+            }
+
+            @Override
+            public Groups latest() {
+                return reader.latest();
+            }
+        };
+    }
+
+    private <T> CompletableFuture<T> whenOpen(
+            Supplier<CompletableFuture<T>> request, Duration timeout, Function<String, Exception> refusal) {
+        if (opened.isDone()) {
+            return request.get();
+        }
+        return opened.copy()
+                .completeOnTimeout(false, timeout.toNanos(), TimeUnit.NANOSECONDS)
+                .thenCompose(
+                        isOpen -> isOpen ? request.get() : CompletableFuture.failedFuture(refusal.apply(reason.get())));
+    }
+}

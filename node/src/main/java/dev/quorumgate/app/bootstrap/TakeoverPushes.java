@@ -1,0 +1,146 @@
+package dev.quorumgate.app.bootstrap;
+
+import dev.quorumgate.cluster.log.CommandLog;
+import dev.quorumgate.cluster.log.GroupsReader;
+import dev.quorumgate.common.text.Utf16;
+import dev.quorumgate.gateway.push.MemoryBudget;
+import dev.quorumgate.gateway.push.Push;
+import dev.quorumgate.gateway.push.PushResult;
+import dev.quorumgate.gateway.push.PushService;
+import dev.quorumgate.gateway.push.PushSettings;
+import dev.quorumgate.gateway.push.RawBody;
+import dev.quorumgate.gateway.request.Client;
+import dev.quorumgate.gateway.request.CommandAppender;
+import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.metrics.format.NameRules;
+import dev.quorumgate.proto.client.MetricFamily;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.PushLimits;
+import dev.quorumgate.state.command.PushRules;
+import dev.quorumgate.state.rules.StoreLimits;
+import dev.quorumgate.storage.pushgateway.PushgatewayGroup;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stores the groups of a {@link Takeover}, many at a time. The Pushgateway has accepted them, so the limits and checks of this node's flags do
+ * not apply: metrics that contradict each other are stored, and the later ones are withheld from scrapes. For one thread.
+ */
+final class TakeoverPushes {
+    private static final Logger logger = LoggerFactory.getLogger(TakeoverPushes.class);
+
+    private static final Client CLIENT = Client.operator("takeover");
+
+    private static final int GROUPS_AT_A_TIME = 256;
+    private static final int BYTES_AT_A_TIME = 1 << 20;
+    private static final int WARNINGS_MAX = 100;
+    private static final long RETRY_MILLIS = 1000;
+
+    private record Sent(PushgatewayGroup group, CompletableFuture<PushResult> result) {}
+
+    private final PushService service;
+    private final Consumer<String> progress;
+    private final List<Sent> inFlight = new ArrayList<>();
+    private long bytesInFlight;
+    private long groups;
+    private long incomplete;
+    private long warnings;
+
+    TakeoverPushes(GroupsReader reader, CommandLog log, int groupBytesMax, Consumer<String> progress) {
+        PushRules unchecked = new PushRules(false, PushLimits.UNLIMITED, StoreLimits.UNLIMITED);
+        this.service = new PushService(
+                new PushSettings(NameRules.UTF8, unchecked, true, groupBytesMax),
+                reader,
+                new CommandAppender(log),
+                MemoryBudget.ofThisProcess());
+        this.progress = progress;
+    }
+
+    void add(PushgatewayGroup group) throws InterruptedException {
+        groups++;
+        inFlight.add(new Sent(group, service.push(CLIENT, push(group), body(group))));
+        bytesInFlight += group.families().stream()
+                .mapToLong(MetricFamily::getSerializedSize)
+                .sum();
+        if (inFlight.size() == GROUPS_AT_A_TIME || bytesInFlight >= BYTES_AT_A_TIME) {
+            finish();
+        }
+    }
+
+    /** Waits for all groups so far. */
+    void finish() throws InterruptedException {
+        for (Sent sent : inFlight) {
+            if (refusal(sent.group, sent.result).isPresent()) {
+                incomplete++;
+                storeValidFamilies(sent.group);
+            }
+        }
+        inFlight.clear();
+        bytesInFlight = 0;
+    }
+
+    long groups() {
+        return groups;
+    }
+
+    /** Returns the number of groups that were left out, or lack a metric. */
+    long incomplete() {
+        return incomplete;
+    }
+
+    /** A Pushgateway accepts some metrics that break scrapes. Such a metric must not cost the others of its group. */
+    private void storeValidFamilies(PushgatewayGroup group) throws InterruptedException {
+        List<MetricFamily> valid = new ArrayList<>();
+        for (MetricFamily family : group.families()) {
+            PushgatewayGroup alone = group.with(List.of(family));
+            if (service.dryRun(CLIENT, push(alone), body(alone)).join() instanceof PushResult.Refused refused) {
+                warn("a metric of the group", group, refused.text());
+            } else {
+                valid.add(family);
+            }
+        }
+        PushgatewayGroup rest = group.with(valid);
+        refusal(rest, service.push(CLIENT, push(rest), body(rest))).ifPresent(text -> warn("the group", group, text));
+    }
+
+    /** Repeats the push until its result is final, and returns why it was refused. */
+    private Optional<String> refusal(PushgatewayGroup group, CompletableFuture<PushResult> first)
+            throws InterruptedException {
+        PushResult result = first.join();
+        for (int attempt = 0; result instanceof PushResult.Refused refused; attempt++) {
+            if (refused.reason().status() < Reason.UNAVAILABLE.status()) {
+                return Optional.of(refused.text());
+            }
+            if (attempt > 0) {
+                progress.accept("the takeover of the Pushgateway's file waits: " + refused.text());
+                Thread.sleep(RETRY_MILLIS);
+            }
+            result = service.push(CLIENT, push(group), body(group)).join();
+        }
+        return Optional.empty();
+    }
+
+    private void warn(String what, PushgatewayGroup group, String reason) {
+        if (++warnings <= WARNINGS_MAX) {
+            logger.warn(
+                    "{} {} was not taken over: {}", what, Utf16.cut(group.key().toString(), 200), reason);
+        }
+    }
+
+    private static Push push(PushgatewayGroup group) {
+        return new Push(
+                group.key(),
+                Command.Scope.GROUP,
+                PushgatewayGroup.CONTENT_TYPE,
+                Optional.of(new Command.Times(group.pushedAtNanos(), group.failedAtNanos())));
+    }
+
+    private static RawBody body(PushgatewayGroup group) {
+        return RawBody.of(group.body().asReadOnlyByteBuffer());
+    }
+}

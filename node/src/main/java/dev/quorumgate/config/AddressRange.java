@@ -1,0 +1,50 @@
+package dev.quorumgate.config;
+
+import java.math.BigInteger;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * An IP network, or a single address.
+ *
+ * @param prefixBits the number of leading bits that its addresses share
+ */
+public record AddressRange(InetAddress address, int prefixBits) {
+    private static final String OCTET = "(25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)";
+    private static final Pattern IPV4 = Pattern.compile(OCTET + "(\\." + OCTET + "){3}");
+    private static final Pattern IPV6 = Pattern.compile("[0-9a-fA-F]{0,4}:[0-9a-fA-F:.]{1,44}");
+
+    /** Parses {@code ADDRESS} or {@code ADDRESS/BITS}. */
+    static Optional<AddressRange> parse(String text) {
+        String[] parts = text.split("/", 2);
+        return literal(parts[0]).flatMap(address -> {
+            int all = Byte.SIZE * address.getAddress().length;
+            int bits = parts.length == 1 ? all : parts[1].matches("\\d{1,3}") ? Integer.parseInt(parts[1]) : all + 1;
+            return bits <= all ? Optional.of(new AddressRange(address, bits)) : Optional.empty();
+        });
+    }
+
+    /** Parses an address. Other text never reaches the resolver, because it may come from a client. */
+    public static Optional<InetAddress> literal(String text) {
+        try {
+            if (IPV4.matcher(text).matches()) {
+                return Optional.of(InetAddress.getByName(text));
+            }
+            return IPV6.matcher(text).matches()
+                    ? Optional.of(InetAddress.getByName("[" + text + "]"))
+                    : Optional.empty();
+        } catch (UnknownHostException e) {
+            return Optional.empty();
+        }
+    }
+
+    public boolean contains(InetAddress other) {
+        byte[] own = address.getAddress();
+        byte[] theirs = other.getAddress();
+        return own.length == theirs.length
+                && new BigInteger(1, own).xor(new BigInteger(1, theirs)).bitLength()
+                        <= Byte.SIZE * own.length - prefixBits;
+    }
+}

@@ -1,0 +1,30 @@
+package dev.quorumgate.config;
+
+import dev.quorumgate.storage.folder.DataLayout;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+
+/** Chooses the data folder if the operator has not. */
+final class DefaultStorage {
+    /** The image and the launcher of a package set this instead of {@code --storage.path}, which would count as the operator's choice. */
+    static final String VARIABLE = "QUORUMGATE_DEFAULT_STORAGE_PATH";
+
+    private DefaultStorage() {}
+
+    /** The file of a Pushgateway shows where the operator has a volume. A folder that has data stays in use. */
+    static Path of(Map<String, String> environment, Optional<Path> pushgatewayFile) {
+        String given = environment.getOrDefault(VARIABLE, "").strip();
+        Path usual = Path.of(given.isEmpty() ? Flag.STORAGE_PATH.defaultValue() : given);
+        return pushgatewayFile
+                .map(DefaultStorage::beside)
+                .filter(beside -> DataLayout.belongsToANode(beside) || !DataLayout.belongsToANode(usual))
+                .orElse(usual);
+    }
+
+    /** A Pushgateway also runs if the flag names the volume itself, although it saves nothing then. */
+    private static Path beside(Path file) {
+        return Files.isDirectory(file) ? file.resolve("quorumgate") : Path.of(file + ".quorumgate");
+    }
+}

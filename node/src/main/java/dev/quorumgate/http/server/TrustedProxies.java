@@ -1,0 +1,75 @@
+package dev.quorumgate.http.server;
+
+import dev.quorumgate.config.AddressRange;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.eclipse.jetty.http.HttpFields;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.server.ConnectionMetaData;
+import org.eclipse.jetty.server.HttpConfiguration;
+import org.eclipse.jetty.server.Request;
+
+/**
+ * Gives a request from a trusted proxy the address of the proxy's client, with the port 0. Jetty's own customizer believes every peer.
+ *
+ * <p>Each proxy appends the address of its peer to {@code X-Forwarded-For}. A client can write anything before that, so the header is read from
+ * its end, up to the first address that is not trusted.
+ */
+public record TrustedProxies(List<AddressRange> proxies) implements HttpConfiguration.Customizer {
+    /** Some proxies add the port of the client. */
+    private static final Pattern WITH_PORT = Pattern.compile("\\[(.*)](?::\\d+)?|([^:]*):\\d+");
+
+    @Override
+    public Request customize(Request request, HttpFields.Mutable responseHeaders) {
+        if (!(request.getConnectionMetaData().getRemoteSocketAddress() instanceof InetSocketAddress peer)
+                || !isTrusted(peer.getAddress())) {
+            return request;
+        }
+        InetAddress client = client(peer.getAddress(), request.getHeaders().getValuesList(HttpHeader.X_FORWARDED_FOR));
+        return client.equals(peer.getAddress()) ? request : from(new InetSocketAddress(client, 0), request);
+    }
+
+    InetAddress client(InetAddress peer, List<String> headers) {
+        String hops = String.join(",", headers);
+        InetAddress client = peer;
+        for (int end = hops.length(); end > 0 && isTrusted(client); ) {
+            int comma = hops.lastIndexOf(',', end - 1);
+            Optional<InetAddress> hop = address(hops.substring(comma + 1, end).strip());
+            if (hop.isEmpty()) {
+                break;
+            }
+            client = hop.get();
+            end = comma;
+        }
+        return client;
+    }
+
+    private static Optional<InetAddress> address(String hop) {
+        Matcher withPort = WITH_PORT.matcher(hop);
+        return AddressRange.literal(withPort.matches() ? withPort.replaceFirst("$1$2") : hop);
+    }
+
+    private boolean isTrusted(InetAddress address) {
+        return proxies.stream().anyMatch(range -> range.contains(address));
+    }
+
+    private static Request from(SocketAddress client, Request request) {
+        ConnectionMetaData connection = new ConnectionMetaData.Wrapper(request.getConnectionMetaData()) {
+            @Override
+            public SocketAddress getRemoteSocketAddress() {
+                return client;
+            }
+        };
+        return new Request.Wrapper(request) {
+            @Override
+            public ConnectionMetaData getConnectionMetaData() {
+                return connection;
+            }
+        };
+    }
+}

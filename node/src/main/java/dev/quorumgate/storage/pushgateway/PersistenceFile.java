@@ -1,0 +1,234 @@
+package dev.quorumgate.storage.pushgateway;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.quorumgate.common.text.ByteCount;
+import dev.quorumgate.common.text.FileFailure;
+import dev.quorumgate.common.text.Utf16;
+import dev.quorumgate.metrics.format.GoQuote;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Label;
+import dev.quorumgate.proto.client.MetricFamily;
+import dev.quorumgate.state.command.TimeFamilies;
+import java.io.BufferedInputStream;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the file that a Pushgateway writes with {@code --persistence.file}, one group at a time. For one thread.
+ *
+ * <p>Source: {@code docs/pushgateway.md}, "Persistence".
+ */
+public final class PersistenceFile implements Closeable {
+    /** Go counts seconds from the year 1. */
+    private static final long SECONDS_BEFORE_UNIX = 62_135_596_800L;
+
+    private static final int TIME_BYTES_MIN = 1 + Long.BYTES + Integer.BYTES;
+
+    /** A group exceeds the size that the caller can take. */
+    public static final class GroupTooLargeException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        GroupTooLargeException(String message) {
+            super(message);
+        }
+    }
+
+    private final String name;
+    private final InputStream stream;
+    private final GobInput in;
+    private final GobReader gob;
+    private final int groupBytesMax;
+
+    private GobReader.@Nullable MapType groups;
+    private long groupsLeft;
+
+    PersistenceFile(String name, InputStream stream, long size, int groupBytesMax) {
+        this.name = name;
+        this.stream = stream;
+        this.in = new GobInput(stream, size);
+        this.gob = new GobReader(in);
+        this.groupBytesMax = groupBytesMax;
+    }
+
+    /** Opens a file for reading only. A running Pushgateway may replace it meanwhile, which does not affect this reader. */
+    public static PersistenceFile open(Path file, int groupBytesMax) throws IOException {
+        try {
+            if (Files.exists(file) && !Files.isRegularFile(file)) {
+                throw new IOException("'" + file + "': it is not a regular file");
+            }
+            FileChannel channel = FileChannel.open(file);
+            return new PersistenceFile(
+                    "'" + file + "'",
+                    new BufferedInputStream(Channels.newInputStream(channel)),
+                    channel.size(),
+                    groupBytesMax);
+        } catch (IOException e) {
+            throw new IOException("cannot read " + FileFailure.describe(e), e);
+        }
+    }
+
+    /**
+     * Reads a whole file, so that damage is found before any group is used, and returns the number of its groups.
+     *
+     * @throws IOException as {@link #next} does
+     */
+    public static long check(Path file, int groupBytesMax) throws IOException {
+        try (PersistenceFile opened = open(file, groupBytesMax)) {
+            long groups = 0;
+            while (opened.next().isPresent()) {
+                groups++;
+            }
+            return groups;
+        }
+    }
+
+    /**
+     * Returns the next group; empty after the last one. An empty file has no groups.
+     *
+     * @throws IOException if the file is damaged or of another kind; the message says where
+     */
+    public Optional<PushgatewayGroup> next() throws IOException {
+        try {
+            if (groups == null && !in.isAtEnd()) {
+                begin();
+            }
+            if (groups == null || groupsLeft == 0) {
+                end();
+                return Optional.empty();
+            }
+            groupsLeft--;
+            gob.skip(groups.key()); // it repeats the labels
+            return Optional.of(new GroupParts().read(groups.element()));
+        } catch (GobInput.MalformedException e) {
+            String kind = groups == null ? " is cut off, damaged, or not a file of a Pushgateway: " : " is damaged: ";
+            throw new IOException(name + kind + e.getMessage(), e);
+        }
+    }
+
+    private void begin() throws IOException {
+        GobReader.MapType map = gob.beginMap();
+        if (!gob.hasField(map.element(), "Labels") || !gob.hasField(map.element(), "Metrics")) {
+            throw in.malformed("its values have no labels and metrics");
+        }
+        groupsLeft = in.count();
+        groups = map;
+    }
+
+    private void end() throws IOException {
+        in.endMessage();
+        if (!in.isAtEnd()) {
+            throw in.malformed("more data follows the last group");
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        stream.close();
+    }
+
+    /** Collects the fields of one group. Forks of the Pushgateway have further ones. */
+    private final class GroupParts {
+        private final long begin = in.position();
+        private final List<Label> labels = new ArrayList<>();
+        private final Map<String, MetricFamily> families = new TreeMap<>();
+        private long latestNanos;
+
+        PushgatewayGroup read(long type) throws IOException {
+            gob.struct(type, field -> {
+                switch (field.name()) {
+                    case "Labels" ->
+                        gob.map(field.type(), map -> labels.add(new Label(text(map.key()), text(map.element()))));
+                    case "Metrics" -> gob.map(field.type(), this::readFamily);
+                    default -> gob.skip(field.type());
+                }
+            });
+            // The gauges are what scrapes have shown. Early versions lack them.
+            long pushedAtNanos = takeTime(TimeFamilies.PUSH_TIME.name()).orElse(latestNanos);
+            long failedAtNanos = takeTime(TimeFamilies.FAILURE_TIME.name()).orElse(0L);
+            try {
+                return new PushgatewayGroup(
+                        GroupingKey.of(labels), List.copyOf(families.values()), pushedAtNanos, failedAtNanos);
+            } catch (IllegalArgumentException e) {
+                throw in.malformed(Utf16.cut(String.valueOf(e.getMessage()), 200));
+            }
+        }
+
+        private void readFamily(GobReader.MapType map) throws IOException {
+            String name = text(map.key());
+            gob.struct(map.element(), field -> {
+                switch (field.name()) {
+                    case "Timestamp" -> latestNanos = Math.max(latestNanos, nanosOf(bytes(field.type())));
+                    case "GobbableMetricFamily" -> families.put(name, familyOf(name, bytes(field.type())));
+                    default -> gob.skip(field.type());
+                }
+            });
+            if (!families.containsKey(name)) {
+                throw in.malformed(describe(name) + " has no protobuf message");
+            }
+        }
+
+        private MetricFamily familyOf(String name, byte[] message) throws IOException {
+            MetricFamily family;
+            try {
+                family = MetricFamily.parseFrom(message);
+            } catch (InvalidProtocolBufferException e) {
+                throw in.malformed(describe(name) + " is not a valid protobuf message");
+            }
+            if (!family.getName().equals(name)) {
+                throw in.malformed(describe(name) + " has a message with another name");
+            }
+            return family;
+        }
+
+        /** Reads the binary form of Go's {@code time.Time}: a version, seconds, nanoseconds, and the time zone. */
+        private long nanosOf(byte[] time) throws IOException {
+            if (time.length < TIME_BYTES_MIN) {
+                throw in.malformed("a time has only " + time.length + " bytes");
+            }
+            ByteBuffer parts = ByteBuffer.wrap(time);
+            return TimeUnit.SECONDS.toNanos(parts.getLong(1) - SECONDS_BEFORE_UNIX) + parts.getInt(1 + Long.BYTES);
+        }
+
+        private Optional<Long> takeTime(String name) {
+            return Optional.ofNullable(families.remove(name))
+                    .filter(family -> family.getMetricCount() > 0)
+                    .map(family -> PushgatewayGroup.nanosOf(
+                            family.getMetric(0).getGauge().getValue()));
+        }
+
+        private String text(long type) throws IOException {
+            return new String(bytes(type), StandardCharsets.UTF_8);
+        }
+
+        private byte[] bytes(long type) throws IOException {
+            long length = gob.length(type);
+            if (in.position() - begin + length > groupBytesMax) {
+                throw new GroupTooLargeException("the group " + shownLabels() + " in " + name + " has more than "
+                        + ByteCount.text(groupBytesMax));
+            }
+            return in.bytes((int) length);
+        }
+
+        private String describe(String family) {
+            return "the metric " + GoQuote.quote(Utf16.cut(family, 100)) + " of the group " + shownLabels();
+        }
+
+        private String shownLabels() {
+            return Utf16.cut(Label.format(labels), 200);
+        }
+    }
+}

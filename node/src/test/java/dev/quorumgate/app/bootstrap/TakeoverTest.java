@@ -1,0 +1,135 @@
+package dev.quorumgate.app.bootstrap;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorumgate.cluster.log.CommandLog;
+import dev.quorumgate.cluster.log.GroupsReader;
+import dev.quorumgate.cluster.log.NotAppendedException;
+import dev.quorumgate.config.NodeConfig;
+import dev.quorumgate.config.NodeConfigReader;
+import dev.quorumgate.http.MemoryLog;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.storage.pushgateway.GobFiles;
+import dev.quorumgate.storage.pushgateway.PushgatewayGroup;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class TakeoverTest {
+    private final MemoryLog log = new MemoryLog();
+    private final List<String> progress = new ArrayList<>();
+
+    @TempDir
+    Path volume;
+
+    @Test
+    void isDueUntilItIsComplete() throws Exception {
+        NodeConfig config = config(GobFiles.of(GobFiles.group("a", 5, "m")));
+        Takeover.due(config).orElseThrow().begin();
+        Files.createFile(config.storage().resolve("identity")); // and then the start fails
+
+        Takeover.due(config).orElseThrow().run(log, log, progress::add);
+
+        assertThat(group("a").pushTimeNanos()).isEqualTo(5_000_000_000L);
+        assertThat(Takeover.due(config)).isEmpty();
+    }
+
+    @Test
+    void isNotDueForAFolderThatWasUsedBefore() throws Exception {
+        NodeConfig config = config(new byte[] {1, 2, 3});
+        Files.createFile(config.storage().resolve("identity"));
+
+        assertThat(Takeover.due(config)).isEmpty();
+    }
+
+    @Test
+    void ignoresTheLimitsOfNewPushes() throws Exception {
+        PushgatewayGroup[] groups = IntStream.range(0, 600)
+                .mapToObj(i -> GobFiles.group("job" + i, 5, "m", "ü.x"))
+                .toArray(PushgatewayGroup[]::new);
+
+        Takeover.due(config(GobFiles.of(groups), "--limit.groups=1", "--limit.series-per-push=1"))
+                .orElseThrow()
+                .run(log, log, progress::add);
+
+        assertThat(log.latest().pushedSeriesCount()).isEqualTo(1200);
+    }
+
+    @Test
+    void leavesOutOnlyTheMetricsThatCannotBeStored() throws Exception {
+        Takeover.due(config(GobFiles.of(GobFiles.group("a", 5, "", "m", "quorumgate_x"))))
+                .orElseThrow()
+                .run(log, log, progress::add);
+
+        assertThat(group("a").familyNames()).containsExactly("m");
+        assertThat(group("a").isLastPushSuccessful()).isTrue();
+    }
+
+    @Test
+    void waitsWhileTheClusterCannotStore() throws Exception {
+        AtomicInteger failures = new AtomicInteger(2);
+        CommandLog flaky = (command, isWanted) -> failures.getAndDecrement() > 0
+                ? CompletableFuture.failedFuture(new NotAppendedException("no leader"))
+                : log.append(command);
+
+        Takeover.due(config(GobFiles.of(GobFiles.group("a", 5, "m"))))
+                .orElseThrow()
+                .run(log, flaky, progress::add);
+
+        assertThat(group("a").familyNames()).containsExactly("m");
+        assertThat(progress).last().asString().contains("waits", "no leader");
+    }
+
+    @Test
+    void namesTheFlagForAGroupThatIsTooLarge() throws Exception {
+        NodeConfig config = config(GobFiles.of(GobFiles.group("a", 5, "m".repeat(2000))), "--push.max-body-size=1KiB");
+
+        assertThatIOException()
+                .isThrownBy(() -> Takeover.due(config))
+                .withMessageContainingAll("{job=\"a\"}", "--push.max-body-size");
+    }
+
+    @Test
+    void theGateHoldsRequestsUntilItOpens() {
+        TakeoverGate gate = new TakeoverGate(() -> "taking over");
+        CompletableFuture<Outcome> write =
+                gate.before((CommandLog) log, Duration.ofMinutes(1)).append(new Command.Wipe());
+        CompletableFuture<Groups> read =
+                gate.before((GroupsReader) log, Duration.ofMinutes(1)).linearizable();
+
+        assertThatThrownBy(gate.before((CommandLog) log, Duration.ZERO).append(new Command.Wipe())::join)
+                .hasCauseInstanceOf(NotAppendedException.class)
+                .hasMessageContaining("taking over");
+        assertThat(List.of(write, read)).noneMatch(CompletableFuture::isDone);
+        gate.open();
+        assertThat(write).succeedsWithin(Duration.ofMinutes(1));
+        assertThat(read).succeedsWithin(Duration.ofMinutes(1));
+    }
+
+    private Group group(String job) {
+        return Objects.requireNonNull(log.latest().byKey().get(GroupingKey.ofJob(job)));
+    }
+
+    private NodeConfig config(byte[] file, String... flags) throws Exception {
+        List<String> all = new ArrayList<>(List.of(flags));
+        all.add("--persistence.file=" + Files.write(volume.resolve("pg.data"), file));
+        NodeConfig config = NodeConfigReader.read(all, Map.of("QUORUMGATE_DEFAULT_STORAGE_PATH", volume + "/none"));
+        Files.createDirectories(config.storage());
+        return config;
+    }
+}
