@@ -3,6 +3,7 @@ package dev.quorumgate.http;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.eclipse.jetty.http.HttpFields;
@@ -15,6 +16,9 @@ import org.eclipse.jetty.http2.api.Session;
 import org.eclipse.jetty.http2.api.Stream;
 import org.eclipse.jetty.http2.client.HTTP2Client;
 import org.eclipse.jetty.http2.frames.DataFrame;
+import org.eclipse.jetty.http2.frames.Frame;
+import org.eclipse.jetty.http2.frames.FrameType;
+import org.eclipse.jetty.http2.frames.GoAwayFrame;
 import org.eclipse.jetty.http2.frames.HeadersFrame;
 import org.eclipse.jetty.http2.frames.ResetFrame;
 import org.eclipse.jetty.io.ClientConnector;
@@ -28,10 +32,12 @@ public final class Http2Client implements AutoCloseable {
     private static final int TIMEOUT_SECONDS = 60;
 
     private static final int ROOM = 1 << 16;
+    private static final int RESET_BYTES = Frame.HEADER_LENGTH + ResetFrame.RESET_LENGTH;
 
     private final HTTP2Client client;
     private final int port;
     private final Session session;
+    private final CompletableFuture<String> goAway = new CompletableFuture<>();
 
     /** A request and what becomes of it. */
     public static final class Exchanged implements Stream.Listener {
@@ -100,7 +106,12 @@ public final class Http2Client implements AutoCloseable {
         client.start();
         port = server.port();
         session = Exchanged.wait(client.connect(
-                connector.getSslContextFactory(), new InetSocketAddress("localhost", port), new Session.Listener() {}));
+                connector.getSslContextFactory(), new InetSocketAddress("localhost", port), new Session.Listener() {
+                    @Override
+                    public void onGoAway(Session closing, GoAwayFrame frame) {
+                        goAway.complete(frame.tryConvertPayload());
+                    }
+                }));
     }
 
     /** Begins a request; of its answer nothing but the status is read. */
@@ -111,6 +122,23 @@ public final class Http2Client implements AutoCloseable {
         exchanged.stream.complete(
                 Exchanged.wait(session.newStream(new HeadersFrame(request, null, !hasBody), exchanged)));
         return exchanged;
+    }
+
+    /** Resets the stream of each request, even if it is finished, in a single write. */
+    public void reset(List<Exchanged> requests) throws Exception {
+        ByteBuffer frames = ByteBuffer.allocate(requests.size() * RESET_BYTES);
+        for (Exchanged request : requests) {
+            frames.putInt(ResetFrame.RESET_LENGTH << 8 | FrameType.RST_STREAM.getType());
+            frames.put((byte) 0).putInt(request.stream.join().getId()).putInt(ErrorCode.CANCEL_STREAM_ERROR.code);
+        }
+        Callback.Completable written = new Callback.Completable();
+        ((HTTP2Session) session).getEndPoint().write(written, frames.flip());
+        Exchanged.wait(written);
+    }
+
+    /** Waits until the server ends the connection, and returns its reason. */
+    public String awaitGoAway() throws Exception {
+        return Exchanged.wait(goAway);
     }
 
     /** Breaks the connection off. */

@@ -2,6 +2,7 @@ package dev.quorumgate.http.server;
 
 import dev.quorumgate.common.tls.ClientTrust;
 import dev.quorumgate.http.server.jetty.PlainHttpRefusal;
+import dev.quorumgate.http.server.jetty.ResetControl;
 import dev.quorumgate.http.webconfig.ClientAuth;
 import dev.quorumgate.http.webconfig.Curves;
 import dev.quorumgate.http.webconfig.TlsMaterial;
@@ -121,6 +122,7 @@ final class TlsServer {
     private static HTTP2ServerConnectionFactory http2(HttpConfiguration http) {
         HTTP2ServerConnectionFactory factory = new HTTP2ServerConnectionFactory(http);
         factory.removeBean(factory.getBean(SessionContainer.class));
+        ResetControl.addTo(factory);
         return factory;
     }
 }

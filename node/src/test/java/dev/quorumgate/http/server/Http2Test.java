@@ -12,6 +12,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -99,7 +101,8 @@ class Http2Test {
             Http2Client.Exchanged stuck = client.begin("GET", "/metrics", false);
             assertThat(stuck.status()).isEqualTo(200);
 
-            assertThat(client.begin("GET", "/metrics", false).status()).isEqualTo(200);
+            // The first response counts as slow only once the server has filled the client's window.
+            await().until(() -> client.begin("GET", "/metrics", false).status() == 200);
 
             stuck.awaitReset();
             assertThat(client.begin("GET", "/-/healthy", false).status()).isEqualTo(200);
@@ -118,6 +121,46 @@ class Http2Test {
                     assertThat(client.begin("GET", path, false).status()).isEqualTo(status);
                 }
             }
+        }
+    }
+
+    /** As curl 7.88 does. Jetty allows 128 resets per second. */
+    @Test
+    void keepsTheConnectionOfAClientThatResetsFinishedStreams() throws Exception {
+        try (TestServer server = start(TestServer.with());
+                Http2Client client = new Http2Client(server)) {
+            List<Http2Client.Exchanged> finished = new ArrayList<>();
+            for (int i = 0; i < 150; i++) {
+                Http2Client.Exchanged push = client.begin("PUT", GROUP, false);
+                assertThat(push.status()).isEqualTo(200);
+                finished.add(push);
+            }
+
+            client.reset(finished);
+            client.reset(finished); // instead of the server, which resets a stream whose body it has not read
+
+            Http2Client.Exchanged last = client.begin("GET", "/-/healthy", false);
+            assertThat(last.status()).isEqualTo(200);
+            client.reset(Collections.nCopies(150, last));
+            assertThat(client.awaitGoAway()).isEqualTo("invalid_rst_stream_frame_rate");
+        }
+    }
+
+    @Test
+    void closesTheConnectionOfAClientThatResetsManyStreamsBeforeTheirResponse() throws Exception {
+        try (TestServer server = start(TestServer.with());
+                Http2Client client = new Http2Client(server)) {
+            List<Http2Client.Exchanged> unanswered = new ArrayList<>();
+            for (int i = 0; i < 100; i++) {
+                // Responses to other requests must not make these resets free.
+                assertThat(client.begin("PUT", GROUP, false).status()).isEqualTo(200);
+                Http2Client.Exchanged push = client.begin("PUT", GROUP, true);
+                unanswered.addAll(List.of(push, push));
+            }
+
+            client.reset(unanswered);
+
+            assertThat(client.awaitGoAway()).isEqualTo("invalid_rst_stream_frame_rate");
         }
     }
 
