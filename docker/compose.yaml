@@ -53,8 +53,11 @@ services:
       interval: 5s
       timeout: 3s
       retries: 3
-    # Docker's name server knows the current addresses of the services.
-    environment: {FOLLOW_DNS: "yes"}
+    environment:
+      # Docker's name server knows the current addresses of the services.
+      FOLLOW_DNS: "yes"
+      # For the other services. This port is not published.
+      BALANCER_METRICS: ":8405"
     volumes: ["./haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg:ro"]
     ports: ["9091:9091"]
 

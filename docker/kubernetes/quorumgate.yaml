@@ -59,13 +59,14 @@ data:
     # HAProxy 2.6 or newer in front of three nodes. docker/compose.yaml uses this file unchanged. Elsewhere, set the addresses of the
     # nodes and of HAProxy in the environment, each as HOST:PORT. For five nodes also set QUORUMGATE_4 and QUORUMGATE_5. For a single
     # node set QUORUMGATE_2 and QUORUMGATE_3 to nothing. With BALANCER_CERTIFICATE, a file tls.crt with tls.key beside it, clients use
-    # TLS.
+    # TLS. If the nodes have a --web.route-prefix, set ROUTE_PREFIX to it, as in /gateway.
     global
       presetenv QUORUMGATE_1 quorumgate-1:9091
       presetenv QUORUMGATE_2 quorumgate-2:9091
       presetenv QUORUMGATE_3 quorumgate-3:9091
       presetenv BALANCER :9091
-      presetenv BALANCER_METRICS :8405
+      # The metrics of HAProxy need no password. Set this to :8405 for a Prometheus on another machine.
+      presetenv BALANCER_METRICS 127.0.0.1:8405
       log stdout format raw local0 info
       # Idle connections of clients count as well. A process may need two files for each connection, so raise both limits together.
       maxconn 9000
@@ -108,6 +109,9 @@ data:
       # A node holds a push for up to --push.timeout (6 s) during an election. HAProxy must wait longer than that for the response.
       timeout server 60s
       timeout queue 5s
+      # Clients such as "nc -N" close their half of the connection after the request. From version 3.3 on, HAProxy would drop that
+      # request by default.
+      no option abortonclose
       # Each retry goes to another node.
       retries 2
       option redispatch 1
@@ -119,10 +123,13 @@ data:
     # There are no redirects: every node accepts every request, and forwards it to the leader if necessary.
     frontend gateway from main
     .if defined(BALANCER_CERTIFICATE)
-      bind "${BALANCER}" ssl crt "${BALANCER_CERTIFICATE}"
+      # Without the default, HAProxy 3.2 warns of an empty argument even when it skips this line.
+      bind "${BALANCER}" ssl crt "${BALANCER_CERTIFICATE-none}"
     .else
       bind "${BALANCER}"
     .endif
+      # Adds X-Forwarded-For with the client's address, after any that the client has sent. Nodes use it with --web.trusted-proxies.
+      option forwardfor
       # With this key, a push that HAProxy repeats is added only once to an aggregated group.
       http-request set-header Idempotency-Key %[uuid()] unless { req.fhdr(Idempotency-Key) -m len gt 0 }
       use_backend ready if { nbsrv(ready) gt 0 }
@@ -149,10 +156,10 @@ data:
 
     backend ready from tried-again
       acl may-come-twice method GET HEAD OPTIONS
-      acl may-come-twice path_reg ^/+metrics/
+      acl may-come-twice path_reg "^${ROUTE_PREFIX}/+metrics/"
       http-request disable-l7-retry unless may-come-twice
       option httpchk
-      http-check send meth GET uri /-/ready ver HTTP/1.1 hdr Host quorumgate
+      http-check send meth GET uri "${ROUTE_PREFIX}/-/ready" ver HTTP/1.1 hdr Host quorumgate
       server n1 "${QUORUMGATE_1}" check
     .if strneq("${QUORUMGATE_2}","")
       server n2 "${QUORUMGATE_2}" check
@@ -169,10 +176,10 @@ data:
 
     backend alive from tried-again
       acl may-come-twice method GET HEAD OPTIONS
-      acl may-come-twice path_reg ^/+metrics/
+      acl may-come-twice path_reg "^${ROUTE_PREFIX}/+metrics/"
       http-request disable-l7-retry unless may-come-twice
       option httpchk
-      http-check send meth GET uri /-/healthy?scope=process ver HTTP/1.1 hdr Host quorumgate
+      http-check send meth GET uri "${ROUTE_PREFIX}/-/healthy?scope=process" ver HTTP/1.1 hdr Host quorumgate
       server n1 "${QUORUMGATE_1}" check
     .if strneq("${QUORUMGATE_2}","")
       server n2 "${QUORUMGATE_2}" check
@@ -304,7 +311,7 @@ spec:
         app.kubernetes.io/name: quorumgate-balancer
       annotations:
         # HAProxy reads this file only when it starts.
-        checksum/config: cc40cfd804d3b7cf472828c2e944ead66a34a2832c8b62da88ccfaba2a37f3f5
+        checksum/config: ae484d8a1bea02cfa9ed81540bc4261fd75a7ea21641a9ebb84a7ca210d4c53e
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
@@ -334,6 +341,8 @@ spec:
               value: "quorumgate-2.$(NAMESPACE).svc.cluster.local:9091"
             # For the case that the name server starts later than HAProxy.
             - {name: FOLLOW_DNS, value: "yes"}
+            # For a Prometheus in another pod.
+            - {name: BALANCER_METRICS, value: ":8405"}
           ports:
             - {name: http, containerPort: 9091}
             - {name: metrics, containerPort: 8405}

@@ -93,6 +93,8 @@ spec:
             {{- end }}
             # For the case that the name server starts later than HAProxy.
             - {name: FOLLOW_DNS, value: "yes"}
+            # For a Prometheus in another pod.
+            - {name: BALANCER_METRICS, value: ":8405"}
             {{- if $balancer.tls.secretName }}
             - {name: BALANCER_CERTIFICATE, value: /etc/quorumgate/tls/tls.crt}
             {{- end }}

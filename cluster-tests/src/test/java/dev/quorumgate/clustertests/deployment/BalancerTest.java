@@ -11,16 +11,21 @@ import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.Waiting;
 import dev.quorumgate.clustertests.harness.proxy.StubNode;
 import java.io.IOException;
+import java.net.Socket;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: {@code docker/haproxy.cfg} sends a request to another node when one dies over it, and only if that may come twice.
+ * Goal: {@code docker/haproxy.cfg} sends a request to another node when one dies over it, and only if that may come twice. It and
+ * {@code docker/nginx.conf} accept the requests that a node accepts, and name the client.
  *
  * <p>Method: the real HAProxy before a node that dies over each request, one that answers 503, and one that works; each in its turn
  * is the first to be asked. The whole with real nodes is {@link ComposeTest}.
@@ -28,6 +33,7 @@ import org.junit.jupiter.api.Test;
 @ClusterTest
 class BalancerTest {
     private static final Path PROGRAM = Path.of("/usr/sbin/haproxy");
+    private static final Path NGINX = Path.of("/usr/sbin/nginx");
     private static final int OF_EACH = 3;
 
     /** HAProxy as clients see it, and as its operator does. */
@@ -38,10 +44,17 @@ class BalancerTest {
     }
 
     private static Balancer balancer(TestRun run, List<StubNode> nodes) throws Exception {
+        return balancer(run, nodes, "");
+    }
+
+    private static Balancer balancer(TestRun run, List<StubNode> nodes, String prefix) throws Exception {
         assumeTrue(Files.isExecutable(PROGRAM), "skipped: the program 'haproxy' is missing");
         String address = "127.0.0.1:" + FreePorts.take();
         String metrics = "127.0.0.1:" + FreePorts.take();
         List<String> command = new ArrayList<>(List.of("env", "BALANCER=" + address, "BALANCER_METRICS=" + metrics));
+        if (!prefix.isEmpty()) {
+            command.add("ROUTE_PREFIX=" + prefix);
+        }
         for (int i = 0; i < nodes.size(); i++) {
             command.add("QUORUMGATE_" + (i + 1) + "=" + nodes.get(i).address());
         }
@@ -51,9 +64,35 @@ class BalancerTest {
                 "-f",
                 Build.root().resolve("docker/haproxy.cfg").toString()));
         run.process("haproxy", command).start();
-        Gateway balancer = new Gateway(URI.create("http://" + address));
+        Gateway balancer = new Gateway(URI.create("http://" + address + prefix));
         Waiting.until("HAProxy passes requests on", balancer::isReady);
         return new Balancer(balancer, new Gateway(URI.create("http://" + metrics)));
+    }
+
+    /** One worker, with the limit on open files that a service usually gets. */
+    private static Gateway nginx(TestRun run, List<StubNode> nodes) throws Exception {
+        assumeTrue(Files.isExecutable(NGINX), "skipped: the program 'nginx' is missing");
+        Path folder = run.folder("nginx");
+        String address = "127.0.0.1:" + FreePorts.take();
+        // The default folders are writable only for root.
+        String temporary = Stream.of("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
+                .map(kind -> kind + "_temp_path " + folder.resolve(kind) + ";")
+                .collect(Collectors.joining());
+        String text = Files.readString(Build.root().resolve("docker/nginx.conf"))
+                .replace("worker_processes auto", "worker_processes 1")
+                .replace("listen 9091", "listen " + address)
+                .replace("http {", "http {" + temporary);
+        for (int i = 0; i < nodes.size(); i++) {
+            text = text.replace("quorumgate-" + (i + 1) + ":9091", nodes.get(i).address());
+        }
+        Path file = Files.writeString(folder.resolve("nginx.conf"), text);
+        String options = "daemon off; pid " + folder.resolve("pid") + ";";
+        List<String> command = new ArrayList<>(List.of("prlimit", "--nofile=1024:", NGINX.toString()));
+        command.addAll(List.of("-c", file.toString(), "-g", options, "-e", "stderr"));
+        run.process("nginx", command).start();
+        Gateway balancer = new Gateway(URI.create("http://" + address));
+        Waiting.until("nginx passes requests on", balancer::isReady);
+        return balancer;
     }
 
     private static List<StubNode> nodes(TestRun run, int... statuses) throws IOException {
@@ -105,6 +144,78 @@ class BalancerTest {
             balancer.send(method, path, "");
         } catch (IOException e) {
             assertThat(e).hasMessageContaining("received no bytes");
+        }
+    }
+
+    @Test
+    void checksAndRetriesBelowARoutePrefix(TestRun run) throws Exception {
+        List<StubNode> nodes = new ArrayList<>();
+        for (int status : List.of(StubNode.DIES, 503, 200)) {
+            nodes.add(StubNode.start(run, "/gateway", status));
+        }
+        Balancer balancer = balancer(run, nodes, "/gateway");
+
+        for (int i = 0; i < OF_EACH; i++) {
+            assertThat(balancer.gateway().push("/job/x", "m 1\n").status()).isEqualTo(200);
+        }
+        Waiting.untilAsserted("the first check of each backend has passed", () -> assertThat(
+                        balancer.metrics().get("/metrics").text())
+                .contains("haproxy_server_check_code{proxy=\"ready\",server=\"n1\"} 200\n")
+                .contains("haproxy_server_check_code{proxy=\"alive\",server=\"n1\"} 200\n"));
+    }
+
+    @Test
+    void haProxyServesSimpleAndIdleClients(TestRun run) throws Exception {
+        List<StubNode> nodes = nodes(run, 200, 200, 200);
+
+        assertServesSimpleAndIdleClients(haProxy(run, nodes), nodes);
+    }
+
+    @Test
+    void nginxServesSimpleAndIdleClients(TestRun run) throws Exception {
+        List<StubNode> nodes = nodes(run, 200, 200, 200);
+
+        assertServesSimpleAndIdleClients(nginx(run, nodes), nodes);
+    }
+
+    /** The versions that need the first setting are not in Debian 12, and the port of the second may be in use. */
+    @Test
+    void haProxyKeepsHalfClosedRequestsAndItsMetricsLocal() throws Exception {
+        assertThat(Files.readAllLines(Build.root().resolve("docker/haproxy.cfg")))
+                .contains("  no option abortonclose", "  presetenv BALANCER_METRICS 127.0.0.1:8405");
+    }
+
+    private static void assertServesSimpleAndIdleClients(Gateway balancer, List<StubNode> nodes) throws Exception {
+        URI address = URI.create(balancer.url());
+        List<Socket> idle = new ArrayList<>();
+        try {
+            for (int i = 0; i < 1_200; i++) {
+                idle.add(new Socket(address.getHost(), address.getPort()));
+            }
+            for (int i = 0; i < 10; i++) {
+                assertThat(pushAndCloseHalf(address, "HTTP/1.1\r\nHost: gateway")).contains(" 200 ");
+                assertThat(pushAndCloseHalf(address, "HTTP/1.0")).contains(" 200 ");
+            }
+            assertThat(pushAndCloseHalf(address, "HTTP/1.0\r\nX-Forwarded-For: 192.0.2.1\r\nX-Forwarded-For: 192.0.2.2"))
+                    .contains(" 200 ");
+        } finally {
+            for (Socket socket : idle) {
+                socket.close();
+            }
+        }
+        assertThat(nodes.stream().flatMap(node -> node.forwardedFor().stream()))
+                .hasSize(21)
+                .containsOnly("127.0.0.1", "192.0.2.1, 192.0.2.2, 127.0.0.1");
+    }
+
+    /** Pushes as {@code nc -N} does, and returns the response. */
+    private static String pushAndCloseHalf(URI address, String versionAndHeaders) throws IOException {
+        try (Socket socket = new Socket(address.getHost(), address.getPort())) {
+            socket.setSoTimeout(20_000);
+            String request = "PUT /metrics/job/x " + versionAndHeaders + "\r\nContent-Length: 4\r\n\r\nm 1\n";
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+            socket.shutdownOutput();
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         }
     }
 

@@ -12,21 +12,29 @@ public final class StubNode {
     public static final int DIES = 0;
 
     private final LocalServer server;
+    private final String prefix;
     private final int status;
     private final List<String> requests = new CopyOnWriteArrayList<>();
     private final List<String> keys = new CopyOnWriteArrayList<>();
+    private final List<String> forwardedFor = new CopyOnWriteArrayList<>();
     private volatile boolean ready = true;
 
-    private StubNode(LocalServer server, int status) {
+    private StubNode(LocalServer server, String prefix, int status) {
         this.server = server;
+        this.prefix = prefix;
         this.status = status;
     }
 
     /** Starts one, until the test ends. */
     public static StubNode start(TestRun run, int status) throws IOException {
+        return start(run, "", status);
+    }
+
+    /** Starts one with a route prefix. It answers 404 outside of that. */
+    public static StubNode start(TestRun run, String prefix, int status) throws IOException {
         LocalServer server = LocalServer.create();
-        StubNode node = new StubNode(server, status);
-        server.start(run, "/", node::answer);
+        StubNode node = new StubNode(server, prefix, status);
+        server.start(run, prefix + "/", node::answer);
         return node;
     }
 
@@ -44,6 +52,11 @@ public final class StubNode {
         return List.copyOf(keys);
     }
 
+    /** For each request, its {@code X-Forwarded-For} headers as one list. */
+    public List<String> forwardedFor() {
+        return List.copyOf(forwardedFor);
+    }
+
     /** From now on, {@code /-/ready} returns 503, and {@code /-/healthy} still returns 200. */
     public void unready() {
         ready = false;
@@ -52,13 +65,18 @@ public final class StubNode {
     private void answer(HttpExchange exchange) throws IOException {
         try (exchange) {
             exchange.getRequestBody().readAllBytes();
+            if (exchange.getProtocol().equals("HTTP/1.1") && !exchange.getRequestHeaders().containsKey("Host")) {
+                exchange.sendResponseHeaders(400, -1); // as a node does
+                return;
+            }
             String path = exchange.getRequestURI().getPath();
-            if (path.equals("/-/ready") || path.equals("/-/healthy")) {
-                exchange.sendResponseHeaders(ready || path.equals("/-/healthy") ? 200 : 503, -1);
+            if (path.equals(prefix + "/-/ready") || path.equals(prefix + "/-/healthy")) {
+                exchange.sendResponseHeaders(ready || path.endsWith("/-/healthy") ? 200 : 503, -1);
                 return;
             }
             requests.add(exchange.getRequestMethod() + " " + path);
             keys.addAll(exchange.getRequestHeaders().getOrDefault("Idempotency-Key", List.of()));
+            forwardedFor.add(String.join(", ", exchange.getRequestHeaders().getOrDefault("X-Forwarded-For", List.of())));
             if (status != DIES) {
                 exchange.sendResponseHeaders(status, -1);
             }
