@@ -420,10 +420,10 @@ spec:
       affinity:
         podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
-            - topologyKey: kubernetes.io/hostname
-              labelSelector:
-                matchLabels:
-                  app.kubernetes.io/name: quorumgate
+          - labelSelector:
+              matchLabels:
+                app.kubernetes.io/name: quorumgate
+            topologyKey: kubernetes.io/hostname
       containers:
         - name: quorumgate
           image: quorumgate:latest
@@ -440,6 +440,7 @@ spec:
             - {name: QUORUMGATE_ADMIN_LISTEN_ADDRESS, value: ":9192"}
             # Longer than HAProxy needs to detect that the node is not ready.
             - {name: QUORUMGATE_SHUTDOWN_DELAY, value: 5s}
+            - {name: QUORUMGATE_STORAGE_PATH, value: /data}
           ports:
             - {name: http, containerPort: 9091}
             - {name: raft, containerPort: 9191}

@@ -42,6 +42,8 @@ balancer:
   resources:
     requests: {cpu: 50m, memory: 64Mi}
     limits: {memory: 512Mi}
+  # Replaces the default, which runs HAProxy as user 99. For OpenShift, write {runAsNonRoot: true}.
+  securityContext: {}
   podLabels: {}
   podAnnotations: {}
   nodeSelector: {}
@@ -76,7 +78,8 @@ webConfiguration: {}
 clusterTls:
   secretName: ""
 
-# Java uses a quarter of the memory limit for its heap, unless extraVars sets QUORUMGATE_JAVA_OPTS.
+# Java uses a quarter of the memory limit for its heap, unless extraVars sets QUORUMGATE_JAVA_OPTS. The chart refuses a memory
+# limit that is too low for a node. A default request is lowered to your limit, and a default limit is raised to your request.
 resources:
   requests: {cpu: 250m, memory: 1Gi}
   limits: {memory: 2Gi}
@@ -89,6 +92,11 @@ persistentVolume:
   annotations: {}
   mountPath: /data
   subPath: ""
+  # These two are for the data of a Pushgateway; see "Take over the data" in README.md.
+  # A claim with its --persistence.file. The nodes only read that, and keep their data on their own volumes.
+  existingClaim: ""
+  # The claims of the nodes are named CLAIMTEMPLATENAME-NAME-0 and so on; the default is "data". It cannot be changed later.
+  claimTemplateName: ""
 persistentVolumeLabels: {}
 
 # How long a stopping node may wait until the others are a majority without it. See "Updates" in README.md.
@@ -99,7 +107,7 @@ strategy:
 podDisruptionBudget:
   maxUnavailable: 1
 
-# hard: never two nodes on one machine. soft: only if necessary. "": affinity decides.
+# hard: never two nodes on one machine. soft: only if necessary. "": no rule. A podAntiAffinity in affinity replaces this.
 podAntiAffinity: hard
 podAntiAffinityTopologyKey: kubernetes.io/hostname
 affinity: {}
@@ -131,6 +139,7 @@ containerSecurityContext:
   readOnlyRootFilesystem: true
   capabilities: {drop: [ALL]}
 
+# The chart adds the route prefix to the paths of both probes. The liveness probe always checks /-/healthy?scope=process.
 liveness:
   enabled: true
   probe:
@@ -152,7 +161,10 @@ extraInitContainers: []
 extraContainers: []
 extraVolumes: []
 extraVolumeMounts: []
+# Objects or strings, which are evaluated as templates.
 extraManifests: []
+# Only postStart. The chart needs preStop.
+lifecycle: {}
 
 # Pods that may push and scrape: allowAll, or customSelectors with a list of podSelector and namespaceSelector. Only nodes can
 # reach the ports between the nodes. null creates no policy.
@@ -169,19 +181,31 @@ ingress:
   hosts: []
   tls: []
 
+# HTTPRoutes of the Gateway API, by name: main: {enabled: true, parentRefs: [{name: GATEWAY}], hostnames: [HOST]}. A route may also
+# have labels, annotations, name, matches, filters, timeouts, sessionPersistence, additionalRules and httpsRedirect.
+route: {}
+
+# Accept values with which Prometheus scrapes the pushed metrics from each pod, such as the annotation prometheus.io/scrape.
+allowDuplicateScrapes: false
+
 # For the Prometheus Operator: creates the jobs "pushed" and "quorumgate", which the alerts in docker/monitoring need.
 serviceMonitor:
   enabled: false
   namespace: ""
+  # With this default, the chart takes the path from the flags.
   telemetryPath: /metrics
   interval: ""
   scrapeTimeout: ""
-  # scheme, basicAuth, bearerTokenFile, tlsConfig and relabelings of the job "pushed".
-  scheme: ""
+  # Which of webConfiguration.basicAuthUsers scrapes; by default the first in the alphabet. With access rules, it needs "scrape".
+  basicAuthUser: ""
+  # Or the secret with a user and a password, which webConfiguration.existingSecret needs. null scrapes without a password.
   basicAuth: {}
   bearerTokenFile: ""
+  # With balancer.tls, these two apply only to the job "pushed".
+  scheme: ""
   tlsConfig: {}
   additionalLabels: {}
   honorLabels: true
   metricRelabelings: []
+  # Only for the job "pushed".
   relabelings: []

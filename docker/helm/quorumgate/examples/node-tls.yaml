@@ -5,6 +5,5 @@
 #
 # A secret of cert-manager has the same three files. Give it the usages "server auth" and "client auth". Turn this on at the first
 # installation, because a later change needs a stop of all nodes.
-# install: later it has to be done with all nodes stopped.
 clusterTls:
   secretName: quorumgate-cluster-tls

@@ -6,6 +6,8 @@
 #   kubectl create secret generic quorumgate-web --from-file=web-config.yaml
 #
 #   webConfiguration: {existingSecret: {name: quorumgate-web}}
+#
+# The monitors of examples/scrape.yaml use one of the users below. With existingSecret, they need serviceMonitor.basicAuth.
 webConfiguration:
   basicAuthUsers:
     batch: change-me

@@ -7,6 +7,10 @@
 {{- end -}}
 {{- end -}}
 
+{{- define "quorumgate.namespace" -}}
+{{- default .Release.Namespace .Values.namespaceOverride -}}
+{{- end -}}
+
 {{/* The start of each object: its name is that of the nodes with a suffix, or without one. */}}
 {{- define "quorumgate.metadata" -}}
 {{- $root := index . 0 -}}
@@ -28,12 +32,12 @@ app.kubernetes.io/name: {{ include "quorumgate.name" . }}-balancer
 {{- define "quorumgate.image" -}}
 {{- $root := index . 0 -}}
 {{- $image := index . 1 -}}
-{{- $registry := default $image.registry $root.Values.global.imageRegistry -}}
+{{- $registry := default $image.registry ($root.Values.global).imageRegistry -}}
 {{- with $registry }}{{ . }}/{{ end }}{{ $image.repository }}:{{ $image.tag | default $root.Chart.AppVersion }}
 {{- end -}}
 
 {{- define "quorumgate.pullSecrets" -}}
-{{- with concat .Values.global.imagePullSecrets .Values.imagePullSecrets }}
+{{- with concat ((.Values.global).imagePullSecrets | default list) (.Values.imagePullSecrets | default list) }}
 imagePullSecrets:
 {{- range . }}
   - {{ ternary (dict "name" .) . (kindIs "string" .) | toJson }}
@@ -57,54 +61,76 @@ imagePullSecrets:
 
 {{- define "quorumgate.webSecret" -}}
 {{- with .Values.webConfiguration }}
-{{- if .existingSecret }}{{ .existingSecret.name }}{{ else if .basicAuthUsers }}{{ include "quorumgate.name" $ }}-web{{ end }}
+{{- if (.existingSecret).name }}{{ .existingSecret.name }}{{ else if .basicAuthUsers }}{{ include "quorumgate.name" $ }}-web{{ end }}
 {{- end }}
 {{- end -}}
 
-{{/* What the schema cannot say in words. */}}
-{{- define "quorumgate.check" -}}
-{{- $v := .Values -}}
-{{- if hasSuffix "pushgateway" $v.image.repository }}
-{{- fail "image.repository is that of the Pushgateway; build the image of Quorumgate (docker build -t quorumgate -f docker/Dockerfile .) and name that one" }}
-{{- end }}
-{{- if not $v.persistentVolume.enabled }}
-{{- fail "persistentVolume.enabled must be true: a node that comes back without its data is not let in again" }}
-{{- end }}
-{{- if $v.persistentVolume.existingClaim }}
-{{- fail "persistentVolume.existingClaim has no use here: each node has a volume of its own" }}
-{{- end }}
-{{- if $v.persistentVolume.emptyDir }}
-{{- fail "persistentVolume.emptyDir has no use here: a node that comes back without its data is not let in again" }}
-{{- end }}
-{{- if eq $v.strategy.type "Recreate" }}
-{{- fail "strategy.type Recreate would stop all nodes at once; use RollingUpdate or OnDelete" }}
-{{- end }}
-{{- if $v.lifecycle }}
-{{- fail "lifecycle cannot be changed: by its preStop hook a node waits until the others can do without it" }}
-{{- end }}
-{{- range $name, $route := $v.route }}
-{{- if $route.enabled }}
-{{- fail (printf "route.%s: this chart makes no HTTPRoute; put one for the service %s into extraManifests" $name (include "quorumgate.name" $)) }}
-{{- end }}
-{{- end }}
-{{- range $v.extraArgs }}
-{{- if hasPrefix "--web.listen-address" . }}
-{{- fail "extraArgs: --web.listen-address cannot be changed; service.port is the port of clients" }}
-{{- end }}
-{{- if regexMatch "^--web\\.route-prefix=/*[^/]" . }}
-{{- fail "extraArgs: --web.route-prefix must be /, since health checks have no prefix; ingress.path can have one" }}
-{{- end }}
-{{- if and (regexMatch "^--web\\.external-url=[^/]*//[^/]+/+[^/]" .) (not (has "--web.route-prefix=/" $v.extraArgs)) }}
-{{- fail "extraArgs: a --web.external-url with a path needs --web.route-prefix=/ as well, since health checks have no prefix" }}
-{{- end }}
-{{- end }}
-{{- $majority := add1 (div (int $v.replicaCount) 2) }}
-{{- $least := ($v.podDisruptionBudget | default dict).minAvailable }}
-{{- if and $least (not (kindIs "string" $least)) (lt (int $least) (int $majority)) }}
-{{- fail (printf "podDisruptionBudget.minAvailable must be %d or more, the majority of %v nodes" $majority $v.replicaCount) }}
-{{- end }}
-{{- $old := lookup "apps/v1" "StatefulSet" (default .Release.Namespace $v.namespaceOverride) (include "quorumgate.name" .) }}
-{{- if and $old $old.spec.replicas (not $v.founded) (ne (int $old.spec.replicas) (int $v.replicaCount)) }}
-{{- fail (printf "replicaCount was %v: a cluster changes its members by commands; see \"More or fewer nodes\" in the README of this chart" $old.spec.replicas) }}
-{{- end }}
+{{/* The flags in extraArgs, as a JSON object from the name without dashes to the value. */}}
+{{- define "quorumgate.flags" -}}
+{{- $flags := dict -}}
+{{- $waiting := "" -}}
+{{- range .Values.extraArgs -}}
+  {{- if hasPrefix "--" . -}}
+    {{- $parts := splitn "=" 2 (trimPrefix "--" .) -}}
+    {{- $_ := set $flags $parts._0 ($parts._1 | default "") -}}
+    {{- $waiting = ternary "" $parts._0 (contains "=" .) -}}
+  {{- else if $waiting -}}
+    {{- $_ := set $flags $waiting . -}}
+    {{- $waiting = "" -}}
+  {{- end -}}
+{{- end -}}
+{{- toJson $flags -}}
+{{- end -}}
+
+{{/* Takes the root and the name of a flag. Returns its value from extraArgs, or else from extraVars. */}}
+{{- define "quorumgate.flag" -}}
+{{- $root := index . 0 -}}
+{{- $variable := printf "QUORUMGATE_%s" (index . 1 | upper | replace "." "_" | replace "-" "_") -}}
+{{- $value := "" -}}
+{{- range $root.Values.extraVars -}}
+  {{- if eq .name $variable }}{{ $value = .value | default "" }}{{ end -}}
+{{- end -}}
+{{- get (include "quorumgate.flags" $root | fromJson) (index . 1) | default $value -}}
+{{- end -}}
+
+{{/* The prefix of all paths, as the node derives it: empty, or with a leading slash and without a trailing one. */}}
+{{- define "quorumgate.routePrefix" -}}
+{{- $ofUrl := regexReplaceAll "^[^/]*//[^/]*|[?#].*" (include "quorumgate.flag" (list . "web.external-url")) "" -}}
+{{- with include "quorumgate.flag" (list . "web.route-prefix") | default $ofUrl | trimAll "/" }}/{{ . }}{{ end -}}
+{{- end -}}
+
+{{/* Takes the root, a probe from the values, and the path that it must check. The Pushgateway's chart has other paths and port names. */}}
+{{- define "quorumgate.probe" -}}
+{{- $probe := deepCopy (index . 1 | default dict) -}}
+{{- if or $probe.tcpSocket $probe.exec $probe.grpc -}}
+  {{- /* Helm has merged the default into it, and a probe may have only one check. */ -}}
+  {{- $_ := unset $probe "httpGet" -}}
+{{- else -}}
+  {{- $_ := set $probe "httpGet" (merge ($probe.httpGet | default dict) (dict "port" "http")) -}}
+{{- end -}}
+{{- with $probe.httpGet | default $probe.tcpSocket -}}
+  {{- if eq (toString .port) "metrics" }}{{ $_ := set . "port" "http" }}{{ end -}}
+{{- end -}}
+{{- if and $probe.httpGet (has (toString $probe.httpGet.port) (list "http" "9091")) -}}
+  {{- $_ := set $probe.httpGet "path" (print (include "quorumgate.routePrefix" (index . 0)) (index . 2)) -}}
+{{- end -}}
+{{- toYaml $probe -}}
+{{- end -}}
+
+{{/* The affinity of the nodes. Two nodes on the same machine would fail together. */}}
+{{- define "quorumgate.affinity" -}}
+{{- $affinity := deepCopy (.Values.affinity | default dict) -}}
+{{- $apart := dict "topologyKey" .Values.podAntiAffinityTopologyKey "labelSelector" (dict "matchLabels" (include "quorumgate.labels" . | fromYaml)) -}}
+{{- if $affinity.podAntiAffinity -}}
+{{- else if eq (toString .Values.podAntiAffinity) "hard" -}}
+  {{- $_ := set $affinity "podAntiAffinity" (dict "requiredDuringSchedulingIgnoredDuringExecution" (list $apart)) -}}
+{{- else if eq (toString .Values.podAntiAffinity) "soft" -}}
+  {{- $_ := set $affinity "podAntiAffinity" (dict "preferredDuringSchedulingIgnoredDuringExecution" (list (dict "weight" 100 "podAffinityTerm" $apart))) -}}
+{{- end -}}
+{{- with $affinity }}{{ toYaml . }}{{ end -}}
+{{- end -}}
+
+{{/* The name of the volume with the data, and the beginning of the names of its claims. */}}
+{{- define "quorumgate.dataVolume" -}}
+{{- .Values.persistentVolume.claimTemplateName | default "data" -}}
 {{- end -}}

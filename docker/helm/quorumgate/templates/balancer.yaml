@@ -52,11 +52,15 @@ spec:
       # Idle connections of clients are closed after their next response.
       terminationGracePeriodSeconds: 60
       securityContext:
+        {{- with $balancer.securityContext }}
+        {{- toYaml . | nindent 8 }}
+        {{- else }}
         runAsNonRoot: true
         runAsUser: 99
         runAsGroup: 99
         fsGroup: 99
         seccompProfile: {type: RuntimeDefault}
+        {{- end }}
       {{- with $balancer.nodeSelector }}
       nodeSelector:
         {{- toYaml . | nindent 8 }}
@@ -95,6 +99,9 @@ spec:
             - {name: FOLLOW_DNS, value: "yes"}
             # For a Prometheus in another pod.
             - {name: BALANCER_METRICS, value: ":8405"}
+            {{- with include "quorumgate.routePrefix" . }}
+            - {name: ROUTE_PREFIX, value: {{ quote . }}}
+            {{- end }}
             {{- if $balancer.tls.secretName }}
             - {name: BALANCER_CERTIFICATE, value: /etc/quorumgate/tls/tls.crt}
             {{- end }}
@@ -116,7 +123,7 @@ spec:
               # Wait until no service sends connections to this pod any more.
               exec: {command: [sleep, "5"]}
           resources:
-            {{- toYaml $balancer.resources | nindent 12 }}
+            {{- include "quorumgate.resources" (list "balancer.resources" $balancer.resources) | nindent 12 }}
           securityContext:
             {{- toYaml .Values.containerSecurityContext | nindent 12 }}
           volumeMounts:

@@ -1,6 +1,13 @@
 {{- $name := include "quorumgate.name" . }}
 {{- $nodes := printf "%s-nodes" $name }}
 {{- $web := include "quorumgate.webSecret" . }}
+{{- $data := include "quorumgate.dataVolume" . }}
+{{- $takeover := include "quorumgate.takeover" . | fromJson }}
+{{- /* The values may have their own volume for /tmp, or one with that name. */}}
+{{- $tmp := "tmp" }}
+{{- range .Values.extraVolumes }}{{ if eq .name "tmp" }}{{ $tmp = "quorumgate-tmp" }}{{ end }}{{ end }}
+{{- range .Values.extraVolumeMounts }}{{ if eq (clean .mountPath) "/tmp" }}{{ $tmp = "" }}{{ end }}{{ end }}
+{{- if eq (clean .Values.persistentVolume.mountPath) "/tmp" }}{{ $tmp = "" }}{{ end }}
 # The members. They are not part of the pods, so that a change restarts none of them. A node that cannot start reads them at its
 # next attempt.
 apiVersion: v1
@@ -36,7 +43,11 @@ spec:
   # preStop hook below waits for missing nodes.
   podManagementPolicy: Parallel
   updateStrategy:
-    {{- toYaml .Values.strategy | nindent 4 }}
+    type: {{ (.Values.strategy).type | default "RollingUpdate" }}
+    {{- /* Nodes are always updated one by one, so maxSurge and maxUnavailable have no effect. */}}
+    {{- with pick ((.Values.strategy).rollingUpdate | default dict) "partition" }}
+    rollingUpdate: {{ toJson . }}
+    {{- end }}
   # A change of the number of nodes never deletes data.
   persistentVolumeClaimRetentionPolicy: {whenDeleted: Retain, whenScaled: Retain}
   selector:
@@ -46,7 +57,7 @@ spec:
     metadata:
       labels:
         {{- include "quorumgate.labels" . | nindent 8 }}
-        {{- with .Values.podLabels }}
+        {{- with omit (.Values.podLabels | default dict) "app.kubernetes.io/name" }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
       {{- with .Values.podAnnotations }}
@@ -55,7 +66,7 @@ spec:
       {{- end }}
     spec:
       # The node does not use the API of Kubernetes, and must not get flags from the names of services.
-      automountServiceAccountToken: {{ .Values.automountServiceAccountToken }}
+      automountServiceAccountToken: {{ .Values.automountServiceAccountToken | default false }}
       enableServiceLinks: false
       {{- if or .Values.serviceAccount.create .Values.serviceAccount.name }}
       serviceAccountName: {{ .Values.serviceAccount.name | default $name }}
@@ -87,38 +98,20 @@ spec:
       hostAliases:
         {{- toYaml . | nindent 8 }}
       {{- end }}
-      {{- if .Values.affinity }}
-      affinity:
-        {{- toYaml .Values.affinity | nindent 8 }}
-      {{- else if eq .Values.podAntiAffinity "hard" }}
+      {{- with include "quorumgate.affinity" . }}
       # Two nodes on the same machine would fail together.
       affinity:
-        podAntiAffinity:
-          requiredDuringSchedulingIgnoredDuringExecution:
-            - topologyKey: {{ .Values.podAntiAffinityTopologyKey }}
-              labelSelector:
-                matchLabels:
-                  {{- include "quorumgate.labels" . | nindent 18 }}
-      {{- else if eq .Values.podAntiAffinity "soft" }}
-      affinity:
-        podAntiAffinity:
-          preferredDuringSchedulingIgnoredDuringExecution:
-            - weight: 100
-              podAffinityTerm:
-                topologyKey: {{ .Values.podAntiAffinityTopologyKey }}
-                labelSelector:
-                  matchLabels:
-                    {{- include "quorumgate.labels" . | nindent 20 }}
+        {{- . | nindent 8 }}
       {{- end }}
       {{- with .Values.extraInitContainers }}
       initContainers:
-        {{- toYaml . | nindent 8 }}
+        {{- include "quorumgate.containers" (list $ .) | nindent 8 }}
       {{- end }}
       containers:
         - name: quorumgate
           image: {{ include "quorumgate.image" (list . .Values.image) }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
-          args: {{ concat (list "serve") .Values.extraArgs | toJson }}
+          args: {{ include "quorumgate.arguments" . }}
           envFrom:
             - configMapRef: {name: {{ $name }}}
           env:
@@ -130,7 +123,7 @@ spec:
             - {name: QUORUMGATE_ADMIN_LISTEN_ADDRESS, value: ":9192"}
             # Longer than HAProxy needs to detect that the node is not ready.
             - {name: QUORUMGATE_SHUTDOWN_DELAY, value: 5s}
-            {{- if ne .Values.persistentVolume.mountPath "/data" }}
+            {{- if not (contains `"QUORUMGATE_STORAGE_PATH"` (toJson .Values.extraVars)) }}
             - {name: QUORUMGATE_STORAGE_PATH, value: {{ .Values.persistentVolume.mountPath }}}
             {{- end }}
             {{- if $web }}
@@ -153,25 +146,30 @@ spec:
             - {name: raft, containerPort: 9191}
             - {name: admin, containerPort: 9192}
           resources:
-            {{- toYaml .Values.resources | nindent 12 }}
+            {{- include "quorumgate.resources" (list "resources" .Values.resources) | nindent 12 }}
           {{- if .Values.liveness.enabled }}
           # Replaying a long log takes time.
           startupProbe:
-            httpGet: {path: "/-/healthy?scope=process", port: http}
+            httpGet: {path: "{{ include "quorumgate.routePrefix" . }}/-/healthy?scope=process", port: http}
             periodSeconds: 2
             failureThreshold: 150
             terminationGracePeriodSeconds: 30
           # Whether the process works. Having no leader does not count, or Kubernetes would restart the remaining nodes.
           # A failed probe runs the preStop hook, too. With the grace period of the pod, a hung node might be left for a day.
           livenessProbe:
-            {{- toYaml (merge (deepCopy .Values.liveness.probe) (dict "terminationGracePeriodSeconds" 30)) | nindent 12 }}
+            {{- $probe := merge (deepCopy (.Values.liveness.probe | default dict)) (dict "terminationGracePeriodSeconds" 30) }}
+            {{- include "quorumgate.probe" (list . $probe "/-/healthy?scope=process") | nindent 12 }}
           {{- end }}
           {{- if .Values.readiness.enabled }}
           # Whether a majority has just confirmed that this node is current. An update continues only then.
           readinessProbe:
-            {{- toYaml .Values.readiness.probe | nindent 12 }}
+            {{- $path := ((.Values.readiness.probe).httpGet).path | toString | regexFind "/-/.*" | default "/-/ready" }}
+            {{- include "quorumgate.probe" (list . .Values.readiness.probe $path) | nindent 12 }}
           {{- end }}
           lifecycle:
+            {{- with (.Values.lifecycle).postStart }}
+            postStart: {{ toJson . }}
+            {{- end }}
             preStop:
               # Moves leadership away before this node stops. If another node is down, the rest may be no majority without this
               # one. It then serves and votes until that node is back. It does not wait if all nodes are being stopped.
@@ -185,9 +183,14 @@ spec:
           securityContext:
             {{- toYaml .Values.containerSecurityContext | nindent 12 }}
           volumeMounts:
-            - {name: data, mountPath: {{ .Values.persistentVolume.mountPath }}{{ with .Values.persistentVolume.subPath }}, subPath: {{ . }}{{ end }}}
+            - {name: {{ $data }}, mountPath: {{ .Values.persistentVolume.mountPath }}{{ with .Values.persistentVolume.subPath }}, subPath: {{ quote . }}{{ end }}}
+            {{- with $takeover.mount }}
+            - {name: pushgateway-claim, mountPath: {{ . }}, readOnly: true{{ with $.Values.persistentVolume.subPath }}, subPath: {{ quote . }}{{ end }}}
+            {{- end }}
+            {{- with $tmp }}
             # The JVM unpacks native libraries there.
-            - {name: tmp, mountPath: /tmp}
+            - {name: {{ . }}, mountPath: /tmp}
+            {{- end }}
             {{- if $web }}
             - {name: web, mountPath: /etc/quorumgate/web}
             {{- end }}
@@ -195,13 +198,16 @@ spec:
             - {name: cluster-tls, mountPath: /etc/quorumgate/cluster-tls}
             {{- end }}
             {{- with .Values.extraVolumeMounts }}
-            {{- toYaml . | nindent 12 }}
+            {{- include "quorumgate.mounts" (list $ .) | nindent 12 }}
             {{- end }}
         {{- with .Values.extraContainers }}
-        {{- toYaml . | nindent 8 }}
+        {{- include "quorumgate.containers" (list $ .) | nindent 8 }}
         {{- end }}
       volumes:
-        - {name: tmp, emptyDir: {}}
+        - {name: {{ $tmp | default "quorumgate-tmp" }}, emptyDir: {}}
+        {{- if $takeover.mount }}
+        - {name: pushgateway-claim, persistentVolumeClaim: {claimName: {{ quote $takeover.claim }}, readOnly: true}}
+        {{- end }}
         {{- if $web }}
         - {name: web, secret: {secretName: {{ $web }}}}
         {{- end }}
@@ -213,7 +219,7 @@ spec:
         {{- end }}
   volumeClaimTemplates:
     - metadata:
-        name: data
+        name: {{ $data }}
         {{- with .Values.persistentVolumeLabels }}
         labels:
           {{- toYaml . | nindent 10 }}

@@ -13,10 +13,10 @@ metadata:
     {{- with .Values.serviceAccountLabels }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
-automountServiceAccountToken: {{ .Values.automountServiceAccountToken }}
+automountServiceAccountToken: {{ .Values.automountServiceAccountToken | default false }}
 {{- end }}
 {{- with .Values.webConfiguration }}
-{{- if and .basicAuthUsers (not .existingSecret) }}
+{{- if and .basicAuthUsers (not (.existingSecret).name) }}
 ---
 apiVersion: v1
 kind: Secret
@@ -51,14 +51,15 @@ spec:
   {{- end }}
   rules:
     {{- range $host := $ingress.hosts | default (list "") }}
-    - {{ with $host }}host: {{ . | quote }}
+    - {{ with $host }}host: {{ include "quorumgate.evaluate" (list $ .) | quote }}
       {{ end }}http:
         paths:
           {{- with $ingress.extraPaths }}
           {{- toYaml . | nindent 10 }}
           {{- end }}
-          - path: {{ $ingress.path }}
-            pathType: {{ $ingress.pathType }}
+          - path: {{ $ingress.path | default "/" | quote }}
+            {{- /* Only this type allows wildcards and regular expressions. It is the default of the Pushgateway's chart. */}}
+            pathType: {{ ternary "ImplementationSpecific" ($ingress.pathType | default "Prefix") (regexMatch `[*(]` (toString $ingress.path)) }}
             backend:
               service:
                 name: {{ $name }}
@@ -66,10 +67,10 @@ spec:
     {{- end }}
   {{- with $ingress.tls }}
   tls:
-    {{- toYaml . | nindent 4 }}
+    {{- include "quorumgate.evaluate" (list $ .) | nindent 4 }}
   {{- end }}
 {{- end }}
 {{- range .Values.extraManifests }}
 ---
-{{ tpl (ternary . (toYaml .) (kindIs "string" .)) $ }}
+{{ include "quorumgate.evaluate" (list $ .) }}
 {{- end }}

@@ -1,7 +1,4 @@
 {{- with .Values.networkPolicy }}
-{{- if not (or .allowAll .customSelectors) }}
-{{- fail "networkPolicy needs allowAll or customSelectors; for no policy: networkPolicy: null" }}
-{{- end }}
 # Operators run commands in a pod (kubectl exec), so they need no other access.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -62,7 +59,10 @@ spec:
   {{- if .minAvailable }}
   minAvailable: {{ .minAvailable }}
   {{- else }}
-  maxUnavailable: {{ .maxUnavailable }}
+  maxUnavailable: {{ ternary 1 .maxUnavailable (kindIs "invalid" .maxUnavailable) }}
+  {{- end }}
+  {{- with .unhealthyPodEvictionPolicy }}
+  unhealthyPodEvictionPolicy: {{ . }}
   {{- end }}
   selector:
     matchLabels:

@@ -1,11 +1,17 @@
 {{- $monitor := .Values.serviceMonitor }}
 {{- if $monitor.enabled }}
 {{- $name := include "quorumgate.name" . }}
-{{- $namespace := default .Release.Namespace .Values.namespaceOverride }}
+{{- $namespace := include "quorumgate.namespace" . }}
+{{- /* The Pushgateway's chart gives podLabels to all objects, and Prometheus may select monitors by them. */}}
+{{- $labels := merge dict ($monitor.additionalLabels | default dict) (include "quorumgate.labels" . | fromYaml) (.Values.podLabels | default dict) }}
+{{- $path := $monitor.telemetryPath | default "/metrics" }}
+{{- if eq $path "/metrics" }}
+{{- $path = print (include "quorumgate.routePrefix" .) (include "quorumgate.flag" (list . "web.telemetry-path") | default "/metrics") }}
+{{- end }}
 {{- $basicAuth := $monitor.basicAuth }}
 {{- $users := (.Values.webConfiguration | default dict).basicAuthUsers }}
 {{- if and $users (not $basicAuth) }}
-{{- $user := keys $users | sortAlpha | first }}
+{{- $user := $monitor.basicAuthUser | default (keys $users | sortAlpha | first) }}
 {{- $secret := printf "%s-scrape" $name }}
 {{- $basicAuth = dict "username" (dict "name" $secret "key" "user") "password" (dict "name" $secret "key" "password") }}
 apiVersion: v1
@@ -28,10 +34,7 @@ metadata:
   name: {{ $name }}-pushed
   namespace: {{ $monitor.namespace | default $namespace }}
   labels:
-    {{- include "quorumgate.labels" . | nindent 4 }}
-    {{- with $monitor.additionalLabels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+    {{- toYaml $labels | nindent 4 }}
 spec:
   namespaceSelector: {matchNames: [{{ $namespace }}]}
   selector:
@@ -40,10 +43,10 @@ spec:
       app.kubernetes.io/component: gateway
   endpoints:
     - port: {{ .Values.service.portName }}
-      path: {{ $monitor.telemetryPath }}
-      honorLabels: {{ $monitor.honorLabels }}
+      path: {{ $path }}
+      honorLabels: {{ ne (toString $monitor.honorLabels) "false" }}
       params: {"collect[]": [pushed]}
-      {{- with include "quorumgate.scrape" (list $monitor $basicAuth) | trim }}
+      {{- with include "quorumgate.scrape" (list $ $basicAuth) | trim }}
       {{- . | nindent 6 }}
       {{- end }}
       {{- $scheme := $monitor.scheme | default (ternary "https" "" (not (empty .Values.balancer.tls.secretName))) }}
@@ -60,7 +63,7 @@ spec:
         - {targetLabel: job, replacement: pushed}
         - {action: labeldrop, regex: pod|container|node|endpoint}
         {{- with $monitor.relabelings }}
-        {{- toYaml . | nindent 8 }}
+        {{- include "quorumgate.evaluate" (list $ .) | nindent 8 }}
         {{- end }}
 ---
 # The metrics of each node about itself.
@@ -70,10 +73,7 @@ metadata:
   name: {{ $name }}-nodes
   namespace: {{ $monitor.namespace | default $namespace }}
   labels:
-    {{- include "quorumgate.labels" . | nindent 4 }}
-    {{- with $monitor.additionalLabels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+    {{- toYaml $labels | nindent 4 }}
 spec:
   namespaceSelector: {matchNames: [{{ $namespace }}]}
   selector:
@@ -82,33 +82,44 @@ spec:
       app.kubernetes.io/component: nodes
   endpoints:
     - port: http
-      path: {{ $monitor.telemetryPath }}
+      path: {{ $path }}
       honorLabels: true
       params: {"collect[]": [node]}
-      {{- with include "quorumgate.scrape" (list $monitor $basicAuth) | trim }}
+      {{- with include "quorumgate.scrape" (list $ $basicAuth) | trim }}
       {{- . | nindent 6 }}
+      {{- end }}
+      {{- /* If HAProxy has no certificate, these settings are for a service mesh, which also covers the nodes. */}}
+      {{- if not .Values.balancer.tls.secretName }}
+      {{- with $monitor.scheme }}
+      scheme: {{ . }}
+      {{- end }}
+      {{- with $monitor.tlsConfig }}
+      tlsConfig:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
       {{- end }}
       relabelings:
         - {targetLabel: job, replacement: quorumgate}
 {{- end }}
 
 {{- define "quorumgate.scrape" -}}
-{{- $monitor := index . 0 -}}
+{{- $root := index . 0 -}}
+{{- $monitor := $root.Values.serviceMonitor -}}
 {{- with $monitor.interval }}
 interval: {{ . }}
 {{- end }}
 {{- with $monitor.scrapeTimeout }}
 scrapeTimeout: {{ . }}
 {{- end }}
-{{- with $monitor.bearerTokenFile }}
-bearerTokenFile: {{ . }}
-{{- end }}
-{{- with index . 1 }}
+{{- /* Prometheus allows only one of them. */}}
+{{- if index . 1 }}
 basicAuth:
-  {{- toYaml . | nindent 2 }}
+  {{- toYaml (index . 1) | nindent 2 }}
+{{- else if $monitor.bearerTokenFile }}
+bearerTokenFile: {{ $monitor.bearerTokenFile }}
 {{- end }}
 {{- with $monitor.metricRelabelings }}
 metricRelabelings:
-  {{- toYaml . | nindent 2 }}
+  {{- include "quorumgate.evaluate" (list $root .) | nindent 2 }}
 {{- end }}
 {{- end -}}

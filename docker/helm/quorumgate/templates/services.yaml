@@ -8,7 +8,8 @@ metadata:
   labels:
     {{- include "quorumgate.labels" . | nindent 4 }}
     app.kubernetes.io/component: gateway
-    {{- with .Values.serviceLabels }}
+    {{- /* The Pushgateway's chart gives podLabels to all objects, and monitors may select the service by them. */}}
+    {{- with omit (merge dict (.Values.serviceLabels | default dict) (.Values.podLabels | default dict)) "app.kubernetes.io/name" "app.kubernetes.io/component" }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
   {{- with .Values.serviceAnnotations }}
@@ -21,7 +22,7 @@ spec:
   {{- with .clusterIP }}
   clusterIP: {{ . }}
   {{- end }}
-  {{- if .ipDualStack.enabled }}
+  {{- if (.ipDualStack).enabled }}
   ipFamilies: {{ toJson .ipDualStack.ipFamilies }}
   ipFamilyPolicy: {{ .ipDualStack.ipFamilyPolicy }}
   {{- end }}
@@ -46,7 +47,7 @@ spec:
     - name: {{ .portName }}
       port: {{ .port }}
       targetPort: http
-      {{- with .nodePort }}
+      {{- with and (ne .type "ClusterIP") .nodePort }}
       nodePort: {{ . }}
       {{- end }}
       {{- with .appProtocol }}

@@ -158,10 +158,11 @@ class BalancerTest {
         for (int i = 0; i < OF_EACH; i++) {
             assertThat(balancer.gateway().push("/job/x", "m 1\n").status()).isEqualTo(200);
         }
-        Waiting.untilAsserted("the first check of each backend has passed", () -> assertThat(
-                        balancer.metrics().get("/metrics").text())
-                .contains("haproxy_server_check_code{proxy=\"ready\",server=\"n1\"} 200\n")
-                .contains("haproxy_server_check_code{proxy=\"alive\",server=\"n1\"} 200\n"));
+        Waiting.untilAsserted(
+                "the first check of each backend has passed",
+                () -> assertThat(balancer.metrics().get("/metrics").text())
+                        .contains("haproxy_server_check_code{proxy=\"ready\",server=\"n1\"} 200\n")
+                        .contains("haproxy_server_check_code{proxy=\"alive\",server=\"n1\"} 200\n"));
     }
 
     @Test
@@ -193,10 +194,12 @@ class BalancerTest {
                 idle.add(new Socket(address.getHost(), address.getPort()));
             }
             for (int i = 0; i < 10; i++) {
-                assertThat(pushAndCloseHalf(address, "HTTP/1.1\r\nHost: gateway")).contains(" 200 ");
+                assertThat(pushAndCloseHalf(address, "HTTP/1.1\r\nHost: gateway"))
+                        .contains(" 200 ");
                 assertThat(pushAndCloseHalf(address, "HTTP/1.0")).contains(" 200 ");
             }
-            assertThat(pushAndCloseHalf(address, "HTTP/1.0\r\nX-Forwarded-For: 192.0.2.1\r\nX-Forwarded-For: 192.0.2.2"))
+            assertThat(pushAndCloseHalf(
+                            address, "HTTP/1.0\r\nX-Forwarded-For: 192.0.2.1\r\nX-Forwarded-For: 192.0.2.2"))
                     .contains(" 200 ");
         } finally {
             for (Socket socket : idle) {

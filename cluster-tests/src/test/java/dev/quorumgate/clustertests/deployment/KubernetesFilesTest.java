@@ -17,6 +17,7 @@ import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.Certificates;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.programs.ClientTools;
+import dev.quorumgate.clustertests.harness.shipped.Chart;
 import dev.quorumgate.clustertests.harness.shipped.Manifest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,7 +43,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class KubernetesFilesTest {
     private static final Path DOCKER = Build.root().resolve("docker");
-    private static final Path CHART = DOCKER.resolve("helm/quorumgate");
     private static final Path MANIFEST = DOCKER.resolve("kubernetes/quorumgate.yaml");
 
     @Test
@@ -87,7 +87,7 @@ class KubernetesFilesTest {
                 List.of("--set=replicaCount=1,liveness.probe.terminationGracePeriodSeconds=null"),
                 List.of("--set=replicaCount=5,founded=true"),
                 List.of("--set=balancer.kind=Deployment,ingress.enabled=true,serviceAccount.create=true")));
-        try (Stream<Path> examples = Files.list(CHART.resolve("examples"))) {
+        try (Stream<Path> examples = Files.list(Chart.FOLDER.resolve("examples"))) {
             examples.sorted().forEach(example -> charts.add(List.of("--values=" + example)));
         }
         return charts.stream();
@@ -96,8 +96,8 @@ class KubernetesFilesTest {
     @ParameterizedTest
     @MethodSource("charts")
     void theChartIsValid(List<String> options, @TempDir Path folder) throws Exception {
-        Shell.Result linted = helm("lint", options);
-        Shell.Result rendered = helm("template", options);
+        Shell.Result linted = Chart.lint(options);
+        Shell.Result rendered = Chart.template(options);
 
         assertThat(linted.exitCode()).as(linted.output()).isZero();
         assertThat(rendered.exitCode()).as(rendered.output()).isZero();
@@ -112,27 +112,13 @@ class KubernetesFilesTest {
                 "replicaCount=2              | value must be one of 1, 3, 5",
                 "persistentVolume.enabled=no | persistentVolume.enabled must be true",
                 "strategy.type=Recreate      | would stop all nodes at once",
-                "extraArgs={--web.external-url=https://a/b} | needs --web.route-prefix=/ as well",
                 "lifecycle.preStop=x         | lifecycle cannot be changed",
             })
     void theChartRefusesWhatItCannotDo(String value, String message) throws Exception {
-        Shell.Result rendered = helm("template", List.of("--set=" + value.replace("=no", "=false")));
+        Shell.Result rendered = Chart.template(List.of("--set=" + value.replace("=no", "=false")));
 
         assertThat(rendered.succeeded()).isFalse();
         assertThat(rendered.output()).contains(message);
-    }
-
-    private static Shell.Result helm(String verb, List<String> options) throws Exception {
-        List<String> command = new ArrayList<>(
-                List.of(ClientTools.library("helm").resolve("helm").toString(), verb));
-        if (verb.equals("template")) {
-            command.add("quorumgate");
-        }
-        command.add(CHART.toString());
-        command.addAll(options);
-        Shell.Result result = Shell.run(command);
-        // It tells on standard error that it follows the link to haproxy.cfg.
-        return new Shell.Result(result.exitCode(), result.output().replaceAll("(?m)^level=INFO .*\n", ""));
     }
 
     private static void requireSound(Manifest manifest, Path folder) throws Exception {
@@ -246,6 +232,7 @@ class KubernetesFilesTest {
         Map<String, String> environment = new HashMap<>(environment(manifest.workload("quorumgate-balancer")));
         // These names cannot be resolved here.
         environment.replaceAll((variable, value) -> value.replaceFirst("^quorumgate-.*:", "127.0.0.1:"));
+        assertThat(environment).as("for Prometheus").containsEntry("BALANCER_METRICS", ":8405");
         if (environment.containsKey("BALANCER_CERTIFICATE")) {
             Certificates certificates = Certificates.make(folder, "tls=quorumgate");
             environment.put(

@@ -65,7 +65,8 @@ public final class StubNode {
     private void answer(HttpExchange exchange) throws IOException {
         try (exchange) {
             exchange.getRequestBody().readAllBytes();
-            if (exchange.getProtocol().equals("HTTP/1.1") && !exchange.getRequestHeaders().containsKey("Host")) {
+            if (exchange.getProtocol().equals("HTTP/1.1")
+                    && !exchange.getRequestHeaders().containsKey("Host")) {
                 exchange.sendResponseHeaders(400, -1); // as a node does
                 return;
             }
@@ -76,7 +77,8 @@ public final class StubNode {
             }
             requests.add(exchange.getRequestMethod() + " " + path);
             keys.addAll(exchange.getRequestHeaders().getOrDefault("Idempotency-Key", List.of()));
-            forwardedFor.add(String.join(", ", exchange.getRequestHeaders().getOrDefault("X-Forwarded-For", List.of())));
+            forwardedFor.add(
+                    String.join(", ", exchange.getRequestHeaders().getOrDefault("X-Forwarded-For", List.of())));
             if (status != DIES) {
                 exchange.sendResponseHeaders(status, -1);
             }

@@ -1,0 +1,333 @@
+package dev.quorumgate.clustertests.deployment;
+
+import static dev.quorumgate.clustertests.harness.shipped.Manifest.at;
+import static dev.quorumgate.clustertests.harness.shipped.Manifest.container;
+import static dev.quorumgate.clustertests.harness.shipped.Manifest.environment;
+import static dev.quorumgate.clustertests.harness.shipped.Manifest.list;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.Gson;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import dev.quorumgate.clustertests.harness.Shell;
+import dev.quorumgate.clustertests.harness.shipped.Chart;
+import dev.quorumgate.clustertests.harness.shipped.Manifest;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.yaml.snakeyaml.Yaml;
+
+/**
+ * Goal: each value for the chart prometheus-pushgateway works in our chart, or is refused with what to write instead.
+ *
+ * <p>Method: Helm renders values of the kinds that users of that chart write. Each run has many of them, because it takes time.
+ */
+class PushgatewayValuesTest {
+    @ParameterizedTest
+    @ValueSource(strings = {"64Mi", "0.125Gi", "200M", "2e8", "134217728", "512m"})
+    void refusesAMemoryLimitThatIsTooLow(String limit) throws Exception {
+        assertThat(refusal("resources: {limits: {memory: " + limit + "}}"))
+                .containsPattern("resources.limits.memory is .*, and a node needs at least \\d+Mi; raise it");
+    }
+
+    @Test
+    void readsEveryNotationOfAQuantity() throws Exception {
+        Manifest manifest = render("""
+                extraManifests:
+                  - |
+                    apiVersion: v1
+                    kind: ConfigMap
+                    metadata: {name: numbers}
+                    data:
+                      all: >-
+                        {{ range list "1Ki" "1.5Mi" ".5Gi" "1Ti" "1Pi" "1Ei" "2k" "+2M" "2.G" "2T" "2P" "2E" "2E3" "2e-3" "250m" "5u" "5n" 7 -}}
+                        {{ include "quorumgate.number" (list "x" .) | float64 | printf "%.4g " }}{{ end }}
+                """);
+
+        assertThat(at(named(manifest, "ConfigMap", "numbers"), "data")
+                        .get("all")
+                        .getAsString())
+                .isEqualToIgnoringWhitespace(
+                        "1024 1.573e+06 5.369e+08 1.1e+12 1.126e+15 1.153e+18 2000 2e+06 2e+09 2e+12 2e+15 2e+18"
+                                + " 2000 0.002 0.25 5e-06 5e-09 7");
+        assertThat(refusal("resources: {limits: {memory: 512MB}}"))
+                .contains("resources.limits.memory: '512MB' is not a quantity");
+    }
+
+    @Test
+    void fitsTheDefaultResourcesToTheGivenOnes() throws Exception {
+        Manifest limits = render("""
+                resources: {limits: {cpu: 0.2, memory: 0.5Gi}}
+                balancer: {resources: {limits: {cpu: 20m, memory: 60M}}}
+                """);
+        Manifest requests = render("""
+                resources: {requests: {memory: 4Gi}, limits: {cpu: 1}}
+                balancer: {resources: {requests: {memory: 1Gi}}}
+                """);
+
+        assertIs(at(node(limits), "resources", "requests"), "{cpu: 0.2, memory: 0.5Gi}");
+        assertIs(at(balancer(limits), "resources", "requests"), "{cpu: 20m, memory: 60M}");
+        assertIs(
+                at(node(requests), "resources"), "{requests: {cpu: 250m, memory: 4Gi}, limits: {cpu: 1, memory: 4Gi}}");
+        assertIs(at(balancer(requests), "resources", "limits"), "{memory: 1Gi}");
+        assertThat(refusal("resources: {requests: {cpu: 2}, limits: {cpu: 500m}}"))
+                .contains("resources.requests.cpu (2) exceeds resources.limits.cpu (500m)");
+    }
+
+    @Test
+    void namesAllProblemsAtOnceWithTheirRemedies() throws Exception {
+        String message = refusal("""
+                image: {repository: example/prom-pushgateway-ttl}
+                extraArgs: [--metric.timetolive, 120s, --web.listen-address=:8080, --log.level debug]
+                persistentVolume: {enabled: false, existingClaim: old}
+                strategy: {type: Recreate}
+                podDisruptionBudget: {maxUnavailable: 50%}
+                service: {targetPort: 9092, annotations: {a: b}}
+                liveness: {probe: {httpGet: {scheme: HTTPS}}}
+                podLabels: {app.kubernetes.io/name: gateway}
+                podAnnotations: {prometheus.io/scrape: "true"}
+                serviceAnnotations: {prometheus.io/scrape: "true"}
+                extraVolumes: [{name: data, emptyDir: {}}]
+                topologySpreadConstraints: [{labelSelector: {matchLabels: {app: prometheus-pushgateway}}}]
+                webConfiguration: {existingSecret: {name: web}}
+                serviceMonitor:
+                  enabled: true
+                  labels: {release: prometheus}
+                  relabelings: [{sourceLabels: [__meta_kubernetes_pod_node_name], targetLabel: machine}]
+                prometheus-pushgateway: {replicaCount: 1}
+                """);
+
+        assertThat(message)
+                .contains(
+                        "the values have 20 problems",
+                        "image.repository is that of the Pushgateway",
+                        "{match: '{}', expire_after: 120s, keep_push_time: 0s}",
+                        "set service.port",
+                        "write --log.level=debug",
+                        "persistentVolume.enabled must be true",
+                        "add --persistence.file=/data/FILE",
+                        "use RollingUpdate or OnDelete",
+                        "maxUnavailable must be 1 or less",
+                        "service.targetPort cannot be changed",
+                        "write serviceAnnotations",
+                        "set balancer.tls.secretName",
+                        "set fullnameOverride",
+                        "once for each node",
+                        "serviceAnnotations: with prometheus.io/scrape",
+                        "the chart has a volume named data",
+                        "select them by \"app.kubernetes.io/name: quorumgate\"",
+                        "serviceMonitor.basicAuth is needed",
+                        "write serviceMonitor.additionalLabels",
+                        "with a label from __meta_kubernetes_pod_node_name",
+                        "move its contents to the top level");
+    }
+
+    @Test
+    void acceptsEmptyValuesAndTheWaysAroundItsChecks() throws Exception {
+        Manifest manifest = render("""
+                enabled: true
+                extraArgs:
+                extraVars:
+                imagePullSecrets:
+                resources:
+                affinity:
+                podLabels:
+                lifecycle:
+                global:
+                strategy:
+                priorityClassName:
+                service: {port: "80", targetPort: metrics, nodePort: 32100}
+                allowDuplicateScrapes: true
+                podAnnotations: {prometheus.io/scrape: "true"}
+                webConfiguration: {existingSecret: {name: web}}
+                serviceMonitor: {enabled: true, namespace: null, basicAuth: null}
+                """);
+
+        assertIs(node(manifest).get("args"), "[serve]");
+        assertIs(
+                at(named(manifest, "Service", "quorumgate"), "spec").get("ports"),
+                "[{name: http, port: 80, targetPort: http}]");
+        assertThat(endpoints(manifest)).hasSize(2).noneMatch(endpoint -> endpoint.has("basicAuth"));
+    }
+
+    @Test
+    void translatesThePodOfThePushgateway() throws Exception {
+        Manifest manifest = render("""
+                liveness: {probe: {httpGet: {path: /-/healthy, port: metrics}}}
+                readiness: {probe: {tcpSocket: {port: metrics}}}
+                strategy: {type: RollingUpdate, rollingUpdate: {maxSurge: 1, maxUnavailable: 0}}
+                affinity: {nodeAffinity: {preferredDuringSchedulingIgnoredDuringExecution: []}}
+                podAnnotations: {agent/template: '{{ with secret "a" }}{{ end }}'}
+                lifecycle: {postStart: {exec: {command: [date]}}}
+                extraInitContainers: [{name: chown, image: busybox, volumeMounts: [{name: storage-volume, mountPath: /data}]}]
+                extraVolumes: [{name: tmp, emptyDir: {sizeLimit: 1Gi}}]
+                extraVolumeMounts: [{name: tmp, mountPath: /tmp}]
+                """);
+
+        JsonObject set = at(manifest.workload("quorumgate"), "spec");
+        JsonObject pod = at(set, "template", "spec");
+        assertIs(at(node(manifest), "livenessProbe", "httpGet"), "{path: '/-/healthy?scope=process', port: http}");
+        assertIs(at(node(manifest), "readinessProbe", "tcpSocket"), "{port: http}");
+        assertThat(at(node(manifest), "readinessProbe").keySet()).doesNotContain("httpGet");
+        assertIs(set.get("updateStrategy"), "{type: RollingUpdate}");
+        assertThat(at(pod, "affinity").keySet()).containsExactly("nodeAffinity", "podAntiAffinity");
+        assertIs(
+                at(set, "template", "metadata", "annotations"), "{agent/template: '{{ with secret \"a\" }}{{ end }}'}");
+        assertThat(at(node(manifest), "lifecycle").keySet()).containsExactly("postStart", "preStop");
+        assertIs(list(pod, "initContainers").get(0).get("volumeMounts"), "[{name: data, mountPath: /data}]");
+        assertIs(node(manifest).get("volumeMounts"), "[{name: data, mountPath: /data}, {name: tmp, mountPath: /tmp}]");
+        assertThat(list(pod, "volumes"))
+                .extracting(volume -> volume.get("name"))
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void checksAndScrapesBelowTheRoutePrefixWithAPassword() throws Exception {
+        Manifest manifest = render("""
+                extraArgs: [--web.external-url=https://example.org/gateway/, --web.listen-address=:9091]
+                webConfiguration: {basicAuthUsers: {batch: one, prometheus: two}}
+                podLabels: {release: prometheus}
+                serviceMonitor: {enabled: true, namespace: monitoring, basicAuthUser: prometheus, bearerTokenFile: /token}
+                """);
+
+        assertThat(environment(manifest.workload("quorumgate-balancer"))).containsEntry("ROUTE_PREFIX", "/gateway");
+        assertThat(List.of("startupProbe", "livenessProbe", "readinessProbe"))
+                .extracting(probe ->
+                        at(node(manifest), probe, "httpGet").get("path").getAsString())
+                .allMatch(path -> path.startsWith("/gateway/-/"));
+        JsonObject secret = named(manifest, "Secret", "quorumgate-scrape");
+        assertIs(secret.get("stringData"), "{user: prometheus, password: two}");
+        assertIs(at(secret, "metadata").get("namespace"), "monitoring");
+        assertThat(manifest.of("ServiceMonitor"))
+                .allMatch(monitor -> at(monitor, "metadata", "labels").has("release"));
+        assertThat(endpoints(manifest)).hasSize(2).allSatisfy(endpoint -> {
+            assertIs(endpoint.get("path"), "/gateway/metrics");
+            assertIs(
+                    endpoint.get("basicAuth"),
+                    "{username: {name: quorumgate-scrape, key: user}, password: {name: quorumgate-scrape, key: password}}");
+            assertThat(endpoint.keySet()).doesNotContain("bearerTokenFile");
+        });
+    }
+
+    @Test
+    void evaluatesTemplatesInValues() throws Exception {
+        Manifest manifest = render("""
+                namespaceOverride: batch
+                serviceMonitor:
+                  enabled: true
+                  metricRelabelings: [{targetLabel: release, replacement: "{{ .Release.Name }}"}]
+                ingress: {enabled: true, path: /*, hosts: ["{{ .Release.Name }}.example.org"]}
+                route: {main: {enabled: true, parentRefs: [{name: edge}], hostnames: ["{{ .Release.Name }}.example.org"]}}
+                extraManifests:
+                  - apiVersion: v1
+                    kind: ConfigMap
+                    metadata: {name: '{{ include "prometheus-pushgateway.fullname" . }}-address'}
+                    data: {host: '{{ template "prometheus-pushgateway.fullname" . }}.{{ include "prometheus-pushgateway.namespace" $ }}'}
+                  - |
+                    apiVersion: v1
+                    kind: Service
+                    metadata:
+                      name: second
+                      labels: {{- include "prometheus-pushgateway.defaultLabels" . | nindent 4 }}
+                    spec:
+                      selector: {{- include "prometheus-pushgateway.selectorLabels" . | nindent 4 }}
+                      ports: [{port: 9091}]
+                """);
+
+        assertIs(named(manifest, "ConfigMap", "quorumgate-address").get("data"), "{host: quorumgate.batch}");
+        assertIs(
+                at(named(manifest, "Service", "second"), "spec", "selector"),
+                "{app.kubernetes.io/name: quorumgate-balancer}");
+        assertIs(
+                endpoints(manifest).get(0).get("metricRelabelings"),
+                "[{targetLabel: release, replacement: quorumgate}]");
+        assertThat(manifest.of("Ingress").toString()).contains("quorumgate.example.org", "ImplementationSpecific");
+        assertIs(
+                named(manifest, "HTTPRoute", "quorumgate").get("spec"),
+                "{parentRefs: [{name: edge}], hostnames: [quorumgate.example.org], rules: [{backendRefs: [{name: quorumgate, port: 9091}]}]}");
+        assertThat(refusal("extraManifests: ['{{ include \"prometheus-pushgateway.podSpec\" . }}']"))
+                .contains("prometheus-pushgateway.podSpec; write its text instead");
+    }
+
+    @Test
+    void mountsTheOldClaimReadOnlyBesideTheNodesOwnVolume() throws Exception {
+        String values = """
+                extraArgs: [--persistence.file, /store/old/metrics.data]
+                persistentVolume: {existingClaim: old, mountPath: /store/, subPath: gateway, accessModes: [%s]}
+                replicaCount: %d
+                """;
+
+        for (Manifest manifest :
+                List.of(render(values.formatted("ReadWriteOnce", 1)), render(values.formatted("ReadWriteMany", 3)))) {
+            assertIs(
+                    node(manifest).get("args"),
+                    "[serve, --persistence.file, /var/lib/pushgateway-claim/old/metrics.data, --storage.path=/store/]");
+            assertIs(
+                    list(node(manifest), "volumeMounts").get(1),
+                    "{name: pushgateway-claim, mountPath: /var/lib/pushgateway-claim, readOnly: true, subPath: gateway}");
+            assertIs(
+                    list(at(manifest.workload("quorumgate"), "spec", "template", "spec"), "volumes")
+                            .get(1),
+                    "{name: pushgateway-claim, persistentVolumeClaim: {claimName: old, readOnly: true}}");
+        }
+        assertThat(refusal(values.formatted("ReadWriteOnce", 3)))
+                .contains("only one machine can mount the claim old", "Set replicaCount to 1", "quorumgate import");
+    }
+
+    @Test
+    void reusesTheClaimsOfAStatefulSet() throws Exception {
+        Manifest manifest = render("""
+                runAsStatefulSet: true
+                extraArgs: [--persistence.file=metrics.data]
+                persistentVolume: {claimTemplateName: storage-volume, mountPath: /pushgateway}
+                """);
+
+        assertThat(list(at(manifest.workload("quorumgate"), "spec"), "volumeClaimTemplates"))
+                .extracting(Manifest::name)
+                .containsExactly("storage-volume");
+        assertIs(list(node(manifest), "volumeMounts").get(0), "{name: storage-volume, mountPath: /pushgateway}");
+        assertIs(
+                node(manifest).get("args"),
+                "[serve, --persistence.file=/pushgateway/metrics.data, --storage.path=/pushgateway]");
+    }
+
+    private static Manifest render(String values) throws Exception {
+        Shell.Result rendered = Chart.template(values);
+        assertThat(rendered.exitCode()).as(rendered.output()).isZero();
+        Manifest manifest = Manifest.parse(rendered.output());
+        manifest.validate();
+        return manifest;
+    }
+
+    private static String refusal(String values) throws Exception {
+        Shell.Result rendered = Chart.template(values);
+        assertThat(rendered.exitCode()).as(values).isNotZero();
+        return rendered.output();
+    }
+
+    private static void assertIs(JsonElement actual, String yaml) {
+        assertThat(actual).isEqualTo(new Gson().toJsonTree(new Yaml().<Object>load(yaml)));
+    }
+
+    private static JsonObject named(Manifest manifest, String kind, String name) {
+        return manifest.of(kind).stream()
+                .filter(object -> Manifest.name(object).equals(name))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static JsonObject node(Manifest manifest) {
+        return container(manifest.workload("quorumgate"));
+    }
+
+    private static JsonObject balancer(Manifest manifest) {
+        return container(manifest.workload("quorumgate-balancer"));
+    }
+
+    private static List<JsonObject> endpoints(Manifest manifest) {
+        return manifest.of("ServiceMonitor").stream()
+                .flatMap(monitor -> list(at(monitor, "spec"), "endpoints").stream())
+                .toList();
+    }
+}

@@ -1,0 +1,274 @@
+{{/* Refuses values that cannot work, all in one message. Each check below prints one line for each problem. */}}
+{{- define "quorumgate.check" -}}
+{{- $problems := list -}}
+{{- range list "misplaced" "image" "memory" "flags" "volumes" "takeover" "updates" "pods" "network" "scrapes" "installed" -}}
+  {{- range include (print "quorumgate.check." .) $ | splitList "\n" -}}
+    {{- with trim . }}{{ $problems = append $problems . }}{{ end -}}
+  {{- end -}}
+{{- end -}}
+{{- if eq (len $problems) 1 -}}
+  {{- fail (first $problems) -}}
+{{- else if $problems -}}
+  {{- fail (printf "the values have %d problems:\n- %s" (len $problems) (join "\n- " $problems)) -}}
+{{- end -}}
+{{- end -}}
+
+{{/* Keys that values files often have, although the Pushgateway's chart ignores them. The schema allows them for this message. */}}
+{{- define "quorumgate.misplacedKeys" -}}
+prometheus-pushgateway: move its contents to the top level
+pushgateway: move its contents to the top level
+replicas: write replicaCount
+persistence: write persistentVolume
+extraEnv: write extraVars
+env: write extraVars
+podSecurityContext: write securityContext
+rbac: remove it, because the nodes do not use the API of Kubernetes
+service.annotations: write serviceAnnotations
+service.labels: write serviceLabels
+service.servicePort: write service.port
+serviceAccount.annotations: create the account in extraManifests, and set serviceAccount.name
+serviceMonitor.labels: write serviceMonitor.additionalLabels
+serviceMonitor.selector: write serviceMonitor.additionalLabels
+ingress.ingressClassName: write ingress.className
+persistentVolume.storageClassName: write persistentVolume.storageClass
+networkPolicy.enabled: 'write networkPolicy.allowAll or networkPolicy.customSelectors, or "networkPolicy: null" for no policy'
+{{- end -}}
+
+{{- define "quorumgate.check.misplaced" }}
+{{- range $key, $remedy := include "quorumgate.misplacedKeys" . | fromYaml }}
+  {{- $value := $.Values }}
+  {{- range splitList "." $key }}{{ $value = get ($value | default dict) . }}{{ end }}
+  {{- if $value }}
+    {{ $key }} is not a value of this chart; {{ $remedy }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
+{{- define "quorumgate.check.image" }}
+{{- $image := .Values.image }}
+{{- if and (contains "pushgateway" (base $image.repository)) (not (contains "quorumgate" (base $image.repository))) }}
+  image.repository is that of the Pushgateway; build the image of Quorumgate (docker build -t quorumgate -f docker/Dockerfile .) and name that one
+{{- else if regexMatch `^quorumgate:v1\.[0-9]+\.[0-9]+$` (include "quorumgate.image" (list . $image)) }}
+  image.tag {{ $image.tag }} is a version of the Pushgateway; set image.registry and image.tag to those of your image of Quorumgate
+{{- end }}
+{{- end }}
+
+{{- define "quorumgate.check.memory" }}
+{{- $limit := ((.Values.resources).limits).memory }}
+{{- $floor := include "quorumgate.memoryFloor" . }}
+{{- if not (kindIs "invalid" $limit) }}
+  {{- $bytes := include "quorumgate.number" (list "resources.limits.memory" $limit) | float64 }}
+  {{- if lt $bytes (include "quorumgate.number" (list "" $floor) | float64) }}
+    resources.limits.memory is {{ toJson $limit | trimAll `"` }}, and a node needs at least {{ $floor }}; raise it, or remove it to get the default
+  {{- end }}
+{{- end }}
+{{- end }}
+
+{{- define "quorumgate.check.flags" }}
+{{- $flags := include "quorumgate.flags" . | fromJson }}
+{{- if hasKey $flags "metric.timetolive" }}
+  {{- $time := get $flags "metric.timetolive" | default "0" }}
+  {{- if regexMatch "[1-9]" $time }}
+    extraArgs: a rule replaces --metric.timetolive. Remove the flag, and run this after the installation: echo "rules: [{match: '{}', expire_after: {{ $time }}, keep_push_time: 0s}]" | kubectl exec -i -n {{ include "quorumgate.namespace" . }} {{ include "quorumgate.name" . }}-0 -- quorumgate rules apply -
+  {{- else }}
+    extraArgs: remove --metric.timetolive; groups do not expire unless a rule has expire_after
+  {{- end }}
+{{- end }}
+{{- range .Values.extraArgs }}
+  {{- if regexMatch `^--[^=\s]+\s` . }}
+    extraArgs: '{{ . }}' is a single argument; write {{ regexReplaceAll `^(\S+)\s+` . "${1}=" }}
+  {{- end }}
+{{- end }}
+{{- if and (hasKey $flags "web.listen-address") (not (has (get $flags "web.listen-address") (list ":9091" "0.0.0.0:9091" "[::]:9091"))) }}
+  extraArgs: --web.listen-address cannot be changed; remove it, and set service.port to the port for clients
+{{- end }}
+{{- if not (regexMatch "^[A-Za-z0-9._~/-]*$" (include "quorumgate.routePrefix" .)) }}
+  extraArgs: HAProxy needs the route prefix for its checks; write --web.route-prefix with letters, digits and ._~/- only
+{{- end }}
+{{- end }}
+
+{{- define "quorumgate.check.volumes" }}
+{{- $volume := .Values.persistentVolume }}
+{{- if not $volume.enabled }}
+  persistentVolume.enabled must be true, because a node that has lost its data cannot rejoin the cluster by itself
+{{- end }}
+{{- if $volume.emptyDir }}
+  persistentVolume.emptyDir has no use here, because each node needs a persistent volume; remove it
+{{- end }}
+{{- $taken := list (include "quorumgate.dataVolume" .) }}
+{{- if include "quorumgate.webSecret" . }}{{ $taken = append $taken "web" }}{{ end }}
+{{- if .Values.clusterTls.secretName }}{{ $taken = append $taken "cluster-tls" }}{{ end }}
+{{- range .Values.extraVolumes }}
+  {{- if has .name $taken }}
+    extraVolumes: the chart has a volume named {{ .name }}; give yours another name, also in its mounts
+  {{- end }}
+{{- end }}
+{{- range .Values.extraVolumeMounts }}
+  {{- if eq (clean .mountPath) (clean $volume.mountPath) }}
+    extraVolumeMounts: the node's own volume is at {{ .mountPath }}; set persistentVolume.mountPath to another folder
+  {{- end }}
+{{- end }}
+{{- end }}
+
+{{- define "quorumgate.check.takeover" }}
+{{- $volume := .Values.persistentVolume }}
+{{- $takeover := include "quorumgate.takeover" . | fromJson }}
+{{- if and $volume.existingClaim (not $takeover.mount) }}
+  persistentVolume.existingClaim is only read for the Pushgateway's file, because each node has its own volume; remove it, or add --persistence.file={{ clean $volume.mountPath }}/FILE to extraArgs
+{{- end }}
+{{- if and $takeover.claim (gt (int .Values.replicaCount) 1) }}
+  {{- $modes := ((lookup "v1" "PersistentVolumeClaim" (include "quorumgate.namespace" .) $takeover.claim).spec).accessModes | default $volume.accessModes }}
+  {{- if not (or (has "ReadWriteMany" $modes) (has "ReadOnlyMany" $modes)) }}
+    only one machine can mount the claim {{ $takeover.claim }} with the Pushgateway's file. Set replicaCount to 1, and add nodes after it has read the file. Or remove {{ ternary "persistentVolume.existingClaim" "that volume from extraVolumes" (hasKey $takeover "mount") }} and --persistence.file, and run 'quorumgate import http://PUSHGATEWAY:9091' while the Pushgateway is running
+  {{- end }}
+{{- end }}
+{{- end }}
+
+{{- define "quorumgate.check.updates" }}
+{{- if eq (toString (.Values.strategy).type) "Recreate" }}
+  strategy.type Recreate would stop all nodes at once; use RollingUpdate or OnDelete
+{{- end }}
+{{- if (.Values.lifecycle).preStop }}
+  lifecycle cannot be changed for preStop, in which a node waits until the others are a majority without it; remove lifecycle.preStop
+{{- end }}
+{{- $nodes := int .Values.replicaCount }}
+{{- $majority := add1 (div $nodes 2) }}
+{{- with .Values.podDisruptionBudget }}
+  {{- if .minAvailable }}
+    {{- if lt (include "quorumgate.pods" (list .minAvailable $nodes) | int) $majority }}
+      podDisruptionBudget.minAvailable must be {{ $majority }} or more, the majority of {{ $nodes }} nodes
+    {{- end }}
+  {{- else if gt (include "quorumgate.pods" (list .maxUnavailable $nodes) | int) (max 1 (sub $nodes $majority)) }}
+    podDisruptionBudget.maxUnavailable must be {{ max 1 (sub $nodes $majority) }} or less, so that a majority of {{ $nodes }} nodes remains
+  {{- end }}
+{{- end }}
+{{- end }}
+
+{{/* Takes a number or a percentage of pods, and the number of all pods. Rounds up, as Kubernetes does. */}}
+{{- define "quorumgate.pods" -}}
+{{- $text := index . 0 | toString -}}
+{{- ternary (div (add 99 (mul (trimSuffix "%" $text | int) (index . 1))) 100) (int $text) (hasSuffix "%" $text) -}}
+{{- end -}}
+
+{{- define "quorumgate.check.pods" }}
+{{- $name := include "quorumgate.name" . }}
+{{- range $key := list "podLabels" "serviceLabels" }}
+  {{- if ne $name (get (get $.Values $key | default dict) "app.kubernetes.io/name" | default $name) }}
+    {{ $key }}: the chart selects by app.kubernetes.io/name; remove that label, or set fullnameOverride to its value
+  {{- end }}
+{{- end }}
+{{- if ne "gateway" (get (.Values.serviceLabels | default dict) "app.kubernetes.io/component" | default "gateway") }}
+  serviceLabels: the chart selects by app.kubernetes.io/component; remove that label
+{{- end }}
+{{- $labels := merge (include "quorumgate.labels" . | fromYaml) (.Values.podLabels | default dict) }}
+{{- range $key, $selectors := dict "affinity.podAntiAffinity" (.Values.affinity).podAntiAffinity "topologySpreadConstraints" .Values.topologySpreadConstraints }}
+  {{- range regexFindAll `"[^"]*pushgateway[^"]*"` (toJson $selectors) -1 | uniq }}
+    {{- if not (has (trimAll `"` .) (values $labels)) }}
+      {{ $key }} selects pods by {{ . }}, so it would not spread the nodes; select them by "app.kubernetes.io/name: {{ $name }}"
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
+{{- define "quorumgate.check.network" }}
+{{- if not (has (.Values.service.targetPort | default 9091 | toString) (list "9091" "http" "metrics")) }}
+  service.targetPort cannot be changed, because the service leads to HAProxy and not to a sidecar; remove it. For passwords use webConfiguration, and for TLS balancer.tls. Another proxy must run in front of the service
+{{- end }}
+{{- range $key := list "liveness" "readiness" }}
+  {{- if eq "HTTPS" ((((get $.Values $key).probe).httpGet).scheme | toString) }}
+    {{ $key }}.probe.httpGet.scheme must be HTTP, because HAProxy connects to the nodes without TLS; remove tls_server_config from the web configuration, and set balancer.tls.secretName
+  {{- end }}
+{{- end }}
+{{- with .Values.networkPolicy }}
+  {{- if not (or .allowAll .customSelectors) }}
+    networkPolicy needs allowAll or customSelectors; for no policy: networkPolicy: null
+  {{- end }}
+{{- end }}
+{{- end }}
+
+{{/* All nodes and HAProxies serve the same pushed metrics, so Prometheus must scrape only one of them. */}}
+{{- define "quorumgate.check.scrapes" }}
+{{- $monitor := .Values.serviceMonitor }}
+{{- $pod := .Values.podAnnotations | default dict }}
+{{- $service := .Values.serviceAnnotations | default dict }}
+{{- $remedy := `remove it, and set serviceMonitor.enabled or the scrape jobs of the README. "allowDuplicateScrapes: true" turns this check off` }}
+{{- if not .Values.allowDuplicateScrapes }}
+  {{- if and (gt (int .Values.replicaCount) 1) (eq "true" (get $pod "prometheus.io/scrape" | toString)) (eq "9091" (get $pod "prometheus.io/port" | default 9091 | toString)) }}
+    podAnnotations: with prometheus.io/scrape, Prometheus stores each pushed series once for each node; {{ $remedy }}
+  {{- end }}
+  {{- if eq "true" (get $service "prometheus.io/scrape" | toString) }}
+    serviceAnnotations: with prometheus.io/scrape, Prometheus stores each pushed series once for each HAProxy; {{ $remedy }}
+  {{- end }}
+  {{- range ternary $monitor.relabelings list (not (empty $monitor.enabled)) }}
+    {{- $source := regexFind "__meta_kubernetes_(pod_(name|ip|uid|node_name|host_ip)|endpoint(slice)?_[a-z_]*(node_name|hostname|target_name))\\b" (toJson .sourceLabels) }}
+    {{- if and $source (eq "replace" (.action | default "replace" | lower)) }}
+      serviceMonitor.relabelings: with a label from {{ $source }}, Prometheus stores each pushed series once for each HAProxy; remove that entry
+    {{- end }}
+  {{- end }}
+  {{- range .Values.extraManifests }}
+    {{- $text := ternary . (toYaml .) (kindIs "string" .) }}
+    {{- if and (regexMatch "(?m)^kind: (Service|Pod)Monitor" $text) (contains "prometheus-pushgateway.selectorLabels" $text) }}
+      extraManifests: a monitor cannot find the pushed metrics by prometheus-pushgateway.selectorLabels; remove it, and set serviceMonitor.enabled
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- if $monitor.enabled }}
+  {{- $users := (.Values.webConfiguration).basicAuthUsers | default dict }}
+  {{- $file := or (include "quorumgate.webSecret" .) (include "quorumgate.flag" (list . "web.config.file")) }}
+  {{- if and $monitor.basicAuthUser (not (hasKey $users $monitor.basicAuthUser)) }}
+    serviceMonitor.basicAuthUser must be one of webConfiguration.basicAuthUsers
+  {{- else if and $file (not $users) (kindIs "map" $monitor.basicAuth) (not $monitor.basicAuth) }}
+    serviceMonitor.basicAuth is needed, because the chart cannot read the passwords in your web configuration; write {username: {name: SECRET, key: user}, password: {name: SECRET, key: password}}, or null if the configuration has no users
+  {{- end }}
+{{- end }}
+{{- end }}
+
+{{/* Compares the values with the objects in Kubernetes. "helm template" sees none. */}}
+{{- define "quorumgate.check.installed" }}
+{{- $name := include "quorumgate.name" . }}
+{{- $namespace := include "quorumgate.namespace" . }}
+{{- $set := lookup "apps/v1" "StatefulSet" $namespace $name }}
+{{- if not $set }}
+  {{- include "quorumgate.check.firstInstallation" . }}
+{{- else if ne $set.spec.serviceName (print $name "-nodes") }}
+  the StatefulSet {{ $name }} belongs to another chart, and Kubernetes cannot convert it; uninstall that release first, which keeps the claims of a StatefulSet
+{{- else if and $set.spec.replicas (not .Values.founded) (ne (int $set.spec.replicas) (int .Values.replicaCount)) }}
+  replicaCount was {{ $set.spec.replicas }}: a cluster changes its members by commands; see "More or fewer nodes" in the README of this chart
+{{- end }}
+{{- end }}
+
+{{- define "quorumgate.check.firstInstallation" }}
+{{- $name := include "quorumgate.name" . }}
+{{- $namespace := include "quorumgate.namespace" . }}
+{{- $takeover := include "quorumgate.takeover" . | fromJson }}
+{{- if $takeover }}
+  {{- $claims := (lookup "v1" "PersistentVolumeClaim" $namespace "").items }}
+  {{- $ownPrefix := printf "%s-%s-" (include "quorumgate.dataVolume" .) $name }}
+  {{- $isTaken := not (empty $takeover.claim) }}
+  {{- $old := list }}
+  {{- range $claims }}
+    {{- $labels := .metadata.labels | default dict }}
+    {{- $annotations := .metadata.annotations | default dict }}
+    {{- if hasPrefix $ownPrefix .metadata.name }}
+      {{- $isTaken = true }}
+    {{- else if hasPrefix "prometheus-pushgateway" (get $labels "helm.sh/chart" | default (get $labels "chart")) }}
+      {{- $old = append $old .metadata.name }}
+      {{- if and (eq (get $annotations "meta.helm.sh/release-name") $.Release.Name) (ne (get $annotations "helm.sh/resource-policy") "keep") }}
+        Helm would delete the claim {{ .metadata.name }} with the Pushgateway's file; first run: kubectl annotate -n {{ $namespace }} pvc {{ .metadata.name }} helm.sh/resource-policy=keep
+      {{- end }}
+    {{- end }}
+  {{- end }}
+  {{- if and $old (not $isTaken) }}
+    the nodes would start without the Pushgateway's data; set persistentVolume.existingClaim to its claim ({{ join " or " $old }}), or remove --persistence.file from extraArgs; see "Take over the data" in the README of this chart
+  {{- end }}
+{{- end }}
+{{- /* The Pushgateway's chart creates the account by default. Each namespace has the account "default", unless Helm sees no objects. */}}
+{{- with $account := and (not .Values.serviceAccount.create) .Values.serviceAccount.name }}
+  {{- $found := lookup "v1" "ServiceAccount" $namespace $account }}
+  {{- $isMissing := and (not $found) (lookup "v1" "ServiceAccount" $namespace "default") }}
+  {{- $isReplaced := eq $.Release.Name (get (($found.metadata).annotations | default dict) "meta.helm.sh/release-name") }}
+  {{- if and (or $isMissing $isReplaced) $.Chart.IsRoot (not (contains "ServiceAccount" (toJson $.Values.extraManifests))) }}
+    the service account {{ $account }} would not exist; set serviceAccount.create to true
+  {{- end }}
+{{- end }}
+{{- end }}
