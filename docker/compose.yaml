@@ -19,6 +19,9 @@ x-node: &node
     QUORUMGATE_CLUSTER_INITIAL_MEMBERS: n1=quorumgate-1:9191:9192,n2=quorumgate-2:9191:9192,n3=quorumgate-3:9191:9192
     # For commands in these containers.
     QUORUMGATE_ENDPOINTS: quorumgate-1:9192,quorumgate-2:9192,quorumgate-3:9192
+    # Only the balancer, because clients on the host come from another address in its network.
+    QUORUMGATE_WEB_TRUSTED_PROXIES: &balancer-address 10.91.91.2
+  networks: [gateway]
   read_only: true
   # The JVM unpacks native libraries there.
   tmpfs: /tmp:exec,mode=1777
@@ -60,6 +63,8 @@ services:
       BALANCER_METRICS: ":8405"
     volumes: ["./haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg:ro"]
     ports: ["9091:9091"]
+    networks:
+      gateway: {ipv4_address: *balancer-address}
 
   prometheus:
     image: prom/prometheus:v3.13.3
@@ -75,6 +80,13 @@ services:
       - ./monitoring/alerts.yml:/etc/prometheus/monitoring/alerts.yml:ro
       - prometheus:/prometheus
     ports: ["9090:9090"]
+    networks: [gateway]
+
+networks:
+  # The balancer has a fixed address outside of ip_range. If this subnet is in use at your site, change it and that address.
+  gateway:
+    ipam:
+      config: [{subnet: 10.91.91.0/26, ip_range: 10.91.91.32/27, gateway: 10.91.91.1}]
 
 volumes:
   n1:

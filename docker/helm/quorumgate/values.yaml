@@ -74,6 +74,9 @@ extraVars: []
 # Users of the HTTP port: basicAuthUsers: {NAME: PASSWORD}, or existingSecret: {name: NAME} with a file web-config.yaml.
 webConfiguration: {}
 
+# Addresses or CIDR ranges from which the nodes accept X-Forwarded-For. See "Addresses of clients" in README.md.
+trustedProxies: []
+
 # Certificates for connections between nodes and for operators: a secret with tls.crt, tls.key and ca.crt.
 clusterTls:
   secretName: ""

@@ -129,6 +129,9 @@ spec:
             {{- if $web }}
             - {name: QUORUMGATE_WEB_CONFIG_FILE, value: /etc/quorumgate/web/web-config.yaml}
             {{- end }}
+            {{- with .Values.trustedProxies }}
+            - {name: QUORUMGATE_WEB_TRUSTED_PROXIES, value: {{ join "," . | quote }}}
+            {{- end }}
             {{- if .Values.clusterTls.secretName }}
             - {name: QUORUMGATE_CLUSTER_TLS_CERT_FILE, value: /etc/quorumgate/cluster-tls/tls.crt}
             - {name: QUORUMGATE_CLUSTER_TLS_KEY_FILE, value: /etc/quorumgate/cluster-tls/tls.key}

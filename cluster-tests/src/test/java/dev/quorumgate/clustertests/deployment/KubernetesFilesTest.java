@@ -82,6 +82,17 @@ class KubernetesFilesTest {
                         + "\"resources\":{\"requests\":{\"storage\":\"10Gi\"}}}}]");
     }
 
+    @Test
+    void theNodesTrustOnlyTheProxiesInTheValues() throws Exception {
+        String variable = "QUORUMGATE_WEB_TRUSTED_PROXIES";
+
+        Shell.Result rendered = Chart.template("trustedProxies: [10.244.0.0/16, 'fd00::/64']");
+
+        assertThat(environment(Manifest.parse(rendered.output()).workload("quorumgate")))
+                .containsEntry(variable, "10.244.0.0/16,fd00::/64");
+        assertThat(MANIFEST).content().doesNotContain(variable);
+    }
+
     static Stream<List<String>> charts() throws IOException {
         List<List<String>> charts = new ArrayList<>(List.of(
                 List.of("--set=replicaCount=1,liveness.probe.terminationGracePeriodSeconds=null"),
