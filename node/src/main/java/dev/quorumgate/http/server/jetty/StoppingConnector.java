@@ -37,6 +37,7 @@ public class StoppingConnector extends ServerConnector {
      * @param acceptors threads that accept connections; -1 for Jetty's default
      * @param hasRoom whether idle connections between two requests may stay open
      */
+    @SuppressWarnings("this-escape") // the setter of Jetty only stores the value
     public StoppingConnector(Server server, int acceptors, BooleanSupplier hasRoom, ConnectionFactory... factories) {
         super(server, PacedExecutor.of(server.getThreadPool()), null, null, acceptors, 1, factories);
         this.hasRoom = hasRoom;
