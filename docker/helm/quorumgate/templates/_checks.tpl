@@ -214,11 +214,8 @@ networkPolicy.enabled: 'write networkPolicy.allowAll or networkPolicy.customSele
 {{- end }}
 {{- if $monitor.enabled }}
   {{- $users := (.Values.webConfiguration).basicAuthUsers | default dict }}
-  {{- $file := or (include "quorumgate.webSecret" .) (include "quorumgate.flag" (list . "web.config.file")) }}
   {{- if and $monitor.basicAuthUser (not (hasKey $users $monitor.basicAuthUser)) }}
     serviceMonitor.basicAuthUser must be one of webConfiguration.basicAuthUsers
-  {{- else if and $file (not $users) (kindIs "map" $monitor.basicAuth) (not $monitor.basicAuth) }}
-    serviceMonitor.basicAuth is needed, because the chart cannot read the passwords in your web configuration; write {username: {name: SECRET, key: user}, password: {name: SECRET, key: password}}, or null if the configuration has no users
   {{- end }}
 {{- end }}
 {{- end }}

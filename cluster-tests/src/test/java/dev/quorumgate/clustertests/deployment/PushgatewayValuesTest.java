@@ -117,7 +117,6 @@ class PushgatewayValuesTest {
                         "serviceAnnotations: with prometheus.io/scrape",
                         "the chart has a volume named data",
                         "select them by \"app.kubernetes.io/name: quorumgate\"",
-                        "serviceMonitor.basicAuth is needed",
                         "write serviceMonitor.additionalLabels",
                         "with a label from __meta_kubernetes_pod_node_name",
                         "move its contents to the top level");
@@ -141,7 +140,7 @@ class PushgatewayValuesTest {
                 allowDuplicateScrapes: true
                 podAnnotations: {prometheus.io/scrape: "true"}
                 webConfiguration: {existingSecret: {name: web}}
-                serviceMonitor: {enabled: true, namespace: null, basicAuth: null}
+                serviceMonitor: {enabled: true, namespace: null}
                 """);
 
         assertIs(node(manifest).get("args"), "[serve]");
