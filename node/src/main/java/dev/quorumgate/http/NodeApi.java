@@ -194,6 +194,7 @@ public final class NodeApi {
                 node.reader(),
                 node.metrics(),
                 node.nodeName(),
+                web,
                 node.maxStaleness(),
                 limits.scrapes(),
                 node.readMemory());

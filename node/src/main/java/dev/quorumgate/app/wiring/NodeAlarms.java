@@ -21,6 +21,7 @@ import dev.quorumgate.cluster.raft.base.NodeFaults;
 import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.common.concurrent.OwnerThread;
 import dev.quorumgate.config.NodeConfig;
+import dev.quorumgate.gateway.telemetry.MemberContacts;
 import dev.quorumgate.gateway.telemetry.Readiness;
 import dev.quorumgate.http.server.ReadMemory;
 import dev.quorumgate.storage.folder.NodeId;
@@ -50,6 +51,7 @@ public final class NodeAlarms implements PeerNotifications, Closeable {
     private final AlarmBoard board;
     private final PushAdmission admission;
     private final Leaderless leaderless = new Leaderless();
+    private final MemberContacts contacts = new MemberContacts(System::nanoTime);
     private final Closer watches = new Closer();
     private final ReadMemory readMemory = new ReadMemory(Runtime.getRuntime().maxMemory());
     private volatile BooleanSupplier snapshotCheck = () -> false;
@@ -97,6 +99,10 @@ public final class NodeAlarms implements PeerNotifications, Closeable {
         return board;
     }
 
+    public MemberContacts contacts() {
+        return contacts;
+    }
+
     public PushAdmission admission() {
         return admission;
     }
@@ -132,7 +138,7 @@ public final class NodeAlarms implements PeerNotifications, Closeable {
                 "leader's round",
                 new LeaderRound(
                                 self,
-                                new RaftClusterPeers(node, peers, readiness),
+                                new RaftClusterPeers(node, peers, readiness, contacts),
                                 leaderless,
                                 watch,
                                 leaderWatch,

@@ -6,6 +6,8 @@ import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.peer.PeerClient;
 import dev.quorumgate.cluster.raft.RaftNode;
+import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.gateway.telemetry.MemberContacts;
 import dev.quorumgate.gateway.telemetry.Readiness;
 import dev.quorumgate.storage.folder.NodeId;
 import java.time.Duration;
@@ -18,11 +20,13 @@ final class RaftClusterPeers implements ClusterPeers {
     private final RaftNode node;
     private final PeerClient peers;
     private final Readiness readiness;
+    private final MemberContacts contacts;
 
-    RaftClusterPeers(RaftNode node, PeerClient peers, Readiness readiness) {
+    RaftClusterPeers(RaftNode node, PeerClient peers, Readiness readiness, MemberContacts contacts) {
         this.node = node;
         this.peers = peers;
         this.readiness = readiness;
+        this.contacts = contacts;
     }
 
     @Override
@@ -64,11 +68,15 @@ final class RaftClusterPeers implements ClusterPeers {
 
     @Override
     public CompletableFuture<NodeReport> ask(Member member, boolean pushesRefused, long term, Duration timeout) {
-        return peers.reportToLeader(
+        CompletableFuture<NodeReport> answer = peers.reportToLeader(
                 member,
                 pushesRefused,
                 term,
                 node.leader().isPresent() ? Optional.empty() : Optional.of(node.id()),
                 timeout);
+        Futures.whenDone(
+                answer,
+                (report, failure) -> contacts.record(member, report != null && report.role() != RaftStatus.Role.NONE));
+        return answer;
     }
 }

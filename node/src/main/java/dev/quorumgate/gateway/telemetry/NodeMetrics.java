@@ -4,8 +4,10 @@ import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.model.ReplicationStatistics;
+import dev.quorumgate.gateway.request.Reason;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.view.Groups;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
@@ -28,17 +30,6 @@ import java.util.function.ToDoubleFunction;
  * instead of {@code go_*}. Thread-safe.
  */
 public final class NodeMetrics {
-    private static final List<String> REFUSALS = List.of(
-            "malformed",
-            "inconsistent",
-            "limit",
-            "timeout",
-            "unavailable",
-            "abandoned",
-            "unknown",
-            "no_space",
-            "forbidden");
-
     private static final double NANOS_PER_SECOND = 1e9;
     public static final int OVERDUE_JOBS_MAX = 1000;
 
@@ -47,7 +38,7 @@ public final class NodeMetrics {
     private final Counter requests;
     private final PushSummary pushDuration;
     private final PushSummary pushSize;
-    private final Counter refusedPushes;
+    private final RefusalMetrics refusals = new RefusalMetrics(registry);
     private final Counter failedLogins = Counter.builder()
             .name("quorumgate_auth_failures_total")
             .help("Requests whose password was wrong, or was not checked because of too many guesses.")
@@ -63,9 +54,6 @@ public final class NodeMetrics {
         STALE,
         REFUSED
     }
-
-    /** The values of the gauges for the store. */
-    public record StoreStatistics(long groups, long series, long familyNames, long withheldFamilies, long trashBytes) {}
 
     /**
      * Creates the metrics of this node.
@@ -87,16 +75,9 @@ public final class NodeMetrics {
                 NANOS_PER_SECOND);
         pushSize =
                 pushSummary("pushgateway_http_push_size_bytes", "HTTP request size for pushes to the Pushgateway.", 1);
-        refusedPushes = Counter.builder()
-                .name("quorumgate_pushes_refused_total")
-                .help("Pushes that were not stored, by reason.")
-                .labelNames("reason")
-                .register(registry);
-        // An alert can notice the first refusal only if the counter existed with 0 before.
-        REFUSALS.forEach(refusedPushes::initLabelValues);
         scrapeWait = Summary.builder()
                 .name("quorumgate_scrape_wait_seconds")
-                .help("Time until a majority confirmed that the view of a scrape is current.")
+                .help("Time that a scrape waited for a majority to confirm its view, with or without success.")
                 .quantile(0.5)
                 .quantile(0.99)
                 .register(registry);
@@ -167,6 +148,11 @@ public final class NodeMetrics {
                 .register(registry);
     }
 
+    /** Adds which members answer this node while it knows no leader. */
+    public void showContacts(String self, Supplier<Optional<RaftStatus>> status, MemberContacts contacts) {
+        LeaderlessMetrics.register(registry, self, status, contacts);
+    }
+
     /** Adds the alarms, and the disk space once it is known. */
     public void showAlarms(Supplier<List<Alarm>> alarms, Supplier<Optional<NodeReport.Disk>> disk) {
         new AlarmMetrics(registry).register(alarms, disk);
@@ -184,26 +170,52 @@ public final class NodeMetrics {
     }
 
     /** Adds the size of the store. */
-    public void showStore(Supplier<StoreStatistics> statistics) {
-        Supplier<Optional<StoreStatistics>> present = () -> Optional.of(statistics.get());
-        gauge("quorumgate_store_groups", "Stored groups.", present, StoreStatistics::groups);
+    public void showStore(Supplier<Groups> latest) {
+        Supplier<Optional<Groups>> view = () -> Optional.of(latest.get());
+        gauge(
+                "quorumgate_store_groups",
+                "Stored groups.",
+                view,
+                now -> now.byKey().size());
         gauge(
                 "quorumgate_store_series",
                 "Stored series, including the two time series of each group.",
-                present,
-                StoreStatistics::series);
-        gauge("quorumgate_store_families", "Stored metric names.", present, StoreStatistics::familyNames);
+                view,
+                Groups::seriesCount);
+        gauge(
+                "quorumgate_store_pushed_series",
+                "Stored series without the two time series of each group, as the web pages count them.",
+                view,
+                Groups::pushedSeriesCount);
+        gauge(
+                "quorumgate_store_families",
+                "Stored metric names.",
+                view,
+                now -> now.byName().size());
         gauge(
                 "quorumgate_store_withheld_families",
                 "Stored families that scrapes leave out, because they contradict earlier ones. Only after pushes"
                         + " without the consistency check.",
-                present,
-                StoreStatistics::withheldFamilies);
+                view,
+                Groups::withheldCount);
         gauge(
                 "quorumgate_store_trash_bytes",
                 "Estimated size of the deleted groups that are kept to be restored.",
-                present,
-                StoreStatistics::trashBytes);
+                view,
+                now -> now.history().trash().bytes());
+    }
+
+    /** Adds the limits of the flags and of the rules, and their use. */
+    public void showLimits(Supplier<Groups> latest, StoreLimits ofFlags) {
+        new LimitMetrics(registry, latest, ofFlags).register();
+    }
+
+    public void showLastBackup(LastBackup backup) {
+        gauge(
+                "quorumgate_backup_timestamp_seconds",
+                "Unix time of the last backup that this node has sent completely; 0 without one.",
+                () -> Optional.of(backup.time().orElse(Instant.EPOCH)),
+                time -> time.toEpochMilli() / 1e3);
     }
 
     public RuleMetrics showRules(Supplier<Groups> latest) {
@@ -236,9 +248,9 @@ public final class NodeMetrics {
         pushSize.observe(label, bytes);
     }
 
-    /** Counts a push that was not stored. {@code reason} is one of a few words. */
-    public void countRefusedPush(String reason) {
-        refusedPushes.labelValues(reason).inc();
+    /** Counts a push that was not stored. {@code idempotencyKey} is empty if the push has none. */
+    public void countRefusedPush(Reason reason, String path, String idempotencyKey) {
+        refusals.count(reason, path, idempotencyKey);
     }
 
     public void countFailedLogin() {
@@ -270,6 +282,16 @@ public final class NodeMetrics {
                 "quorumgate_scrape_stale",
                 "1 in a scrape that no majority has confirmed to be current.",
                 isStale ? 1 : 0);
+    }
+
+    /** Returns the metric from which the alerts make the links to their runbooks. */
+    public MetricFamily webInfo(String url) {
+        return families.gauge(
+                "quorumgate_web_info",
+                "A metric with a constant '1' value labeled by the URL of the web pages: --web.external-url, or else the"
+                        + " address of this scrape.",
+                1,
+                new Label("url", url));
     }
 
     private PushSummary pushSummary(String name, String help, double stepsPerUnit) {

@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Converts snapshots of the metrics library to metric families, so that one encoder writes all of them. */
 final class OwnFamilies {
@@ -46,11 +47,11 @@ final class OwnFamilies {
         return families;
     }
 
-    /** Returns a gauge without labels of its own. */
-    MetricFamily gauge(String name, String help, double value) {
+    /** Returns a gauge with one series. */
+    MetricFamily gauge(String name, String help, double value, Label... labels) {
         byte[] encoded = gauge(value).build().toByteArray();
         return new MetricFamily.Builder()
-                .add(instance.map(List::of).orElse(List.of()), encoded)
+                .add(withInstance(Stream.of(labels)), encoded)
                 .build(new FamilyMetadata(name, MetricType.GAUGE, Optional.of(help), Optional.empty()));
     }
 
@@ -79,10 +80,8 @@ final class OwnFamilies {
             Function<P, Metric.Builder> value) {
         MetricFamily.Builder family = new MetricFamily.Builder();
         for (P point : points) {
-            List<Label> labels = new ArrayList<>();
-            point.getLabels().forEach(label -> labels.add(new Label(label.getName(), label.getValue())));
-            instance.ifPresent(labels::add);
-            labels.sort(Label.BY_NAME);
+            List<Label> labels =
+                    withInstance(point.getLabels().stream().map(label -> new Label(label.getName(), label.getValue())));
             family.add(labels, value.apply(point).build().toByteArray());
         }
         return family.build(new FamilyMetadata(
@@ -90,6 +89,10 @@ final class OwnFamilies {
                 type,
                 Optional.ofNullable(snapshot.getMetadata().getHelp()),
                 Optional.empty()));
+    }
+
+    private List<Label> withInstance(Stream<Label> labels) {
+        return Stream.concat(labels, instance.stream()).sorted(Label.BY_NAME).toList();
     }
 
     private static Metric.Builder counter(CounterSnapshot.CounterDataPointSnapshot point) {

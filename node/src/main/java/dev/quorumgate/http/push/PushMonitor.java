@@ -39,7 +39,7 @@ public final class PushMonitor {
     void count(Context ctx, PushResult.Refused refused) {
         String reason = refused.text();
         int status = refused.reason().status();
-        metrics.countRefusedPush(refused.reason().label());
+        metrics.countRefusedPush(refused.reason(), Requests.rawPath(ctx), Requests.header(ctx, "Idempotency-Key"));
         String cause = reason.replace(Outcome.Rejected.WORDS + ": ", "");
         Optional<GroupingKey> key = refused.key();
         if (key.isPresent() && status < 500) { // an outage is not a mistake of the job

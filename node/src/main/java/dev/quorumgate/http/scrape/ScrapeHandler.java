@@ -3,6 +3,7 @@ package dev.quorumgate.http.scrape;
 import dev.quorumgate.cluster.log.GroupsReader;
 import dev.quorumgate.cluster.log.ReadUnavailableException;
 import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.gateway.request.Access;
 import dev.quorumgate.gateway.request.Reason;
 import dev.quorumgate.gateway.request.RequestException;
@@ -31,6 +32,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -55,6 +57,7 @@ public final class ScrapeHandler implements Handler {
     private final GroupsReader reader;
     private final NodeMetrics metrics;
     private final String nodeName;
+    private final NodeConfig.Web web;
     private final Duration maxStaleness;
     private final SendingSlots slots;
     private final ReadMemory memory;
@@ -70,6 +73,7 @@ public final class ScrapeHandler implements Handler {
             GroupsReader reader,
             NodeMetrics metrics,
             String nodeName,
+            NodeConfig.Web web,
             Duration maxStaleness,
             SendingSlots slots,
             ReadMemory memory) {
@@ -78,6 +82,7 @@ public final class ScrapeHandler implements Handler {
         this.reader = reader;
         this.metrics = metrics;
         this.nodeName = nodeName;
+        this.web = web;
         this.maxStaleness = maxStaleness;
     }
 
@@ -111,8 +116,8 @@ public final class ScrapeHandler implements Handler {
     private void answer(
             Context ctx, Set<String> sections, long begun, @Nullable Groups groups, @Nullable Throwable failure)
             throws IOException {
+        metrics.observeScrapeWait((System.nanoTime() - begun) / NANOS_PER_SECOND);
         if (groups != null) {
-            metrics.observeScrapeWait((System.nanoTime() - begun) / NANOS_PER_SECOND);
             metrics.countScrape(NodeMetrics.ScrapeResult.CURRENT);
             write(ctx, sections, groups, false);
             return;
@@ -153,6 +158,7 @@ public final class ScrapeHandler implements Handler {
         List<MetricFamily> own = new ArrayList<>();
         if (sections.contains(NODE)) {
             own.addAll(metrics.collect());
+            webUrl(ctx).map(metrics::webInfo).ifPresent(own::add);
         }
         if (sections.contains(NODE) || stale) {
             own.add(metrics.staleMark(stale));
@@ -183,6 +189,16 @@ public final class ScrapeHandler implements Handler {
         scrape.write(compression, out);
         out.flush();
         metrics.observeScrapeWrite((System.nanoTime() - begun) / NANOS_PER_SECOND, scrape.hiddenFamilies());
+    }
+
+    /** The address of a scrape is known to work from another machine. The address on which a node listens often does not. */
+    private Optional<String> webUrl(Context ctx) {
+        return web.externalUrl()
+                .filter(url -> url.matches("https?://.+"))
+                .or(() -> Requests.authority(ctx)
+                        .map(authority -> (Requests.sent(ctx).isSecure() ? "https://" : "http://")
+                                + authority
+                                + web.routePrefix()));
     }
 
     private boolean mayServeStale() {

@@ -7,9 +7,12 @@ import dev.quorumgate.cluster.model.Configuration;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.model.ReplicationStatistics;
+import dev.quorumgate.gateway.request.Reason;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.proto.admin.NodeReport.Follower;
 import dev.quorumgate.proto.client.Metric;
+import dev.quorumgate.state.rules.StoreLimits;
+import dev.quorumgate.state.view.Groups;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,11 +21,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class NodeMetricsTest {
     private static final String TOLERANCE = "quorumgate_raft_tolerance";
+    private static final String REFUSED = "quorumgate_pushes_refused_total";
     private final NodeMetrics metrics = new NodeMetrics(new BuildInfo("test"), Optional.empty());
 
     @Test
@@ -60,11 +67,103 @@ class NodeMetricsTest {
         assertThat(metric.getGauge().getValue()).isEqualTo(1_900_000_000);
     }
 
-    private static Optional<Double> toleranceOf(int voters, RaftStatus.Role role, Follower... followers)
-            throws IOException {
-        List<Member> members = IntStream.rangeClosed(1, 4)
+    @Test
+    void countsAPushOnceThatALoadBalancerRepeats() throws IOException {
+        for (int attempt = 0; attempt < 3; attempt++) {
+            metrics.countRefusedPush(Reason.UNAVAILABLE, "/metrics/job/a", "first");
+        }
+        assertThat(values(REFUSED)).containsEntry("unavailable", 1.0).containsEntry("no_space", 0.0);
+
+        metrics.countRefusedPush(Reason.UNAVAILABLE, "/metrics/job/b", "first");
+        metrics.countRefusedPush(Reason.UNAVAILABLE, "/metrics/job/a", "second");
+        metrics.countRefusedPush(Reason.UNAVAILABLE, "/metrics/job/a", "");
+        metrics.countRefusedPush(Reason.UNAVAILABLE, "/metrics/job/a", "");
+        assertThat(values(REFUSED)).containsEntry("unavailable", 5.0);
+    }
+
+    @Test
+    void forgetsTheKeysOfOldRefusals() throws IOException {
+        for (int i = 0; i <= RefusalMetrics.REMEMBERED_MAX; i++) {
+            metrics.countRefusedPush(Reason.UNAVAILABLE, "/metrics/job/a", "key " + i);
+        }
+        metrics.countRefusedPush(Reason.UNAVAILABLE, "/metrics/job/a", "key 0");
+
+        assertThat(values(REFUSED)).containsEntry("unavailable", RefusalMetrics.REMEMBERED_MAX + 2.0);
+    }
+
+    @Test
+    void aPushThatIsTooLargeByItselfDoesNotMeanThatALimitIsReached() throws IOException {
+        for (Reason reason : Reason.values()) {
+            metrics.countRefusedPush(reason, "/metrics/job/a", "");
+        }
+
+        assertThat(values(REFUSED)).containsEntry("limit", 5.0);
+        assertThat(values("quorumgate_limit_refusals_total")).containsExactly(Map.entry("", 2.0));
+    }
+
+    @Test
+    void reportsOnlyTheLimitsThatAreSet() throws IOException {
+        metrics.showLimits(() -> Groups.EMPTY, new StoreLimits(7, StoreLimits.NONE));
+
+        assertThat(values("quorumgate_limit_max")).containsExactly(Map.entry("--limit.groups", 7.0));
+        assertThat(values("quorumgate_limit_used")).containsExactly(Map.entry("--limit.groups", 0.0));
+        assertThat(values("quorumgate_rule_limit_usage_ratio")).isEmpty();
+    }
+
+    @Test
+    void aNodeWithoutALeaderReportsWhichMembersAnswerIt() throws IOException {
+        List<Member> members = members();
+        AtomicLong seconds = new AtomicLong();
+        AtomicReference<Optional<String>> leader = new AtomicReference<>(Optional.empty());
+        Configuration configuration = new Configuration(1, members.subList(0, 3), members.subList(3, 4));
+        MemberContacts contacts = new MemberContacts(() -> TimeUnit.SECONDS.toNanos(seconds.get()));
+        metrics.showContacts(
+                "n1",
+                () -> Optional.of(new RaftStatus(RaftStatus.Role.FOLLOWER, leader.get(), 1, 7, 7, -1, configuration)),
+                contacts);
+        String silence = "quorumgate_raft_leaderless_silence_seconds";
+        String reachable = "quorumgate_raft_leaderless_reachable_voters";
+
+        for (; seconds.get() < 20; seconds.incrementAndGet()) {
+            contacts.record(members.get(1), true);
+            contacts.record(members.get(2), false);
+            contacts.record(members.get(3), true);
+        }
+        assertThat(values(silence)).isEqualTo(Map.of("n2", 0.0, "n3", 20.0, "n4", 0.0));
+        assertThat(values(reachable)).containsExactly(Map.entry("", 2.0));
+
+        leader.set(Optional.of("n2"));
+        assertThat(values(silence)).isEmpty();
+        assertThat(values(reachable)).isEmpty();
+
+        seconds.addAndGet(3600);
+        leader.set(Optional.empty());
+        contacts.record(members.get(2), false);
+        assertThat(values(silence)).as("the next outage").isEqualTo(Map.of("n3", 0.0));
+        assertThat(values(reachable)).containsExactly(Map.entry("", 1.0));
+    }
+
+    private static List<Member> members() {
+        return IntStream.rangeClosed(1, 4)
                 .mapToObj(i -> new Member("n" + i, "host", i, i))
                 .toList();
+    }
+
+    /** The values of a counter or a gauge, by the values of their labels. */
+    private Map<String, Double> values(String name) throws IOException {
+        return series(metrics, name).stream()
+                .collect(Collectors.toMap(
+                        metric -> metric.getLabelList().stream()
+                                .map(label -> label.getValue())
+                                .collect(Collectors.joining()),
+                        metric -> (metric.hasGauge()
+                                ? metric.getGauge().getValue()
+                                : metric.getCounter().getValue())));
+    }
+
+    private static Optional<Double> toleranceOf(int voters, RaftStatus.Role role, Follower... followers)
+            throws IOException {
+        List<Member> members = members();
         Configuration configuration = new Configuration(1, members.subList(0, voters), members.subList(voters, 4));
         RaftStatus status = new RaftStatus(role, Optional.of("n1"), 1, 7, 7, -1, configuration);
         ReplicationStatistics statistics = new ReplicationStatistics(
@@ -95,13 +194,17 @@ class NodeMetricsTest {
     }
 
     private static Optional<Metric> only(NodeMetrics metrics, String name) throws IOException {
+        return series(metrics, name).stream().findFirst();
+    }
+
+    private static List<Metric> series(NodeMetrics metrics, String name) throws IOException {
         for (MetricFamily family : metrics.collect()) {
             if (family.name().equals(name)) {
-                return Optional.of(dev.quorumgate.proto.client.MetricFamily.parseFrom(
+                return dev.quorumgate.proto.client.MetricFamily.parseFrom(
                                 CodedInputStream.newInstance(family.metrics()))
-                        .getMetric(0));
+                        .getMetricList();
             }
         }
-        return Optional.empty();
+        return List.of();
     }
 }

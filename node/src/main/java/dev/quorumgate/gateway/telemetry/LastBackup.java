@@ -1,0 +1,73 @@
+package dev.quorumgate.gateway.telemetry;
+
+import dev.quorumgate.cluster.model.BackupSource;
+import dev.quorumgate.common.text.FileFailure;
+import dev.quorumgate.storage.folder.DurableFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The time of the last backup that this node has sent completely. A file in the data folder keeps it across restarts. It is not
+ * replicated, because a node can be backed up without a majority. The alerts take the newest time of all nodes. Thread-safe.
+ */
+public final class LastBackup {
+    private static final Logger logger = LoggerFactory.getLogger(LastBackup.class);
+
+    private static final String FILE = "last-backup";
+
+    private final Path file;
+    private final Clock clock;
+    private volatile Optional<Instant> time;
+
+    /** Reads the time from the data folder. The node works without it, so a damaged file is only logged. */
+    public LastBackup(Path storage, Clock clock) {
+        this.file = storage.resolve(FILE);
+        this.clock = clock;
+        this.time = read(file);
+    }
+
+    /** Returns a source that records the start of each complete backup. Later pushes may be missing from the backup. */
+    public BackupSource recording(BackupSource source) {
+        return (out, allowStale) -> {
+            Instant begun = clock.instant();
+            long groups = source.writeTo(out, allowStale);
+            out.flush();
+            record(begun);
+            return groups;
+        };
+    }
+
+    Optional<Instant> time() {
+        return time;
+    }
+
+    /** A node with a full disk must still deliver backups. */
+    private synchronized void record(Instant begun) {
+        time = Optional.of(begun);
+        try {
+            DurableFile.replace(file, (begun + "\n").getBytes(StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            logger.warn("cannot write the time of the backup to '{}': {}", file, FileFailure.describe(e));
+        }
+    }
+
+    private static Optional<Instant> read(Path file) {
+        try {
+            return Optional.of(Instant.parse(Files.readString(file).strip()));
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        } catch (IOException | DateTimeParseException e) {
+            logger.warn("cannot read the time of the last backup from '{}'; the next backup replaces the file", file);
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package dev.quorumgate.gateway.telemetry;
+
+import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.metrics.model.Hash64;
+import io.prometheus.metrics.core.metrics.Counter;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.util.LinkedHashSet;
+import java.util.Set;
+
+/** Counts pushes that were not stored. Thread-safe. */
+final class RefusalMetrics {
+    /** The retries of a load balancer follow within seconds, so the latest pushes are enough. */
+    static final int REMEMBERED_MAX = 10_000;
+
+    private final Counter refused;
+    private final Counter overLimit;
+
+    /** Hashes of the latest pushes that were refused as unavailable, oldest first. */
+    private final Set<Long> unavailable = new LinkedHashSet<>();
+
+    RefusalMetrics(PrometheusRegistry registry) {
+        refused = Counter.builder()
+                .name("quorumgate_pushes_refused_total")
+                .help("Pushes that were not stored, by reason. For the reason unavailable, a node counts attempts with"
+                        + " the same Idempotency-Key once.")
+                .labelNames("reason")
+                .register(registry);
+        // An alert can notice the first refusal only if the counter existed with 0 before.
+        for (Reason reason : Reason.values()) {
+            refused.initLabelValues(reason.label());
+        }
+        overLimit = Counter.builder()
+                .name("quorumgate_limit_refusals_total")
+                .help("Pushes that were refused because the stored groups left no room below a quorumgate_limit_max.")
+                .register(registry);
+    }
+
+    void count(Reason reason, String path, String idempotencyKey) {
+        // HAProxy gives each push a key, and repeats the push on the same node if no other one is left.
+        if (reason == Reason.UNAVAILABLE && !idempotencyKey.isEmpty() && isRepeated(path, idempotencyKey)) {
+            return;
+        }
+        refused.labelValues(reason.label()).inc();
+        if (reason == Reason.STORE_LIMIT || reason == Reason.RULE_LIMIT) {
+            overLimit.inc();
+        }
+    }
+
+    private synchronized boolean isRepeated(String path, String idempotencyKey) {
+        boolean isNew = unavailable.add(Hash64.mix(Hash64.of(path), Hash64.of(idempotencyKey)));
+        if (unavailable.size() > REMEMBERED_MAX) {
+            unavailable.remove(unavailable.iterator().next());
+        }
+        return !isNew;
+    }
+}
