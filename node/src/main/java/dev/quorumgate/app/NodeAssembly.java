@@ -45,6 +45,7 @@ import dev.quorumgate.gateway.push.PushSettings;
 import dev.quorumgate.gateway.request.CommandAppender;
 import dev.quorumgate.gateway.telemetry.BuildInfo;
 import dev.quorumgate.gateway.telemetry.ClusterInfo;
+import dev.quorumgate.gateway.telemetry.LastBackup;
 import dev.quorumgate.gateway.telemetry.NodeInfo;
 import dev.quorumgate.gateway.telemetry.NodeMetrics;
 import dev.quorumgate.gateway.telemetry.RefusalLog;
@@ -155,14 +156,16 @@ final class NodeAssembly implements Closeable {
         CommandLog commands = node.commandLog();
         supervisor.readiness().askAlso(node.foreignMembership()::refusal);
         NodeAdmin admin = parts.opened("node admin", nodeAdmin(own, bootstrap, node, client));
-        NodeMetrics metrics = metrics(identity, node);
+        LastBackup lastBackup = new LastBackup(config.storage(), Clock.systemUTC());
+        NodeMetrics metrics = metrics(identity, node, lastBackup);
         RuleMetrics ruleMetrics = metrics.showRules(node::latest);
         metrics.showCertificates(() -> certificateEnds(tls, webConfig));
         NodeServices services = services(identity, node, commands, metrics, admin);
         PeerEndpoint peers = parts.opened(
                 "peer service", new PeerEndpoint(own::clusterId, handshake, node, admin::reportAt, alarms));
         AdminEndpoint operators = parts.opened(
-                "admin service", adminEndpoint(admin, channels, services.pushes(), node, commands, webConfig));
+                "admin service",
+                adminEndpoint(admin, channels, services.pushes(), node, commands, webConfig, lastBackup));
         RpcServer rpc = parts.opened(
                 "admin port",
                 startRpcServer(
@@ -288,7 +291,8 @@ final class NodeAssembly implements Closeable {
             PushService pushes,
             RaftNode node,
             CommandLog commands,
-            WebConfigFile webConfig) {
+            WebConfigFile webConfig,
+            LastBackup lastBackup) {
         NodeBackups backups =
                 new NodeBackups(admin.self().name(), build.version(), node, Clock.systemUTC(), alarms::damaged);
         alarms.checkSnapshotsBy(backups::isReadable);
@@ -302,7 +306,7 @@ final class NodeAssembly implements Closeable {
                         pushes,
                         user -> webConfig.state().config().canLogIn(user)),
                 refusals.tally(),
-                backups,
+                lastBackup.recording(backups),
                 new HostDiagnosticsCollector(config, webConfig),
                 NodeTls.flagsOfNewNodes(config.cluster()));
     }
@@ -318,12 +322,17 @@ final class NodeAssembly implements Closeable {
         return thread;
     }
 
-    private NodeMetrics metrics(DataFolder.Identity identity, RaftNode node) {
+    private NodeMetrics metrics(DataFolder.Identity identity, RaftNode node, LastBackup lastBackup) {
         NodeMetrics metrics =
                 new NodeMetrics(build, config.cluster().isAlone() ? Optional.empty() : Optional.of(identity.node()));
         metrics.showReplication(node::status, node::statistics);
         metrics.showAlarms(alarms.board()::all, alarms::disk);
-        metrics.showStore(() -> statistics(node.latest()));
+        metrics.showContacts(identity.node(), node::status, alarms.contacts());
+        metrics.showStore(node::latest);
+        metrics.showLimits(
+                node::latest,
+                PushSettings.of(config.push(), config.limits()).rules().store());
+        metrics.showLastBackup(lastBackup);
         metrics.showOverdueJobs(() -> Schedules.overdue(node.latest(), Instant.now(), NodeMetrics.OVERDUE_JOBS_MAX));
         return metrics;
     }
@@ -444,15 +453,6 @@ final class NodeAssembly implements Closeable {
                 Math.max(FRESHNESS_PAUSE_MILLIS_MIN, maxStaleness.toMillis() / 10),
                 () -> Futures.whenDone(node.linearizable(), (groups, failure) -> {}));
         return thread;
-    }
-
-    private static NodeMetrics.StoreStatistics statistics(Groups groups) {
-        return new NodeMetrics.StoreStatistics(
-                groups.byKey().size(),
-                groups.seriesCount(),
-                groups.byName().size(),
-                groups.withheldCount(),
-                groups.history().trash().bytes());
     }
 
     private static void warnIfOpen(NodeConfig.Cluster cluster) {
