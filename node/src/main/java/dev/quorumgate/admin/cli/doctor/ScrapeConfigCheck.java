@@ -14,10 +14,10 @@ import org.yaml.snakeyaml.error.YAMLException;
 
 /**
  * Checks the configuration of a Prometheus for common mistakes. Pushed series must keep their labels and be scraped once and
- * often enough. The counters of each node must come from that node.
+ * often enough. The counters of each node must come from that node. The nodes must admit each job.
  */
 public final class ScrapeConfigCheck {
-    private static final String CHECK = "scrape config";
+    static final String CHECK = "scrape config";
     private static final String DEFAULT_PORT = "9091";
 
     /** After this time without a sample, Prometheus treats a series as stale. */
@@ -28,6 +28,7 @@ public final class ScrapeConfigCheck {
                     + " and honor_labels: true, and one on every node with params: {\"collect[]\": [node]}";
 
     private final Cluster cluster;
+    private final ScrapeAccess access;
     private final Findings findings;
 
     /**
@@ -44,7 +45,8 @@ public final class ScrapeConfigCheck {
         }
     }
 
-    private ScrapeConfigCheck(Cluster cluster, Findings findings) {
+    private ScrapeConfigCheck(Cluster cluster, ScrapeAccess access, Findings findings) {
+        this.access = access;
         this.cluster = cluster;
         this.findings = findings;
     }
@@ -55,7 +57,11 @@ public final class ScrapeConfigCheck {
      * @param text of the file
      */
     public static void run(String text, Cluster cluster, Findings findings) {
-        new ScrapeConfigCheck(cluster, findings).check(text);
+        run(text, cluster, ScrapeAccess.OPEN, findings);
+    }
+
+    static void run(String text, Cluster cluster, ScrapeAccess access, Findings findings) {
+        new ScrapeConfigCheck(cluster, access, findings).check(text);
     }
 
     private void check(String text) {
@@ -116,6 +122,7 @@ public final class ScrapeConfigCheck {
                     "collect[]=" + job.unknownHalves().get(0) + " is answered with 400",
                     "pushed or node");
         }
+        access.check(job, where, findings);
         if (job.takesPushed()) {
             checkPushed(job, where);
         }

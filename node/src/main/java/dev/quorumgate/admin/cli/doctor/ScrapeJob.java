@@ -5,7 +5,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param isDiscovered whether service discovery may find others
  * @param halves values of {@code collect[]}
  * @param interval empty if it is invalid
+ * @param login empty without {@code basic_auth}
  */
 record ScrapeJob(
         String name,
@@ -22,13 +25,23 @@ record ScrapeJob(
         boolean isDiscovered,
         List<String> halves,
         boolean isHonoringLabels,
-        Optional<Duration> interval) {
+        Optional<Duration> interval,
+        boolean usesTls,
+        boolean hasCertificate,
+        Optional<Login> login) {
     private static final String PUSHED = "pushed";
     private static final String NODE = "node";
     private static final String INTERVAL = "scrape_interval";
 
     /** The default interval of Prometheus. */
     private static final String INTERVAL_BY_DEFAULT = "1m";
+
+    /**
+     * The section {@code basic_auth}.
+     *
+     * @param user empty if Prometheus reads it from a file or a secret
+     */
+    record Login(Optional<String> user, boolean hasPassword) {}
 
     /** All scrape jobs of a file. */
     static List<ScrapeJob> all(Map<?, ?> file) {
@@ -80,7 +93,27 @@ record ScrapeJob(
                 job.keySet().stream().anyMatch(key -> String.valueOf(key).endsWith("_sd_configs")),
                 halves,
                 Boolean.TRUE.equals(job.get("honor_labels")),
-                Quantities.duration(String.valueOf(job.containsKey(INTERVAL) ? job.get(INTERVAL) : interval)));
+                Quantities.duration(String.valueOf(job.containsKey(INTERVAL) ? job.get(INTERVAL) : interval)),
+                "https".equals(job.get("scheme")),
+                job.get("tls_config") instanceof Map<?, ?> tls && hasSecret(tls, "cert"),
+                job.get("basic_auth") instanceof Map<?, ?> section ? Optional.of(login(section)) : Optional.empty());
+    }
+
+    private static Login login(Map<?, ?> section) {
+        String user = text(section, "username");
+        return new Login(
+                user.isEmpty() && hasSecret(section, "username") ? Optional.empty() : Optional.of(user),
+                hasSecret(section, "password"));
+    }
+
+    /** Prometheus takes each secret from the configuration, from a file, or from a secret manager. */
+    private static boolean hasSecret(Map<?, ?> section, String key) {
+        return Stream.of(key, key + "_file", key + "_ref")
+                .anyMatch(each -> !text(section, each).isEmpty());
+    }
+
+    private static String text(Map<?, ?> section, String key) {
+        return Objects.toString(section.get(key), "");
     }
 
     private static List<?> list(@Nullable Object value) {

@@ -3,6 +3,8 @@ package dev.quorumgate.admin.cli.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.admin.cli.doctor.Findings.Level;
+import dev.quorumgate.gateway.rules.RulesParser;
+import dev.quorumgate.state.rules.Rules;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -34,6 +36,14 @@ class ScrapeConfigCheckTest {
                 honor_labels: true
                 static_configs:
                   - targets: ["gateway:9091"]
+            """;
+
+    private static final String ACCESS = """
+            access:
+              - {user: prometheus, may: [scrape]}
+              - {user: batch, may: [push]}
+              - {user: etl, match: '{job="etl"}', may: [scrape]}
+              - {user: ops, may: [admin]}
             """;
 
     @Test
@@ -100,9 +110,58 @@ class ScrapeConfigCheckTest {
                 .doesNotContain("secret");
     }
 
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', textBlock = """
+            scheme: http                                                | 2 | ERROR: the nodes ask for a password
+            authorization: {credentials: secret}                        | 2 | ERROR: the nodes ask for a password
+            basic_auth: {username: prometheus}                          | 2 | ERROR: the nodes ask for a password
+            basic_auth: {password: secret}                              | 2 | ERROR: no node has the user ""
+            basic_auth: {username: promethues, password: secret}        | 2 | ERROR: no node has the user "promethues"
+            basic_auth: {username: batch, password: secret}             | 2 | ERROR: the user "batch" lacks the right
+            basic_auth: {username: etl, password: secret}               | 1 | ERROR: the user "etl" may scrape only some
+            basic_auth: {username: prometheus, password_file: password} | 1 | OK
+            basic_auth: {username: ops, password_ref: password}         | 1 | OK
+            basic_auth: {username_file: user, password: secret}         | 1 | OK
+            """)
+    void findsJobsThatTheNodesRefuse(String setting, int count, String finding) throws Exception {
+        ScrapeAccess access =
+                new ScrapeAccess(false, Set.of("prometheus", "batch", "etl", "ops"), RulesParser.parse(ACCESS));
+
+        assertThat(check(withEachJob(setting), THREE, access))
+                .hasSize(count)
+                .allSatisfy(each -> assertThat(each).startsWith(finding).doesNotContain("secret"));
+    }
+
+    @Test
+    void withoutPasswordsOnlyACertificateNamesTheUser() throws Exception {
+        ScrapeAccess access = new ScrapeAccess(false, Set.of(), RulesParser.parse(ACCESS));
+
+        assertThat(check(withEachJob("basic_auth: {username: prometheus, password: secret}"), THREE, access))
+                .hasSize(2)
+                .allMatch(each -> each.startsWith("ERROR: a client without a user lacks the right"));
+        assertThat(check(withEachJob("tls_config: {cert_file: prometheus.crt}"), THREE, access))
+                .containsExactly("OK: no common mistake found");
+    }
+
+    @Test
+    void findsAJobWithoutTheTlsOfTheNodes() {
+        ScrapeAccess access = new ScrapeAccess(true, Set.of(), Rules.NONE);
+
+        assertThat(check(AS_ADVISED, THREE, access)).containsExactly("ERROR: the nodes use TLS, and the job does not");
+        assertThat(check(withEachJob("scheme: https"), THREE, access)).containsExactly("OK: no common mistake found");
+    }
+
+    private static String withEachJob(String setting) {
+        return AS_ADVISED.replace("    params:", "    " + setting + "\n    params:");
+    }
+
     private static List<String> check(String text, ScrapeConfigCheck.Cluster cluster) {
+        return check(text, cluster, ScrapeAccess.OPEN);
+    }
+
+    private static List<String> check(String text, ScrapeConfigCheck.Cluster cluster, ScrapeAccess access) {
         Findings findings = new Findings();
-        ScrapeConfigCheck.run(text, cluster, findings);
+        ScrapeConfigCheck.run(text, cluster, access, findings);
         findings.all().stream()
                 .filter(each -> each.level() != Level.OK)
                 .forEach(each -> assertThat(each.advice()).as(each.what()).isNotEmpty());

@@ -1,0 +1,63 @@
+package dev.quorumgate.admin.cli.doctor;
+
+import static dev.quorumgate.admin.cli.doctor.ScrapeConfigCheck.CHECK;
+
+import dev.quorumgate.state.rules.Permissions;
+import dev.quorumgate.state.rules.Right;
+import dev.quorumgate.state.rules.Rules;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The demands of the nodes on a scrape job: TLS, a password, and the right to scrape. The password itself is not checked, because
+ * it is usually in a file that only Prometheus can read.
+ *
+ * @param users those that have a password on a node
+ */
+record ScrapeAccess(boolean usesTls, Set<String> users, Rules rules) {
+    static final ScrapeAccess OPEN = new ScrapeAccess(false, Set.of(), Rules.NONE);
+
+    private static final String BASIC_AUTH =
+            "basic_auth: {username: USER, password_file: FILE}, with a user of --web.config.file";
+
+    void check(ScrapeJob job, String where, Findings findings) {
+        // Only a job on the nodes themselves, because a load balancer may use another scheme than they do.
+        if (usesTls && !job.usesTls() && !job.takesPushed()) {
+            findings.error(CHECK, where, "the nodes use TLS, and the job does not", "scheme: https");
+        }
+        if (!users.isEmpty()) {
+            checkLogin(job, where, findings);
+        } else if (!job.hasCertificate()) {
+            checkRight(job, List.of(), where, findings);
+        }
+    }
+
+    private void checkLogin(ScrapeJob job, String where, Findings findings) {
+        Optional<String> user = job.login().flatMap(ScrapeJob.Login::user);
+        if (job.login().filter(ScrapeJob.Login::hasPassword).isEmpty()) {
+            findings.error(
+                    CHECK, where, "the nodes ask for a password, and the job has none: scrapes get 401", BASIC_AUTH);
+        } else if (user.isPresent() && !users.contains(user.get())) {
+            findings.error(CHECK, where, "no node has the user \"" + user.get() + "\": scrapes get 401", BASIC_AUTH);
+        } else {
+            user.ifPresent(name -> checkRight(job, List.of(name), where, findings));
+        }
+    }
+
+    private void checkRight(ScrapeJob job, List<String> userNames, String where, Findings findings) {
+        Permissions permissions = Permissions.of(rules, userNames);
+        String client = userNames.isEmpty() ? "a client without a user" : "the user \"" + userNames.get(0) + "\"";
+        String advice = "add {user: '" + (userNames.isEmpty() ? "*" : userNames.get(0))
+                + "', may: [scrape]} to the access section of the rules";
+        if (permissions.denialForAny(Right.SCRAPE).isPresent()) {
+            findings.error(CHECK, where, client + " lacks the right \"scrape\": scrapes get 403", advice);
+        } else if (job.takesNodes() && !permissions.mayAll(Right.SCRAPE)) {
+            findings.error(
+                    CHECK,
+                    where,
+                    client + " may scrape only some groups, so the job does not get the nodes' own metrics",
+                    advice);
+        }
+    }
+}
