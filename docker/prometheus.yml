@@ -6,6 +6,8 @@ global:
 # Add an alertmanager (alerting:) to get notifications; until then, alerts only appear on the pages of Prometheus.
 rule_files: [monitoring/alerts.yml]
 
+# If the nodes ask for a password, add this to both jobs. With access rules, the user needs the right "scrape" without a match.
+#   basic_auth: {username: prometheus, password_file: /etc/prometheus/quorumgate.password}
 scrape_configs:
   # The pushed metrics, from any node that the load balancer chooses, because all nodes expose the same.
   # honor_labels keeps the pushed labels job and instance.

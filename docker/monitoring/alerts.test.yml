@@ -89,6 +89,7 @@ tests:
   - name: no node knows a leader
     interval: 1m
     input_series:
+      - {series: 'quorumgate_build_info{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
       - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n1"}', values: '1x30 0x70'}
       - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n2"}', values: '1x30 0x70'}
       - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n3"}', values: '1x30 0x70'}
@@ -99,23 +100,50 @@ tests:
         eval_time: 80m
         exp_samples:
           - {labels: 'ALERTS{alertname="QuorumgateNoLeader", alertstate="firing", severity="critical", job="quorumgate-nodes"}', value: 1}
-  - name: no node answers at all
+  - name: the nodes begin to ask for a password, which the scrape job lacks
     interval: 1m
     input_series:
-      - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n1"}', values: '1x30 _x70'}
-      - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n2"}', values: '1x30 _x70'}
-      - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n3"}', values: '1x30 _x70'}
+      - {series: 'quorumgate_build_info{job="quorumgate-nodes", instance="n1"}', values: '1x30 stale'}
+      - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n1"}', values: '1x30 stale'}
+      - {series: 'up{job="quorumgate-nodes", instance="host1:9091"}', values: '1x30 0x70'}
     promql_expr_test:
       - {expr: ALERTS, eval_time: 29m, exp_samples: []}
       - expr: ALERTS{alertstate="firing"}
         eval_time: 80m
         exp_samples:
-          - {labels: 'ALERTS{alertname="QuorumgateNoLeader", alertstate="firing", severity="critical"}', value: 1}
+          - {labels: 'ALERTS{alertname="QuorumgateCannotBeScraped", alertstate="firing", severity="critical", job="quorumgate-nodes"}', value: 1}
+          - {labels: 'ALERTS{alertname="QuorumgateTargetDown", alertstate="firing", severity="warning", job="quorumgate-nodes", instance="host1:9091"}', value: 1}
+  - name: the scrape job is removed
+    interval: 1m
+    input_series:
+      - {series: 'quorumgate_build_info{job="quorumgate-nodes", instance="n1"}', values: '1x30 stale'}
+      - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n1"}', values: '1x30 stale'}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 29m, exp_samples: []}
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 80m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="QuorumgateCannotBeScraped", alertstate="firing", severity="critical"}', value: 1}
+  - name: the scrape job gets only pushed metrics, because its user may scrape only some groups
+    interval: 1m
+    input_series:
+      - {series: 'quorumgate_build_info{job="quorumgate-nodes", instance="n1"}', values: '1x30 stale'}
+      - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n1"}', values: '1x30 stale'}
+      - {series: 'up{job="quorumgate-nodes", instance="host1:9091"}', values: '1x100'}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 29m, exp_samples: []}
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 80m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="QuorumgateCannotBeScraped", alertstate="firing", severity="critical"}', value: 1}
   - name: of two clusters one does not answer, and of a third all nodes wait for each other at their first start
     interval: 1m
     input_series:
+      - {series: 'quorumgate_build_info{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
       - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
-      - {series: 'quorumgate_raft_has_leader{job="quorumgate-north", instance="n1"}', values: '1x30 _x70'}
+      - {series: 'quorumgate_build_info{job="quorumgate-north", instance="n1"}', values: '1x30 stale'}
+      - {series: 'quorumgate_raft_has_leader{job="quorumgate-north", instance="n1"}', values: '1x30 stale'}
+      - {series: 'quorumgate_build_info{job="quorumgate-south", instance="n1"}', values: '_x31 1x69'}
       - {series: 'up{job="quorumgate-nodes", instance="host1:9091"}', values: '1x100'}
       - {series: 'up{job="quorumgate-north", instance="north1:9091"}', values: '1x30 0x70'}
       - {series: 'up{job="quorumgate-south", instance="south1:9091"}', values: '_x31 1x69'}
@@ -125,12 +153,13 @@ tests:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 80m
         exp_samples:
-          - {labels: 'ALERTS{alertname="QuorumgateNoLeader", alertstate="firing", severity="critical", job="quorumgate-north"}', value: 1}
+          - {labels: 'ALERTS{alertname="QuorumgateCannotBeScraped", alertstate="firing", severity="critical", job="quorumgate-north"}', value: 1}
           - {labels: 'ALERTS{alertname="QuorumgateNoLeader", alertstate="firing", severity="critical", job="quorumgate-south"}', value: 1}
           - {labels: 'ALERTS{alertname="QuorumgateTargetDown", alertstate="firing", severity="warning", job="quorumgate-north", instance="north1:9091"}', value: 1}
   - name: a member is silent
     interval: 1m
     input_series:
+      - {series: 'quorumgate_build_info{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
       - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
       - {series: 'quorumgate_raft_follower_silence_seconds{job="quorumgate-nodes", instance="n1", member="n2"}', values: '0.1x100'}
       - {series: 'quorumgate_raft_follower_silence_seconds{job="quorumgate-nodes", instance="n1", member="n3"}', values: '0.1x30 40+60x70'}
@@ -144,6 +173,7 @@ tests:
   - name: one of three is lost
     interval: 1m
     input_series:
+      - {series: 'quorumgate_build_info{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
       - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
       - {series: 'quorumgate_raft_tolerance{job="quorumgate-nodes", instance="n1"}', values: '1x30 0x70'}
       - {series: 'quorumgate_raft_voters{job="quorumgate-nodes", instance="n1"}', values: '3x100'}
@@ -157,6 +187,7 @@ tests:
   - name: two of five are lost, which still leaves one to lose no more
     interval: 1m
     input_series:
+      - {series: 'quorumgate_build_info{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
       - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
       - {series: 'quorumgate_raft_tolerance{job="quorumgate-nodes", instance="n1"}', values: '1x30 0x70'}
       - {series: 'quorumgate_raft_voters{job="quorumgate-nodes", instance="n1"}', values: '5x100'}
@@ -170,6 +201,7 @@ tests:
   - name: a node alone has none to lose, and that is no alarm
     interval: 1m
     input_series:
+      - {series: 'quorumgate_build_info{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
       - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
       - {series: 'quorumgate_raft_tolerance{job="quorumgate-nodes", instance="n1"}', values: '0x100'}
       - {series: 'quorumgate_raft_voters{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
@@ -179,8 +211,10 @@ tests:
   - name: a node cannot be scraped
     interval: 1m
     input_series:
+      - {series: 'quorumgate_build_info{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
       - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
       - {series: 'up{job="pushed", instance="balancer:9091"}', values: '1x100'}
+      - {series: 'up{job="quorumgate-nodes", instance="host1:9091"}', values: '1x100'}
       - {series: 'up{job="quorumgate-nodes", instance="host3:9091"}', values: '1x30 0x70'}
       - {series: 'up{job="other", instance="host3:9100"}', values: '0x100'}
     promql_expr_test:
@@ -193,6 +227,7 @@ tests:
   - name: a node is cut off
     interval: 1m
     input_series:
+      - {series: 'quorumgate_build_info{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
       - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
       - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n2"}', values: '1x100'}
       - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n3"}', values: '1x30 0x70'}
@@ -206,6 +241,7 @@ tests:
   - name: a member does not keep up
     interval: 1m
     input_series:
+      - {series: 'quorumgate_build_info{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
       - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
       - {series: 'quorumgate_raft_follower_lag_entries{job="quorumgate-nodes", instance="n1", member="n2"}', values: '200x100'}
       - {series: 'quorumgate_raft_follower_lag_entries{job="quorumgate-nodes", instance="n1", member="n3"}', values: '0x30 5000+5000x70'}
@@ -219,6 +255,7 @@ tests:
   - name: elections follow one another; the two at the start are no news
     interval: 1m
     input_series:
+      - {series: 'quorumgate_build_info{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
       - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
       - {series: 'quorumgate_raft_term{job="quorumgate-nodes", instance="n1"}', values: '1 2 2x28 2+1x70'}
       - {series: 'quorumgate_raft_term{job="quorumgate-nodes", instance="n2"}', values: '1 2 2x28 2+1x70'}
@@ -247,6 +284,7 @@ tests:
   - name: a disk is slow; another one was when its node started, and nobody has pushed since
     interval: 1m
     input_series:
+      - {series: 'quorumgate_build_info{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
       - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
       - {series: 'quorumgate_raft_log_sync_p99_seconds{job="quorumgate-nodes", instance="n1"}', values: '0.02x100'}
       - {series: 'quorumgate_raft_log_syncs_total{job="quorumgate-nodes", instance="n1"}', values: '0+60x100'}
@@ -264,6 +302,7 @@ tests:
   - name: one node takes no snapshots, another one has never needed any
     interval: 1m
     input_series:
+      - {series: 'quorumgate_build_info{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
       - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
       - {series: 'quorumgate_raft_applied_index{job="quorumgate-nodes", instance="n1"}', values: '0+500x100'}
       - {series: 'quorumgate_raft_snapshot_index{job="quorumgate-nodes", instance="n1"}', values: '-1x100'}
@@ -279,6 +318,7 @@ tests:
   - name: a disk gets full
     interval: 1m
     input_series:
+      - {series: 'quorumgate_build_info{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
       - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
       - {series: 'quorumgate_storage_free_bytes{job="quorumgate-nodes", instance="n1"}', values: '9e9x100'}
       - {series: 'quorumgate_storage_reserve_bytes{job="quorumgate-nodes", instance="n1"}', values: '268435456x100'}
@@ -294,6 +334,7 @@ tests:
   - name: a node has raised the alarm no_space
     interval: 1m
     input_series:
+      - {series: 'quorumgate_build_info{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
       - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
       - {series: 'quorumgate_alarm{job="quorumgate-nodes", instance="n1", kind="no_space", member="n3"}', values: '_x30 1x70'}
     promql_expr_test:
@@ -305,6 +346,7 @@ tests:
   - name: a node has raised the alarm no_memory
     interval: 1m
     input_series:
+      - {series: 'quorumgate_build_info{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
       - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
       - {series: 'quorumgate_alarm{job="quorumgate-nodes", instance="n1", kind="no_memory", member="n3"}', values: '_x30 1x70'}
     promql_expr_test:
@@ -316,6 +358,7 @@ tests:
   - name: a node has raised the alarm diverged
     interval: 1m
     input_series:
+      - {series: 'quorumgate_build_info{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
       - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
       - {series: 'quorumgate_alarm{job="quorumgate-nodes", instance="n1", kind="diverged", member="n3"}', values: '_x30 1x70'}
     promql_expr_test:
@@ -327,6 +370,7 @@ tests:
   - name: a node has raised the alarm corrupt
     interval: 1m
     input_series:
+      - {series: 'quorumgate_build_info{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
       - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
       - {series: 'quorumgate_alarm{job="quorumgate-nodes", instance="n1", kind="corrupt", member="n3"}', values: '_x30 1x70'}
     promql_expr_test:
@@ -338,6 +382,7 @@ tests:
   - name: a node has raised the alarm bad_config
     interval: 1m
     input_series:
+      - {series: 'quorumgate_build_info{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
       - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
       - {series: 'quorumgate_alarm{job="quorumgate-nodes", instance="n1", kind="bad_config", member="n1"}', values: '_x30 1x70'}
     promql_expr_test:
@@ -349,6 +394,7 @@ tests:
   - name: a node has raised the alarm two_leaders
     interval: 1m
     input_series:
+      - {series: 'quorumgate_build_info{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
       - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
       - {series: 'quorumgate_alarm{job="quorumgate-nodes", instance="n1", kind="two_leaders", member="n1"}', values: '_x30 1x70'}
     promql_expr_test:
@@ -360,6 +406,7 @@ tests:
   - name: a node has raised the alarm clock_skew
     interval: 1m
     input_series:
+      - {series: 'quorumgate_build_info{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
       - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
       - {series: 'quorumgate_alarm{job="quorumgate-nodes", instance="n1", kind="clock_skew", member="n3"}', values: '_x30 1x70'}
     promql_expr_test:
@@ -371,6 +418,7 @@ tests:
   - name: a certificate ends within 14 days, from half an hour on
     interval: 1m
     input_series:
+      - {series: 'quorumgate_build_info{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
       - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
       - {series: 'quorumgate_certificate_expiry_timestamp_seconds{job="quorumgate-nodes", instance="n1", use="nodes"}', values: '1211400x100'}
       - {series: 'quorumgate_certificate_expiry_timestamp_seconds{job="quorumgate-nodes", instance="n1", use="clients"}', values: '31536000x100'}
@@ -383,6 +431,7 @@ tests:
   - name: pushes cannot be stored
     interval: 1m
     input_series:
+      - {series: 'quorumgate_build_info{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
       - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
       - {series: 'quorumgate_pushes_refused_total{job="quorumgate-nodes", instance="n1", reason="unavailable"}', values: '0x30 0+3x70'}
       - {series: 'quorumgate_pushes_refused_total{job="quorumgate-nodes", instance="n2", reason="unavailable"}', values: '0x30 0+3x70'}
@@ -396,6 +445,7 @@ tests:
   - name: pushes are wrong
     interval: 1m
     input_series:
+      - {series: 'quorumgate_build_info{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
       - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
       - {series: 'quorumgate_pushes_refused_total{job="quorumgate-nodes", instance="n1", reason="inconsistent"}', values: '0x30 0+1x70'}
       - {series: 'quorumgate_pushes_refused_total{job="quorumgate-nodes", instance="n1", reason="no_space"}', values: '0x100'}
@@ -409,6 +459,7 @@ tests:
   - name: scrapes are refused
     interval: 1m
     input_series:
+      - {series: 'quorumgate_build_info{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
       - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
       - {series: 'quorumgate_scrapes_total{job="quorumgate-nodes", instance="n1", result="current"}', values: '0+4x100'}
       - {series: 'quorumgate_scrapes_total{job="quorumgate-nodes", instance="n1", result="refused"}', values: '0x30 0+4x70'}
@@ -418,23 +469,10 @@ tests:
         eval_time: 80m
         exp_samples:
           - {labels: 'ALERTS{alertname="QuorumgateScrapesFail", alertstate="firing", severity="warning", job="quorumgate-nodes", result="refused"}', value: 1}
-  - name: a group is not pushed any more; one was never pushed with success, one is pushed each minute
-    interval: 1m
-    input_series:
-      - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n1"}', values: '1x2000'}
-      - {series: 'push_time_seconds{job="etl", instance=""}', values: '1200x2000'}
-      - {series: 'push_time_seconds{job="new", instance=""}', values: '0x2000'}
-      - {series: 'push_failure_time_seconds{job="new", instance=""}', values: '0x2000'}
-      - {series: 'push_time_seconds{job="db", instance=""}', values: '0+60x2000'}
-    promql_expr_test:
-      - {expr: ALERTS, eval_time: 29m, exp_samples: []}
-      - expr: ALERTS{alertstate="firing"}
-        eval_time: 1480m
-        exp_samples:
-          - {labels: 'ALERTS{alertname="QuorumgateGroupOld", alertstate="firing", severity="info", job="etl", instance=""}', value: 1}
   - name: a job is overdue until it pushes, and another one only seems so to a follower
     interval: 1m
     input_series:
+      - {series: 'quorumgate_build_info{job="quorumgate-nodes", instance="n1"}', values: '1x30'}
       - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n1"}', values: '1x30'}
       - {series: 'quorumgate_raft_is_leader{job="quorumgate-nodes", instance="n1"}', values: '1x30'}
       - {series: 'quorumgate_raft_is_leader{job="quorumgate-nodes", instance="n2"}', values: '0x30'}
@@ -450,6 +488,7 @@ tests:
   - name: the last push of a group was refused, that of another one before it
     interval: 1m
     input_series:
+      - {series: 'quorumgate_build_info{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
       - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
       - {series: 'push_time_seconds{job="etl", instance=""}', values: '1+60x30 1800x70'}
       - {series: 'push_failure_time_seconds{job="etl", instance=""}', values: '0x30 2000x70'}
@@ -461,3 +500,77 @@ tests:
         eval_time: 80m
         exp_samples:
           - {labels: 'ALERTS{alertname="QuorumgateGroupFails", alertstate="firing", severity="warning", job="etl", instance=""}', value: 1}
+  - name: the limit of a rule is reached, and another rule admits no groups on purpose
+    interval: 1m
+    input_series:
+      - {series: 'quorumgate_build_info{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
+      - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
+      - {series: 'quorumgate_web_info{job="quorumgate-nodes", instance="n1", url="https://host1/gateway"}', values: '1x100'}
+      - {series: 'quorumgate_limit_max{job="quorumgate-nodes", instance="n1", rule="1", match="{}", limit="max_groups"}', values: '10x100'}
+      - {series: 'quorumgate_limit_used{job="quorumgate-nodes", instance="n1", rule="1", match="{}", limit="max_groups"}', values: '9x30 10x70'}
+      - {series: 'quorumgate_limit_max{job="quorumgate-nodes", instance="n1", rule="2", match="{}", limit="max_groups"}', values: '0x100'}
+      - {series: 'quorumgate_limit_used{job="quorumgate-nodes", instance="n1", rule="2", match="{}", limit="max_groups"}', values: '0x100'}
+      - {series: 'quorumgate_limit_refusals_total{job="quorumgate-nodes", instance="n1"}', values: '0x30 1+1x69'}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 29m, exp_samples: []}
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 80m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="QuorumgateLimitReached", alertstate="firing", severity="warning", job="quorumgate-nodes", rule="1", match="{}", limit="max_groups"}', value: 1}
+    alert_rule_test:
+      - alertname: QuorumgateLimitReached
+        eval_time: 80m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: quorumgate-nodes, rule: "1", match: "{}", limit: max_groups}
+            exp_annotations:
+              summary: Quorumgate has reached the limit max_groups of rule 1 {}.
+              description: Pushes that need more groups or series are refused, and their metrics are missing from Prometheus. Other pushes go on.
+              runbook_url: https://host1/gateway/docs?page=docs/runbooks/QuorumgateLimitReached.md
+  - name: a push does not fit below the limit of a flag
+    interval: 1m
+    input_series:
+      - {series: 'quorumgate_build_info{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
+      - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
+      - {series: 'quorumgate_limit_max{job="quorumgate-nodes", instance="n1", limit="--limit.series"}', values: '100x100'}
+      - {series: 'quorumgate_limit_used{job="quorumgate-nodes", instance="n1", limit="--limit.series"}', values: '60x100'}
+      - {series: 'quorumgate_limit_refusals_total{job="quorumgate-nodes", instance="n1"}', values: '0x30 1x69'}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 29m, exp_samples: []}
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 40m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="QuorumgateLimitReached", alertstate="firing", severity="warning", job="quorumgate-nodes"}', value: 1}
+      - {expr: ALERTS, eval_time: 50m, exp_samples: []}
+    alert_rule_test:
+      - alertname: QuorumgateLimitReached
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: quorumgate-nodes}
+            exp_annotations:
+              summary: Quorumgate has reached a limit.
+              description: Pushes that need more groups or series are refused, and their metrics are missing from Prometheus. Other pushes go on.
+              runbook_url: http://localhost:9091/docs?page=docs/runbooks/QuorumgateLimitReached.md
+  - name: runbooks are on a target, then on a node that answers, then on the one that has answered
+    interval: 1m
+    input_series:
+      - {series: 'up{job="quorumgate-nodes", instance="host1:9091"}', values: '0x30'}
+      - {series: 'quorumgate_web_info{job="quorumgate-nodes", instance="n1", url="https://host1:9091"}', values: '_x10 1x10 stale'}
+    promql_expr_test:
+      - expr: quorumgate_docs:info
+        eval_time: 5m
+        exp_samples: [{labels: 'quorumgate_docs:info{url="http://host1:9091"}', value: 0}]
+      - expr: quorumgate_docs:info
+        eval_time: 15m
+        exp_samples: [{labels: 'quorumgate_docs:info{url="https://host1:9091"}', value: 1}]
+      - expr: quorumgate_docs:info
+        eval_time: 30m
+        exp_samples: [{labels: 'quorumgate_docs:info{url="https://host1:9091"}', value: 1}]
+  - name: runbooks are not on a node that is down
+    interval: 1m
+    input_series:
+      - {series: 'quorumgate_web_info{job="quorumgate-nodes", instance="n1", url="http://host1:9091"}', values: '1x10 stale'}
+      - {series: 'quorumgate_web_info{job="quorumgate-nodes", instance="n2", url="http://host2:9091"}', values: '1x20'}
+    promql_expr_test:
+      - expr: quorumgate_docs:info
+        eval_time: 11m
+        exp_samples: [{labels: 'quorumgate_docs:info{url="http://host2:9091"}', value: 1}]
