@@ -16,6 +16,7 @@ import dev.quorumgate.clustertests.harness.machine.SmallDisk;
 import dev.quorumgate.clustertests.harness.programs.Prometheus;
 import dev.quorumgate.clustertests.harness.shipped.AlertRules;
 import dev.quorumgate.clustertests.harness.shipped.ComposedCluster;
+import dev.quorumgate.clustertests.harness.shipped.Dashboard;
 import dev.quorumgate.clustertests.history.PushLoad;
 import dev.quorumgate.clustertests.history.Scenario;
 import dev.quorumgate.clustertests.storage.DamagedFiles;
@@ -61,9 +62,7 @@ class AlertsTest {
             Gateway balancer = compose.startHaProxy();
             Prometheus prometheus = compose.startPrometheus(INTERVAL, rules.fasterBy(FASTER));
             prometheus.awaitScrapes(3 * TARGETS);
-            // Before its first scrapes no node has said that it knows a leader.
-            Waiting.until(
-                    "no node is without a leader", () -> !prometheus.firing().contains("QuorumgateNoLeader{}"));
+            Waiting.until("a node was scraped", () -> !prometheus.firing().contains("QuorumgateCannotBeScraped{}"));
             return new Watched(compose, balancer, prometheus, System.currentTimeMillis());
         }
 
@@ -172,6 +171,14 @@ class AlertsTest {
         // HAProxy may close a connection without an answer if it loses its last node during a retry.
         Waiting.until(left + " is not ready", () -> !left.gateway().isReady());
         watched.prometheus().awaitTime(BALANCER_NOTICES.multipliedBy(2));
+        Dashboard dashboard = Dashboard.shipped();
+        double before = dashboard.value(watched.prometheus(), "Pushes lost");
+        assertThat(watched.balancer().push("/job/lost", "lost 1\n").status()).isEqualTo(UNAVAILABLE);
+        watched.prometheus().awaitScrapes(3 * TARGETS);
+        assertThat(dashboard.value(watched.prometheus(), "Pushes lost"))
+                .as("after one push that HAProxy has tried three times")
+                .isEqualTo(before + 1);
+        assertThat(dashboard.value(watched.prometheus(), "Losses tolerated")).isEqualTo(-1);
         // A single refusal is forgotten before the last of these alerts is due.
         Waiting.untilAsserted("these alerts and no others", () -> {
             assertThat(watched.balancer().push("/job/lost", "lost 1\n").status())

@@ -2,44 +2,55 @@ package dev.quorumgate.clustertests.operation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import dev.quorumgate.clustertests.features.SampleJobs;
 import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.Certificates;
-import dev.quorumgate.clustertests.harness.ClusterNode;
+import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterTest;
-import dev.quorumgate.clustertests.harness.Gateway;
+import dev.quorumgate.clustertests.harness.FreePorts;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.Waiting;
 import dev.quorumgate.clustertests.harness.programs.ClientTools;
+import dev.quorumgate.clustertests.harness.programs.Prometheus;
+import dev.quorumgate.clustertests.harness.shipped.AlertRules;
+import dev.quorumgate.clustertests.harness.shipped.Dashboard;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /**
- * Goal: the alerts fire when they should and only then, use existing metrics, and have a runbook; the dashboard uses
- * existing metrics.
+ * Goal: the alerts fire when they should and only then, and link to their runbooks. The dashboard shows the right numbers. Both
+ * work with a password and access rules as they do without.
  *
- * <p>Method: the real promtool reads the rules, runs their test cases, and reads each expression of the dashboard. Names of
- * metrics are looked up in real scrapes of a cluster that has all of them: certificates, an alarm, a snapshot, a refused
- * push.
+ * <p>Method: the real promtool reads the rules and the dashboard's queries, and runs the test cases. A real Prometheus scrapes a
+ * cluster with the jobs of the guide, evaluates the rules, and answers each query of the dashboard.
  */
 @ClusterTest
 class MonitoringTest {
@@ -47,17 +58,49 @@ class MonitoringTest {
     private static final Path DOCS = Build.root().resolve("docs");
     private static final Path ALERTS = DOCKER.resolve("monitoring/alerts.yml");
     private static final Pattern ALERT = Pattern.compile("alert: (\\w+)\\n((?: {8}.*\\n)+)");
-    private static final Pattern EXPRESSION = Pattern.compile("^ {8}expr: (.*)$", Pattern.MULTILINE);
+    private static final Pattern EXPRESSION =
+            Pattern.compile("^ {8}expr: (?:\\|\\n)?(.*\\n(?: {10}.*\\n)*)", Pattern.MULTILINE);
+    private static final List<Path> CASES =
+            List.of(ALERTS.resolveSibling("alerts.test.yml"), ALERTS.resolveSibling("alerts-daily.test.yml"));
 
-    /** These come from Prometheus itself. */
-    private static final Set<String> OF_PROMETHEUS = Set.of("up", "ALERTS");
+    /** The positions of the examples in the guide. */
+    private static final int OPEN_JOBS = 0;
+
+    private static final int JOBS_WITH_PASSWORD = 1;
+    private static final int ACCESS_SECTION = 2;
+
+    private static final String PASSWORD = "secret";
+    private static final String USERS = """
+            basic_auth_users:
+              prometheus: $2y$08$FLJh5iU8hlHFWClewr2ptu5SmVZW629AzzWl/KhzBP7aq3.lwLci2
+              batch: $2y$08$FLJh5iU8hlHFWClewr2ptu5SmVZW629AzzWl/KhzBP7aq3.lwLci2
+            """;
+    private static final String RIGHT_TO_PUSH = "  - {user: batch, may: [push]}\n";
+    private static final String RULES = """
+            rules:
+              - {match: '{job="team"}', max_groups: 1}
+              - {match: '{job="short"}', expire_after: 1s, keep_push_time: 0s}
+            """;
+
+    /** The alerts about the faults that {@link Watched#start} and {@link Watched#assertAlertsAndPanels} cause. */
+    private static final List<String> FAULTS = List.of(
+            "QuorumgateDiskLow{instance=n3, job=quorumgate}",
+            "QuorumgateNoSpace{job=quorumgate, member=n3}",
+            "QuorumgateJobOverdue{job=quorumgate, pushed_job=invoices}",
+            "QuorumgateGroupOld{instance=batch-01, job=invoices}",
+            "QuorumgateBackupOld{job=quorumgate}",
+            "QuorumgatePushesRefused{job=quorumgate, reason=limit}",
+            "QuorumgateLimitReached{job=quorumgate, limit=max_groups, match={job=\"team\"}, rule=1}");
 
     @Test
     void alertsFireWhenTheyShould() throws Exception {
         succeeds("check", "rules", "--lint=all", ALERTS.toString());
-        succeeds("test", "rules", DOCKER.resolve("monitoring/alerts.test.yml").toString());
+        StringBuilder cases = new StringBuilder();
+        for (Path file : CASES) {
+            succeeds("test", "rules", file.toString());
+            cases.append(Files.readString(file));
+        }
 
-        String cases = Files.readString(DOCKER.resolve("monitoring/alerts.test.yml"));
         assertThat(alerts().keySet())
                 .allSatisfy(alert ->
                         assertThat(cases).contains("ALERTS{alertname=\"" + alert + "\", alertstate=\"firing\""));
@@ -65,17 +108,16 @@ class MonitoringTest {
 
     @Test
     void theGuidesConfigurationIsValid(TestRun run) throws Exception {
-        Matcher yaml = Pattern.compile("(?s)```yaml\\n(.*?)```")
-                .matcher(Files.readString(DOCS.resolve("operating/monitoring.md")));
-        assertThat(yaml.find()).isTrue();
         Path folder = run.folder("prometheus");
         Files.copy(ALERTS, folder.resolve("alerts.yml"));
 
-        succeeds(
-                "check",
-                "config",
-                Files.writeString(folder.resolve("prometheus.yml"), yaml.group(1))
-                        .toString());
+        for (int jobs : List.of(OPEN_JOBS, JOBS_WITH_PASSWORD)) {
+            succeeds(
+                    "check",
+                    "config",
+                    Files.writeString(folder.resolve("prometheus.yml"), example(jobs))
+                            .toString());
+        }
     }
 
     @Test
@@ -84,7 +126,10 @@ class MonitoringTest {
         assertThat(alerts).hasSizeGreaterThan(15).allSatisfy((alert, rule) -> {
             assertThat(rule).containsPattern("severity: (critical|warning|info)}");
             assertThat(rule).contains("summary: ", "description: ");
-            assertThat(rule).contains("runbook_url: docs/runbooks/" + alert + ".md\n");
+            assertThat(rule)
+                    .contains(
+                            "runbook_url: '{{ query \"quorumgate_docs:info\" | first | label \"url\" }}/docs?page=docs/runbooks/"
+                                    + alert + ".md'\n");
             assertThat(DOCS.resolve("runbooks/" + alert + ".md"))
                     .content()
                     .startsWith("# " + alert + "\n")
@@ -100,21 +145,20 @@ class MonitoringTest {
 
     @Test
     void grafanaReadsTheDashboard(TestRun run) throws Exception {
-        JsonObject dashboard = dashboard();
+        Dashboard dashboard = Dashboard.shipped();
         List<String> rules = new ArrayList<>(List.of("groups:", "  - name: dashboard", "    rules:"));
         for (String expression : expressions(dashboard)) {
             rules.add("      - record: dashboard:expression" + rules.size());
-            rules.add("        expr: '" + withoutVariables(expression).replace("'", "''") + "'");
+            rules.add("        expr: '" + expression.replace("'", "''") + "'");
         }
 
         succeeds(
                 "check",
                 "rules",
                 Files.write(run.folder("dashboard").resolve("rules.yml"), rules).toString());
-        assertThat(dashboard.get("schemaVersion").getAsInt()).isGreaterThanOrEqualTo(41);
+        assertThat(dashboard.json().get("schemaVersion").getAsInt()).isGreaterThanOrEqualTo(41);
         Set<Integer> ids = new TreeSet<>();
-        for (JsonElement each : dashboard.getAsJsonArray("panels")) {
-            JsonObject panel = each.getAsJsonObject();
+        for (JsonObject panel : dashboard.panels()) {
             assertThat(ids.add(panel.get("id").getAsInt()))
                     .as("%s has an id of its own", panel)
                     .isTrue();
@@ -125,61 +169,245 @@ class MonitoringTest {
             }
         }
         assertThat(rows(dashboard))
-                .containsExactly("Is it all right?", "Pushes", "Scrapes", "Raft", "Storage", "Nodes", "JVM");
+                .containsExactly(
+                        "Is it all right?", "Pushes", "Jobs and rules", "Scrapes", "Raft", "Storage", "Nodes", "JVM");
     }
 
     @Tag("long")
     @Test
-    void allUsedMetricsExist(TestRun run) throws Exception {
-        Set<String> wanted = new TreeSet<>();
-        Matcher rules = EXPRESSION.matcher(Files.readString(ALERTS));
-        while (rules.find()) {
-            wanted.addAll(metrics(rules.group(1)));
-        }
-        for (String expression : expressions(dashboard())) {
-            wanted.addAll(metrics(withoutVariables(expression)));
-        }
-        wanted.removeAll(OF_PROMETHEUS);
-        assertThat(wanted).hasSizeGreaterThan(30).contains("quorumgate_raft_tolerance", "push_time_seconds");
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    void alertsAndPanelsWorkWithoutAndWithAPassword(TestRun run) throws Exception {
+        Watched watched = Watched.start(run);
+        TestCluster cluster = watched.cluster();
+        Dashboard dashboard = Dashboard.shipped();
+        Prometheus open = watched.prometheus(OPEN_JOBS);
+        Waiting.until("no backup is reported", () -> open.firing().contains("QuorumgateNoBackup{job=quorumgate}"));
+        assertThat(dashboard.value(open, "Age of the last backup")).isEqualTo(-1);
+        Instant beforeBackup = Instant.now();
+        watched.cli()
+                .require(
+                        "backup",
+                        "save",
+                        run.folder("backups").resolve("all.qgb").toString(),
+                        "--from=n2");
+        watched.assertAlertsAndPanels(open, "");
+        Waiting.until("the expiry is shown", () -> dashboard.value(open, "Expired groups") >= 1);
 
-        TestCluster cluster = clusterWithAllThereCanBe(run);
-        for (int i = 0; i < 10; i++) {
-            cluster.leader().gateway().push("/job/a", "m " + i + "\n");
-        }
-        cluster.leader().gateway().push("/job/b", "m{job=\"b\"} 1 12345\n");
-        cluster.leader().gateway().scrape();
+        Files.writeString(watched.webConfig(), USERS);
+        watched.assertCannotBeScraped(open);
 
-        Waiting.untilAsserted(
-                "all metrics on the nodes together",
-                () -> assertThat(exposed(cluster)).containsAll(wanted));
+        watched.cli().applyRules(RULES + "access:\n" + RIGHT_TO_PUSH);
+        cluster.node("n2").kill();
+        cluster.node("n2").start();
+        cluster.awaitAllReady();
+        Prometheus secured = watched.prometheus(JOBS_WITH_PASSWORD);
+        watched.assertCannotBeScraped(secured);
+
+        watched.cli().applyRules(RULES + example(ACCESS_SECTION) + RIGHT_TO_PUSH);
+        secured.awaitGoodScrapes();
+        watched.assertAlertsAndPanels(secured, PASSWORD);
+        assertThat(dashboard.value(secured, "Age of the last backup"))
+                .as("after a restart of the node that sent it")
+                .isBetween(1.0, Duration.between(beforeBackup, Instant.now()).toSeconds() + 1.0);
+
+        watched.assertALostMajorityIsShown(secured);
+        assertThat(usedMetrics())
+                .hasSizeGreaterThan(30)
+                .allSatisfy(name -> assertThat(secured.history(name)).as(name).isNotEmpty());
     }
 
-    /** Certificates; an overdue job; an alarm of one node, which has less room than it wants; and soon a snapshot. */
-    private static TestCluster clusterWithAllThereCanBe(TestRun run) throws Exception {
-        Certificates certificates = Certificates.make(run.folder("tls"), "n1", "n2", "n3");
-        TestCluster.Builder builder = run.cluster().flags("--raft.snapshot-entries=10");
-        for (String name : List.of("n1", "n2", "n3")) {
-            builder.flagsOf(
-                    name,
-                    "--cluster.tls-cert-file=" + certificates.certificate(name),
-                    "--cluster.tls-key-file=" + certificates.key(name),
-                    "--cluster.tls-ca-file=" + certificates.authority());
+    /** A cluster that has every metric: with certificates, an overdue job, limits, a snapshot, and too little disk space on n3. */
+    private record Watched(TestRun run, TestCluster cluster, Cli cli, Path webConfig) {
+        private static final HttpClient CLIENT = HttpClient.newHttpClient();
+
+        static Watched start(TestRun run) throws Exception {
+            Certificates certificates = Certificates.make(run.folder("tls"), "n1", "n2", "n3", "operator");
+            Path webConfig = Files.writeString(run.folder("web").resolve("web.yml"), "basic_auth_users: {}\n");
+            TestCluster.Builder builder = run.cluster()
+                    .flags(
+                            "--raft.snapshot-entries=10",
+                            "--limit.groups=100",
+                            TestCluster.NO_ELECTION,
+                            "--web.config.file=" + webConfig);
+            for (String name : List.of("n1", "n2", "n3")) {
+                builder.flagsOf(
+                        name,
+                        "--cluster.tls-cert-file=" + certificates.certificate(name),
+                        "--cluster.tls-key-file=" + certificates.key(name),
+                        "--cluster.tls-ca-file=" + certificates.authority());
+            }
+            long free = Files.getFileStore(run.folder("tls")).getUsableSpace();
+            builder.flagsOf("n3", "--storage.reserve=" + 2 * free);
+            TestCluster cluster = SampleJobs.start(run, builder, 0);
+            Cli cli = cluster.cli()
+                    .with(
+                            "QUORUMGATE_TLS_CERT_FILE",
+                            certificates.certificate("operator").toString())
+                    .with(
+                            "QUORUMGATE_TLS_KEY_FILE",
+                            certificates.key("operator").toString())
+                    .with("QUORUMGATE_TLS_CA_FILE", certificates.authority().toString());
+            cli.applyRules(RULES);
+            return new Watched(run, cluster, cli, webConfig);
         }
-        long free = Files.getFileStore(run.folder("tls")).getUsableSpace();
-        builder.flagsOf("n3", "--storage.reserve=" + 2 * free);
-        return SampleJobs.start(run, builder, 0);
+
+        /** Starts a Prometheus with scrape jobs of the guide. The node n1 takes the place of the load balancer. */
+        Prometheus prometheus(int jobs) throws Exception {
+            String name = "prometheus-" + jobs;
+            Path folder = run.folder(name);
+            Files.writeString(
+                    folder.resolve("alerts.yml"),
+                    AlertRules.shipped()
+                            .with("for: 26h", "for: 1m")
+                            .with("> 26 * 3600", "> 1")
+                            // A busy machine can cause these two.
+                            .with("sync_p99_seconds > 0.1", "sync_p99_seconds > 100")
+                            .with("[15m:]) > 4", "[15m:]) > 100")
+                            .fasterBy(30)
+                            .text());
+            Path password = Files.writeString(folder.resolve("password"), PASSWORD + "\n");
+            String text = example(jobs)
+                    .replace("/etc/prometheus/quorumgate.password", password.toString())
+                    .replace("balancer:9091", cluster.node("n1").address().http());
+            for (int i = 1; i <= 3; i++) {
+                text = text.replace(
+                        "host" + i + ":9091", cluster.node("n" + i).address().http());
+            }
+            Path configuration = Files.writeString(
+                    folder.resolve("prometheus.yml"),
+                    "global: {scrape_interval: 2s, evaluation_interval: 1s}\n" + text);
+            return Prometheus.start(run, name, List.of(), configuration, "127.0.0.1:" + FreePorts.take(), List.of());
+        }
+
+        /** @param password empty for none */
+        void assertAlertsAndPanels(Prometheus prometheus, String password) throws Exception {
+            Dashboard dashboard = Dashboard.shipped();
+            prometheus.awaitGoodScrapes();
+            assertThat(push("/job/short", password)).isEqualTo(200);
+            Waiting.untilAsserted("these alerts and no others, and a number in each panel", () -> {
+                assertThat(push("/job/team/instance/first", password)).isEqualTo(200);
+                assertThat(push("/job/team/instance/second", password)).isEqualTo(429);
+                assertThat(prometheus.firing()).containsExactlyInAnyOrderElementsOf(FAULTS);
+                assertThat(dashboard.emptyPanels(prometheus)).isEmpty();
+            });
+            Waiting.untilAsserted("the numbers of the web pages", () -> {
+                // SampleJobs has 4 groups with 6 series, and the team has one more of each.
+                assertThat(dashboard.value(prometheus, "Groups")).isEqualTo(5);
+                assertThat(dashboard.value(prometheus, "Series")).isEqualTo(7);
+                assertThat(dashboard.values(prometheus, "Use of limits", "limit"))
+                        .isEqualTo(Map.of("max_groups", 1.0, "--limit.groups", 0.05));
+                assertThat(dashboard.values(prometheus, "Overdue jobs", "pushed_job"))
+                        .containsOnlyKeys("invoices");
+                Map.of(
+                                "Leader known",
+                                1,
+                                "Losses tolerated",
+                                1,
+                                "Nodes scraped",
+                                3,
+                                "Targets down",
+                                0,
+                                "Pushes lost",
+                                0,
+                                "Jobs overdue",
+                                1,
+                                "Fullest limit",
+                                1)
+                        .forEach((title, number) -> assertThat(dashboard.value(prometheus, title))
+                                .as(title)
+                                .isEqualTo((double) number));
+            });
+            assertThat(prometheus.unhealthyRules()).isEmpty();
+            assertRunbooksOpen(prometheus, password);
+        }
+
+        void assertCannotBeScraped(Prometheus prometheus) throws Exception {
+            long begun = System.currentTimeMillis();
+            Dashboard dashboard = Dashboard.shipped();
+            Waiting.untilAsserted("no target can be scraped", () -> {
+                assertThat(prometheus.firing()).contains("QuorumgateCannotBeScraped{job=quorumgate}");
+                assertThat(dashboard.value(prometheus, "Targets down")).isEqualTo(4);
+            });
+            prometheus.awaitTime(Duration.ofSeconds(2));
+            assertThat(prometheus.firedSince(begun)).noneMatch(alert -> alert.startsWith("QuorumgateNoLeader"));
+            assertThat(dashboard.value(prometheus, "Nodes scraped")).isZero();
+            assertThat(dashboard.value(prometheus, "Alarms"))
+                    .as("unknown, not 0")
+                    .isNaN();
+            assertRunbooksOpen(prometheus, PASSWORD);
+        }
+
+        void assertALostMajorityIsShown(Prometheus prometheus) throws Exception {
+            Dashboard dashboard = Dashboard.shipped();
+            cluster.node("n2").kill();
+            cluster.node("n3").kill();
+            Waiting.until(
+                    "no leader is reported", () -> prometheus.firing().contains("QuorumgateNoLeader{job=quorumgate}"));
+            assertThat(push("/job/lost", PASSWORD)).isEqualTo(503);
+            Waiting.untilAsserted("the panels on the majority", () -> {
+                assertThat(dashboard.value(prometheus, "Pushes lost")).isEqualTo(1);
+                assertThat(dashboard.value(prometheus, "Leader known")).isZero();
+                assertThat(dashboard.value(prometheus, "Losses tolerated")).isEqualTo(-1);
+                assertThat(dashboard.values(prometheus, "Lag of members", "member"))
+                        .isEqualTo(Map.of("n1", 0.0));
+                assertThat(dashboard.values(prometheus, "Silence of members", "member"))
+                        .containsOnlyKeys("n2", "n3")
+                        .allSatisfy((member, seconds) -> assertThat(seconds).isPositive());
+                assertThat(dashboard.value(prometheus, "Age of the last backup"))
+                        .as("although its node is down")
+                        .isPositive();
+                // That panel needs a scrape of the pushed metrics.
+                assertThat(dashboard.emptyPanels(prometheus))
+                        .containsExactly("Groups that were not pushed for longest");
+            });
+            assertThat(prometheus.firing()).noneMatch(alert -> alert.startsWith("QuorumgateCannotBeScraped"));
+            assertRunbooksOpen(prometheus, PASSWORD);
+        }
+
+        private static void assertRunbooksOpen(Prometheus prometheus, String password) throws Exception {
+            Map<String, String> runbooks = prometheus.runbooks();
+            assertThat(runbooks).isNotEmpty();
+            for (Map.Entry<String, String> runbook : runbooks.entrySet()) {
+                HttpResponse<String> page =
+                        send(HttpRequest.newBuilder(URI.create(runbook.getValue())), "prometheus", password);
+                assertThat(page.statusCode()).as(runbook.getValue()).isEqualTo(200);
+                assertThat(page.body()).contains(">" + runbook.getKey() + "</h1>");
+            }
+        }
+
+        private int push(String group, String password) throws IOException, InterruptedException {
+            URI uri = URI.create(cluster.node("n1").gateway().url() + "/metrics" + group);
+            return send(HttpRequest.newBuilder(uri).PUT(BodyPublishers.ofString("m 1\n")), "batch", password)
+                    .statusCode();
+        }
+
+        private static HttpResponse<String> send(HttpRequest.Builder request, String user, String password)
+                throws IOException, InterruptedException {
+            if (!password.isEmpty()) {
+                byte[] login = (user + ":" + password).getBytes(StandardCharsets.UTF_8);
+                request.header("Authorization", "Basic " + Base64.getEncoder().encodeToString(login));
+            }
+            return CLIENT.send(
+                    request.version(HttpClient.Version.HTTP_1_1)
+                            .timeout(Duration.ofSeconds(60))
+                            .build(),
+                    BodyHandlers.ofString());
+        }
     }
 
-    private static Set<String> exposed(TestCluster cluster) throws Exception {
+    private static String example(int position) throws IOException {
+        return Pattern.compile("(?s)```yaml\\n(.*?)```")
+                .matcher(Files.readString(DOCS.resolve("operating/monitoring.md")))
+                .results()
+                .map(block -> block.group(1))
+                .toList()
+                .get(position);
+    }
+
+    private static Set<String> usedMetrics() throws IOException {
         Set<String> names = new TreeSet<>();
-        for (ClusterNode node : cluster.all()) {
-            Gateway gateway = node.gateway();
-            gateway.scrape()
-                    .text()
-                    .lines()
-                    .filter(line -> !line.startsWith("#"))
-                    .forEach(line -> names.add(line.split("[{ ]", 2)[0]));
-        }
+        EXPRESSION.matcher(Files.readString(ALERTS)).results().forEach(rule -> names.addAll(metrics(rule.group(1))));
+        expressions(Dashboard.shipped()).forEach(expression -> names.addAll(metrics(expression)));
         return names;
     }
 
@@ -203,36 +431,15 @@ class MonitoringTest {
         return alerts;
     }
 
-    private static JsonObject dashboard() throws IOException {
-        return JsonParser.parseString(Files.readString(DOCKER.resolve("monitoring/dashboard.json")))
-                .getAsJsonObject();
-    }
-
-    private static List<String> rows(JsonObject dashboard) {
-        return panels(dashboard)
+    private static List<String> rows(Dashboard dashboard) {
+        return dashboard.panels().stream()
                 .filter(panel -> panel.get("type").getAsString().equals("row"))
                 .map(panel -> panel.get("title").getAsString())
                 .toList();
     }
 
-    private static List<String> expressions(JsonObject dashboard) {
-        return panels(dashboard)
-                .filter(panel -> panel.has("targets"))
-                .flatMap(panel -> stream(panel.getAsJsonArray("targets")))
-                .map(target -> target.get("expr").getAsString())
-                .toList();
-    }
-
-    private static Stream<JsonObject> panels(JsonObject dashboard) {
-        return stream(dashboard.getAsJsonArray("panels"));
-    }
-
-    private static Stream<JsonObject> stream(JsonArray array) {
-        return array.asList().stream().map(JsonElement::getAsJsonObject);
-    }
-
-    private static String withoutVariables(String expression) {
-        return expression.replace("$__rate_interval", "5m").replaceAll("\\$\\w+", ".*");
+    private static List<String> expressions(Dashboard dashboard) {
+        return dashboard.queries().values().stream().flatMap(List::stream).toList();
     }
 
     private static void succeeds(String... arguments) throws IOException, InterruptedException {

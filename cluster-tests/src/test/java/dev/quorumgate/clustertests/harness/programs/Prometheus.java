@@ -159,6 +159,35 @@ public final class Prometheus {
                 .toList());
     }
 
+    /** The {@code runbook_url} of each alert that is pending or fires, by its name. */
+    public Map<String, String> runbooks() throws IOException, InterruptedException {
+        Map<String, String> urls = new TreeMap<>();
+        for (JsonElement each : data("/api/v1/alerts").getAsJsonArray("alerts")) {
+            JsonObject alert = each.getAsJsonObject();
+            urls.put(
+                    alert.getAsJsonObject("labels").get("alertname").getAsString(),
+                    alert.getAsJsonObject("annotations").get("runbook_url").getAsString());
+        }
+        return urls;
+    }
+
+    /** The rules whose last evaluation has failed or has not happened yet. */
+    public List<JsonObject> unhealthyRules() throws IOException, InterruptedException {
+        return data("/api/v1/rules").getAsJsonArray("groups").asList().stream()
+                .flatMap(group -> group.getAsJsonObject().getAsJsonArray("rules").asList().stream())
+                .map(JsonElement::getAsJsonObject)
+                .filter(rule -> !rule.get("health").getAsString().equals("ok"))
+                .toList();
+    }
+
+    private JsonObject data(String path) throws IOException, InterruptedException {
+        Answer answer = http.get(path);
+        if (answer.status() != 200) {
+            throw new IllegalStateException(path + ": " + answer);
+        }
+        return JsonParser.parseString(answer.text()).getAsJsonObject().getAsJsonObject("data");
+    }
+
     private static Set<String> names(List<Series> alerts) {
         return alerts.stream()
                 .map(alert -> {
@@ -211,14 +240,8 @@ public final class Prometheus {
     public List<Series> query(String expression) {
         String path = "/api/v1/query?query=" + URLEncoder.encode(expression, StandardCharsets.UTF_8);
         try {
-            Answer answer = http.get(path);
-            if (answer.status() != 200) {
-                throw new IllegalStateException(expression + ": " + answer);
-            }
             List<Series> all = new ArrayList<>();
-            JsonObject data =
-                    JsonParser.parseString(answer.text()).getAsJsonObject().getAsJsonObject("data");
-            for (JsonElement each : data.getAsJsonArray("result")) {
+            for (JsonElement each : data(path).getAsJsonArray("result")) {
                 all.add(series(each.getAsJsonObject()));
             }
             return all;

@@ -40,7 +40,7 @@ public final class AlertRules {
         return new AlertRules(text.replace(shipped, other));
     }
 
-    String text() {
+    public String text() {
         return text;
     }
 

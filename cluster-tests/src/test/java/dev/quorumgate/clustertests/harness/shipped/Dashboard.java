@@ -1,0 +1,79 @@
+package dev.quorumgate.clustertests.harness.shipped;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import dev.quorumgate.clustertests.harness.Build;
+import dev.quorumgate.clustertests.harness.programs.Prometheus;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** The panels of {@code docker/monitoring/dashboard.json}, for a user who has selected the job "quorumgate" and all nodes. */
+public record Dashboard(JsonObject json) {
+    public static Dashboard shipped() throws IOException {
+        return new Dashboard(
+                JsonParser.parseString(Files.readString(Build.root().resolve("docker/monitoring/dashboard.json")))
+                        .getAsJsonObject());
+    }
+
+    /** All panels, including the rows. */
+    public List<JsonObject> panels() {
+        return stream(json.getAsJsonArray("panels")).toList();
+    }
+
+    /** The queries of each panel by its title, with values for the variables. */
+    public Map<String, List<String>> queries() {
+        Map<String, List<String>> queries = new TreeMap<>();
+        for (JsonObject panel : panels()) {
+            if (panel.has("targets")) {
+                queries.put(
+                        panel.get("title").getAsString(),
+                        stream(panel.getAsJsonArray("targets"))
+                                .map(target -> target.get("expr")
+                                        .getAsString()
+                                        .replace("$__rate_interval", "5m")
+                                        .replace("$job", "quorumgate")
+                                        .replace("$instance", ".*"))
+                                .toList());
+            }
+        }
+        return queries;
+    }
+
+    /** Runs all queries. Returns the titles of the panels with a query that gives no number. */
+    public List<String> emptyPanels(Prometheus prometheus) {
+        return queries().entrySet().stream()
+                .filter(panel -> panel.getValue().stream()
+                        .anyMatch(query ->
+                                prometheus.query(query).stream().noneMatch(series -> Double.isFinite(last(series)))))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** The number in a panel that has one. */
+    public double value(Prometheus prometheus, String title) {
+        return values(prometheus, title, "").getOrDefault("", Double.NaN);
+    }
+
+    /** The numbers of the first query of a panel, by the value of a label. */
+    public Map<String, Double> values(Prometheus prometheus, String title, String label) {
+        Map<String, Double> values = new TreeMap<>();
+        String query = Objects.requireNonNull(queries().get(title), title).get(0);
+        prometheus.query(query).forEach(series -> values.put(series.labels().getOrDefault(label, ""), last(series)));
+        return values;
+    }
+
+    private static double last(Prometheus.Series series) {
+        return series.samples().get(0).value();
+    }
+
+    private static Stream<JsonObject> stream(JsonArray array) {
+        return array.asList().stream().map(JsonElement::getAsJsonObject);
+    }
+}
