@@ -73,9 +73,10 @@ class MonitoringTest {
     private static final String USERS = """
             basic_auth_users:
               prometheus: $2y$08$FLJh5iU8hlHFWClewr2ptu5SmVZW629AzzWl/KhzBP7aq3.lwLci2
+              ops: $2y$08$FLJh5iU8hlHFWClewr2ptu5SmVZW629AzzWl/KhzBP7aq3.lwLci2
               batch: $2y$08$FLJh5iU8hlHFWClewr2ptu5SmVZW629AzzWl/KhzBP7aq3.lwLci2
             """;
-    private static final String RIGHT_TO_PUSH = "  - {user: batch, may: [push]}\n";
+    private static final String OTHER_RIGHTS = "  - {user: batch, may: [push]}\n  - {user: ops, may: [admin]}\n";
     private static final String RULES = """
             rules:
               - {match: '{job="team"}', max_groups: 1}
@@ -196,14 +197,14 @@ class MonitoringTest {
         Files.writeString(watched.webConfig(), USERS);
         watched.assertCannotBeScraped(open);
 
-        watched.cli().applyRules(RULES + "access:\n" + RIGHT_TO_PUSH);
+        watched.cli().applyRules(RULES + "access:\n" + OTHER_RIGHTS);
         cluster.node("n2").kill();
         cluster.node("n2").start();
         cluster.awaitAllReady();
         Prometheus secured = watched.prometheus(JOBS_WITH_PASSWORD);
         watched.assertCannotBeScraped(secured);
 
-        watched.cli().applyRules(RULES + example(ACCESS_SECTION) + RIGHT_TO_PUSH);
+        watched.cli().applyRules(RULES + example(ACCESS_SECTION) + OTHER_RIGHTS);
         secured.awaitGoodScrapes();
         watched.assertAlertsAndPanels(secured, PASSWORD);
         assertThat(dashboard.value(secured, "Age of the last backup"))
@@ -369,7 +370,7 @@ class MonitoringTest {
             assertThat(runbooks).isNotEmpty();
             for (Map.Entry<String, String> runbook : runbooks.entrySet()) {
                 HttpResponse<String> page =
-                        send(HttpRequest.newBuilder(URI.create(runbook.getValue())), "prometheus", password);
+                        send(HttpRequest.newBuilder(URI.create(runbook.getValue())), "ops", password);
                 assertThat(page.statusCode()).as(runbook.getValue()).isEqualTo(200);
                 assertThat(page.body()).contains(">" + runbook.getKey() + "</h1>");
             }
