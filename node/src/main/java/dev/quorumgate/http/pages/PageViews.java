@@ -158,7 +158,7 @@ public final class PageViews {
                 nodeName,
                 Format.role(own.role()) + (own.drained() ? ", drained" : ""),
                 theme(ctx),
-                base(ctx),
+                Requests.baseUrl(ctx, web),
                 web.prometheusUrl(),
                 Health.of(seen.data.members(), seen.isCurrent()),
                 seen.data.now(),
@@ -201,14 +201,6 @@ public final class PageViews {
     private static String sentence(String text) {
         String upper = text.isEmpty() ? text : text.substring(0, 1).toUpperCase(Locale.ROOT) + text.substring(1);
         return upper.endsWith(".") ? upper : upper + ".";
-    }
-
-    /** The address at which users reach this node, as far as it knows. */
-    private String base(Context ctx) {
-        return web.externalUrl().orElseGet(() -> {
-            String host = Requests.authority(ctx).orElse("localhost");
-            return Requests.sent(ctx).getHttpURI().getScheme() + "://" + host + web.routePrefix();
-        });
     }
 
     private static String theme(Context ctx) {

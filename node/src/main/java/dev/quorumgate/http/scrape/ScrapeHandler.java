@@ -32,7 +32,6 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -158,7 +157,7 @@ public final class ScrapeHandler implements Handler {
         List<MetricFamily> own = new ArrayList<>();
         if (sections.contains(NODE)) {
             own.addAll(metrics.collect());
-            webUrl(ctx).map(metrics::webInfo).ifPresent(own::add);
+            own.add(metrics.webInfo(Requests.baseUrl(ctx, web)));
         }
         if (sections.contains(NODE) || stale) {
             own.add(metrics.staleMark(stale));
@@ -189,16 +188,6 @@ public final class ScrapeHandler implements Handler {
         scrape.write(compression, out);
         out.flush();
         metrics.observeScrapeWrite((System.nanoTime() - begun) / NANOS_PER_SECOND, scrape.hiddenFamilies());
-    }
-
-    /** The address of a scrape is known to work from another machine. The address on which a node listens often does not. */
-    private Optional<String> webUrl(Context ctx) {
-        return web.externalUrl()
-                .filter(url -> url.matches("https?://.+"))
-                .or(() -> Requests.authority(ctx)
-                        .map(authority -> (Requests.sent(ctx).isSecure() ? "https://" : "http://")
-                                + authority
-                                + web.routePrefix()));
     }
 
     private boolean mayServeStale() {

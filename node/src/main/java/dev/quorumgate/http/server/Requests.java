@@ -1,6 +1,7 @@
 package dev.quorumgate.http.server;
 
 import dev.quorumgate.common.text.Sha256;
+import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.http.server.jetty.PeekingEndPoint;
 import dev.quorumgate.state.rules.Permissions;
@@ -42,6 +43,13 @@ public final class Requests {
     /** The decoded path without the route prefix, for a request that has matched a route below it. */
     public static RequestPath path(Context ctx) {
         return NormalizedRequest.of(ctx).path().orElseThrow();
+    }
+
+    /** The URL at which clients reach this node: the external URL, or else the one that this client has used. */
+    public static String baseUrl(Context ctx, NodeConfig.Web web) {
+        return web.externalUrl()
+                .orElseGet(() -> sent(ctx).getHttpURI().getScheme() + "://"
+                        + authority(ctx).orElse("localhost") + web.routePrefix());
     }
 
     /** The value of a header; empty if there is none. */

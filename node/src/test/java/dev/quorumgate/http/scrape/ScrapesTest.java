@@ -187,6 +187,19 @@ class ScrapesTest extends SharedServer {
         assertThat(text.contains("\nquorumgate_scrape_stale 0\n")).isEqualTo(own);
     }
 
+    @ParameterizedTest(name = "{2}")
+    @CsvSource(delimiter = '|', textBlock = """
+            ''                     | ''  | http://test
+            ''                     | /pg | http://test/pg
+            https://example.org/pg | ''  | https://example.org/pg
+            """)
+    void reportsTheUrlOfThePagesForLinksToRunbooks(String externalUrl, String prefix, String url) throws IOException {
+        try (TestServer other =
+                TestServer.with().externalUrl(externalUrl).routePrefix(prefix).start()) {
+            assertThat(other.get(prefix + NODE).text()).contains("\nquorumgate_web_info{url=\"" + url + "\"} 1\n");
+        }
+    }
+
     @ParameterizedTest(name = "collect[]={0}")
     @ValueSource(strings = {"", "all", "Pushed", "pushed,node", "go", "%FF", "%zz"})
     void refusesHalvesThatThereAreNot(String half) throws IOException {
