@@ -3,6 +3,7 @@ package dev.quorumgate.http.scrape;
 import dev.quorumgate.cluster.log.GroupsReader;
 import dev.quorumgate.cluster.log.ReadUnavailableException;
 import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.gateway.request.Access;
 import dev.quorumgate.gateway.request.Reason;
 import dev.quorumgate.gateway.request.RequestException;
@@ -55,6 +56,7 @@ public final class ScrapeHandler implements Handler {
     private final GroupsReader reader;
     private final NodeMetrics metrics;
     private final String nodeName;
+    private final NodeConfig.Web web;
     private final Duration maxStaleness;
     private final SendingSlots slots;
     private final ReadMemory memory;
@@ -70,6 +72,7 @@ public final class ScrapeHandler implements Handler {
             GroupsReader reader,
             NodeMetrics metrics,
             String nodeName,
+            NodeConfig.Web web,
             Duration maxStaleness,
             SendingSlots slots,
             ReadMemory memory) {
@@ -78,6 +81,7 @@ public final class ScrapeHandler implements Handler {
         this.reader = reader;
         this.metrics = metrics;
         this.nodeName = nodeName;
+        this.web = web;
         this.maxStaleness = maxStaleness;
     }
 
@@ -111,8 +115,8 @@ public final class ScrapeHandler implements Handler {
     private void answer(
             Context ctx, Set<String> sections, long begun, @Nullable Groups groups, @Nullable Throwable failure)
             throws IOException {
+        metrics.observeScrapeWait((System.nanoTime() - begun) / NANOS_PER_SECOND);
         if (groups != null) {
-            metrics.observeScrapeWait((System.nanoTime() - begun) / NANOS_PER_SECOND);
             metrics.countScrape(NodeMetrics.ScrapeResult.CURRENT);
             write(ctx, sections, groups, false);
             return;
@@ -153,6 +157,7 @@ public final class ScrapeHandler implements Handler {
         List<MetricFamily> own = new ArrayList<>();
         if (sections.contains(NODE)) {
             own.addAll(metrics.collect());
+            own.add(metrics.webInfo(Requests.baseUrl(ctx, web)));
         }
         if (sections.contains(NODE) || stale) {
             own.add(metrics.staleMark(stale));
