@@ -1,6 +1,8 @@
 package dev.quorumgate.metrics.parse.text;
 
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Hints for mistakes that people make, most of them in a shell. A hint is the last line of an error message. */
 public final class ErrorHints {
@@ -32,6 +34,12 @@ public final class ErrorHints {
     public static final String HALF_PROTOBUF = "it was read as text; protobuf needs Content-Type: "
             + "application/vnd.google.protobuf; proto=io.prometheus.client.MetricFamily; encoding=delimited";
 
+    /** Digits in groups, as in 1,234,567.8, 1.234,5, 1'234 or the Indian 12,34,567. */
+    private static final Pattern GROUPED = Pattern.compile("[+-]?[1-9][0-9]{0,2}(?<separator>[,.'_\u2019\u00A0\u2009\u202F])"
+            + "([0-9]{2,3}\\k<separator>)*[0-9]{3}((?!\\k<separator>)[.,][0-9]+)?");
+
+    private static final int NUMBER_LENGTH_MAX = 64;
+
     private ErrorHints() {}
 
     /**
@@ -46,9 +54,9 @@ public final class ErrorHints {
         if (token.endsWith("\\n")) {
             return WRITTEN_LINE_FEED;
         }
-        Optional<String> lookAlike = LookAlikes.in(token);
-        if (lookAlike.isPresent()) {
-            return lookAlike.get();
+        Optional<String> ofCharacters = aboutSeparators(token).or(() -> LookAlikes.in(token));
+        if (ofCharacters.isPresent()) {
+            return ofCharacters.get();
         }
         char first = token.charAt(0);
         if (first == '$') {
@@ -56,9 +64,6 @@ public final class ErrorHints {
         }
         if (first == '"') {
             return "numbers stand without quotes";
-        }
-        if (token.matches("[+-]?[0-9.]*,[0-9]+([eE][+-]?[0-9]+)?")) {
-            return "the decimal separator is a point, not a comma; LC_ALL=C makes programs write it";
         }
         if (isOnlyLine && token.matches("[+-]?[0-9.]+[A-Za-z_#].*")) {
             return "are these several lines in one? " + DATA_BINARY;
@@ -70,6 +75,25 @@ public final class ErrorHints {
             return "values are decimal numbers such as 1, 0.5, 1e3, NaN, +Inf, -Inf, without a unit";
         }
         return PLAIN_NAMES;
+    }
+
+    /** A comma means different things in different countries, and the wrong advice would change the value a thousandfold. */
+    private static Optional<String> aboutSeparators(String token) {
+        if (token.length() > NUMBER_LENGTH_MAX) {
+            return Optional.empty();
+        }
+        if (token.matches("[+-]?[1-9][0-9]{0,2},[0-9]{3}")) {
+            return Optional.of("if the comma separates thousands, write " + token.replace(",", "")
+                    + "; if it is a decimal comma, write " + token.replace(',', '.'));
+        }
+        Matcher grouped = GROUPED.matcher(token);
+        if (grouped.matches()) {
+            return Optional.of("numbers have no separators of thousands, and the decimal separator is a point; write "
+                    + token.replace(grouped.group("separator"), "").replace(',', '.'));
+        }
+        return token.matches("[+-]?[0-9.]*,[0-9]+([eE][+-]?[0-9]+)?")
+                ? Optional.of("the decimal separator is a point, not a comma; LC_ALL=C makes programs write it")
+                : Optional.empty();
     }
 
     /** The hint for a line that does not begin with a name. */
