@@ -14,6 +14,7 @@ final class ZstdSink extends CompressingSink {
     private static final int LEVEL = 1;
 
     private final ZstdCompressCtx compressor = new ZstdCompressCtx().setLevel(LEVEL);
+    private boolean hasFrame;
 
     ZstdSink(OutputStream out) {
         super(out);
@@ -28,6 +29,16 @@ final class ZstdSink extends CompressingSink {
     void writeCompressed(Piece piece) {
         byte[] frame = ((Piece.Frame) piece).bytes();
         write(frame, frame.length);
+        hasFrame = true;
+    }
+
+    /** A stream needs at least one frame, also if it has no content. */
+    @Override
+    void finish() {
+        super.finish();
+        if (!hasFrame) {
+            writeCompressed(new Piece.Frame(compressor.compress(new byte[0])));
+        }
     }
 
     @Override

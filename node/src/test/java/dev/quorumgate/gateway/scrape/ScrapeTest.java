@@ -140,6 +140,17 @@ class ScrapeTest {
     }
 
     @Test
+    void anEmptyScrapeIsAValidCompressedStream() throws IOException {
+        for (ExpositionFormat format : List.of(TEXT, PROTOBUF)) {
+            Scrape empty = new Scrape(Groups.EMPTY, List.of(), format, cache);
+
+            assertThat(written(empty, Compression.ZSTD)).startsWith(0x28, 0xB5, 0x2F, 0xFD);
+            assertThat(unzstd(written(empty, Compression.ZSTD))).isEmpty();
+            assertThat(gunzipped(written(empty, Compression.GZIP))).isEmpty();
+        }
+    }
+
+    @Test
     void mergesTheNodesOwnFamiliesByName() throws IOException {
         push(TestPushes.key("a"), gauge("b", 1), gauge("d", 2), described("e", "pushed", 3));
 
