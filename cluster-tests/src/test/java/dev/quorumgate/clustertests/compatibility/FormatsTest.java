@@ -85,6 +85,15 @@ class FormatsTest {
             l_created 1.7e9
             """;
 
+    private static final String GAUGE_HISTOGRAM = """
+            # TYPE w gaugehistogram
+            w_bucket{le="10.0"} 3
+            w_bucket{le="+Inf"} 5
+            w_gcount 5
+            w_gsum 42
+            # EOF
+            """;
+
     private static final String UTF8 = """
             # TYPE "m.n_total" counter
             {"m.n_total","o.p"="1"} 2
@@ -96,11 +105,12 @@ class FormatsTest {
     void givePrometheusTheSameSeries(TestRun run) throws Exception {
         ClusterNode node =
                 run.cluster().nodes(1).flags("--push.enable-utf8-names").start().leader();
-        pushAll(node.gateway(), TRICKY, UTF8);
+        pushAll(node.gateway(), TRICKY, UTF8, GAUGE_HISTOGRAM);
 
         Set<String> text = stored(run, node, TEXT);
 
         assertThat(text).hasSizeGreaterThan(25).anyMatch(series -> series.startsWith("{__name__=m.n_total, "));
+        assertThat(text).anyMatch(series -> series.matches("\\{__name__=w_gsum, .* 42(\\.0)?"));
         assertThat(node.gateway()
                         .get("/metrics", "application/openmetrics-text")
                         .header("Content-Type"))
@@ -113,7 +123,7 @@ class FormatsTest {
     @Test
     void givePrometheusTheSameSeriesWithoutOpenMetrics(TestRun run) throws Exception {
         ClusterNode node = run.cluster().nodes(1).start().leader();
-        pushAll(node.gateway(), TRICKY, PYTHON);
+        pushAll(node.gateway(), TRICKY, PYTHON, GAUGE_HISTOGRAM);
 
         Set<String> text = stored(run, node, TEXT);
 
@@ -151,7 +161,7 @@ class FormatsTest {
     @ValueSource(strings = {"pushed", "node"})
     void otherProgramsReadThemAsServed(String half, TestRun run) throws Exception {
         Gateway gateway = run.cluster().nodes(1).start().leader().gateway();
-        pushAll(gateway, TRICKY);
+        pushAll(gateway, TRICKY, GAUGE_HISTOGRAM);
 
         Answer scrape = gateway.get("/metrics?collect%5B%5D=" + half, "application/openmetrics-text");
 

@@ -81,6 +81,23 @@ class OpenMetricsScrapeTest {
     }
 
     @Test
+    void aGaugeHistogramKeepsItsPushedNamesInEachFormat() throws IOException {
+        TestGateway gateway = new TestGateway()
+                .push("a", lines("# TYPE w gaugehistogram;w_bucket{le=\"+Inf\"} 5;w_gcount 5;w_gsum 42;# EOF"));
+
+        assertThat(gateway.answer(TestGateway.OPENMETRICS).format().encoding()).isEqualTo(Encoding.OPENMETRICS);
+        for (String accept : List.of(TestGateway.OPENMETRICS, TestGateway.TEXT)) {
+            assertThat(gateway.text(accept).lines().filter(line -> line.startsWith("w")))
+                    .containsExactly(
+                            "w_bucket{instance=\"\",job=\"a\",le=\"+Inf\"} 5",
+                            "w_sum{instance=\"\",job=\"a\"} 42",
+                            "w_count{instance=\"\",job=\"a\"} 5",
+                            "w_gcount{instance=\"\",job=\"a\"} 5",
+                            "w_gsum{instance=\"\",job=\"a\"} 42");
+        }
+    }
+
+    @Test
     void endsAnEmptyScrape() throws IOException {
         Scrape scrape = new Scrape(
                 Groups.EMPTY, List.of(), ExpositionFormat.negotiate(TestGateway.OPENMETRICS), new ScrapeCache(0));

@@ -55,10 +55,12 @@ final class OpenMetricsFamilies implements SampleFamilies<OpenMetricsFamily> {
 
     private void closeCurrent() throws MalformedPushException {
         if (current != null && current.hasSamples()) {
-            if (!current.keptName().equals(current.name())) {
-                take(current.keptName());
+            for (PushedFamily family : current.close()) {
+                if (!family.metadata().name().equals(current.name())) {
+                    take(family.metadata().name());
+                }
+                closed.add(family);
             }
-            closed.add(current.close());
         }
     }
 

@@ -16,8 +16,11 @@ import dev.quorumgate.metrics.parse.text.SamplePart;
 import dev.quorumgate.metrics.parse.text.SummarySamples;
 import dev.quorumgate.metrics.parse.text.TextScanner;
 import dev.quorumgate.metrics.parse.text.UnixSeconds;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** A family in OpenMetrics while its lines are parsed. */
@@ -29,6 +32,12 @@ final class OpenMetricsFamily implements SampleFamily {
     private Optional<String> help = Optional.empty();
     private Optional<String> unit = Optional.empty();
     private @Nullable FamilySamples samples;
+
+    /**
+     * The samples {@code _gcount} and {@code _gsum} of a gauge histogram, by their names. Only OpenMetrics has these names for a count and
+     * a sum. They are also stored as gauges, so that queries find them after a scrape in any format, as with the Pushgateway.
+     */
+    private final Map<String, PlainSamples> gauges = new TreeMap<>();
 
     OpenMetricsFamily(String name, TextScanner where) {
         this.name = name;
@@ -42,10 +51,6 @@ final class OpenMetricsFamily implements SampleFamily {
 
     OpenMetricsType type() {
         return type;
-    }
-
-    String keptName() {
-        return type.keptName(name);
     }
 
     boolean hasSamples() {
@@ -121,6 +126,10 @@ final class OpenMetricsFamily implements SampleFamily {
             }
         }
         samples().add(part, labels, bound, value);
+        if (type == OpenMetricsType.GAUGEHISTOGRAM && part != SamplePart.VALUE) {
+            gauges.computeIfAbsent(name + type.suffix(part), any -> new PlainSamples(MetricType.GAUGE))
+                    .add(SamplePart.VALUE, labels, bound, value);
+        }
         if (part == SamplePart.VALUE && type.kept().hasBuckets() && bound == Double.POSITIVE_INFINITY) {
             // Without a sum, the count is optional, and equals that of the last bucket.
             samples().add(SamplePart.COUNT, labels, bound, value);
@@ -157,15 +166,19 @@ final class OpenMetricsFamily implements SampleFamily {
         }
     }
 
-    /** The complete family. */
-    PushedFamily close() throws MalformedPushException {
+    /** The families to store: this one, and the gauges of a gauge histogram. */
+    List<PushedFamily> close() throws MalformedPushException {
         boolean unitless = type == OpenMetricsType.INFO || type == OpenMetricsType.STATESET;
         if (unitless && unit.filter(text -> !text.isEmpty()).isPresent()) {
             throw where.error(family() + " must not have a unit");
         }
         FamilyMetadata metadata =
-                new FamilyMetadata(keptName(), type.kept(), help, unit.filter(text -> !text.isEmpty()));
-        return new PushedFamily(metadata, samples().metrics());
+                new FamilyMetadata(type.keptName(name), type.kept(), help, unit.filter(text -> !text.isEmpty()));
+        List<PushedFamily> families = new ArrayList<>();
+        families.add(new PushedFamily(metadata, samples().metrics()));
+        gauges.forEach((gauge, values) -> families.add(new PushedFamily(
+                new FamilyMetadata(gauge, MetricType.GAUGE, help, Optional.empty()), values.metrics())));
+        return families;
     }
 
     private String family() {

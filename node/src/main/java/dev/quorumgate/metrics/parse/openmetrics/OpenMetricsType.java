@@ -92,6 +92,15 @@ enum OpenMetricsType {
         return Optional.ofNullable(partsBySuffix().get(suffix));
     }
 
+    /** The suffix of the samples that contain this part, which the type must have. */
+    String suffix(SamplePart part) {
+        return partsBySuffix().entrySet().stream()
+                .filter(each -> each.getValue() == part)
+                .findFirst()
+                .orElseThrow()
+                .getKey();
+    }
+
     /** The names that samples of a family may have, for an error text. */
     String sampleNames(String familyName) {
         return partsBySuffix().keySet().stream()

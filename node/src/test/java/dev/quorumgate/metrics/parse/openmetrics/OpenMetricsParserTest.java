@@ -71,7 +71,13 @@ class OpenMetricsParserTest {
                 accepts(
                         "a gauge histogram",
                         "# TYPE x gaugehistogram\nx_bucket{le=\"+Inf\"} 4 # {} 2\nx_gcount 4\nx_gsum -1\n",
-                        "gauge_histogram x{} count=4 sum=-1 +Inf:4 # {} 2"),
+                        "gauge_histogram x{} count=4 sum=-1 +Inf:4 # {} 2",
+                        "gauge x_gcount{} 4",
+                        "gauge x_gsum{} -1"),
+                accepts(
+                        "a gauge histogram without sum and count",
+                        "# TYPE x gaugehistogram\nx_bucket{le=\"+Inf\"} 4\n",
+                        "gauge_histogram x{} count=4 +Inf:4"),
                 accepts(
                         "a summary",
                         "# TYPE x summary\nx{quantile=\"0.5\"} 2\nx_count 3\nx_sum 4\nx_created 5.25\n",
