@@ -35,8 +35,9 @@ public final class ErrorHints {
             + "application/vnd.google.protobuf; proto=io.prometheus.client.MetricFamily; encoding=delimited";
 
     /** Digits in groups, as in 1,234,567.8, 1.234,5, 1'234 or the Indian 12,34,567. */
-    private static final Pattern GROUPED = Pattern.compile("[+-]?[1-9][0-9]{0,2}(?<separator>[,.'_\u2019\u00A0\u2009\u202F])"
-            + "([0-9]{2,3}\\k<separator>)*[0-9]{3}((?!\\k<separator>)[.,][0-9]+)?");
+    private static final Pattern GROUPED =
+            Pattern.compile("[+-]?[1-9][0-9]{0,2}(?<separator>[,.'_\u2019\u00A0\u2009\u202F])"
+                    + "([0-9]{2,3}\\k<separator>)*[0-9]{3}((?!\\k<separator>)[.,][0-9]+)?");
 
     private static final int NUMBER_LENGTH_MAX = 64;
 
