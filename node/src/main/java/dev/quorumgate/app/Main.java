@@ -1,6 +1,7 @@
 package dev.quorumgate.app;
 
 import dev.quorumgate.admin.cli.Cli;
+import dev.quorumgate.admin.cli.CommandWords;
 import dev.quorumgate.app.lifecycle.NodeExitCode;
 import dev.quorumgate.app.logging.Logging;
 import dev.quorumgate.gateway.telemetry.BuildInfo;
@@ -22,7 +23,8 @@ public final class Main {
 
     public static void main(String[] all) {
         // empty arguments come from unset variables in start scripts, before the flags of a node
-        List<String> arguments = Arrays.stream(all).dropWhile(String::isEmpty).toList();
+        List<String> arguments =
+                CommandWords.first(Arrays.stream(all).dropWhile(String::isEmpty).toList());
         if (arguments.isEmpty() && all.length > 0) {
             System.err.println(
                     "quorumgate: the command is empty; 'quorumgate help' lists the commands, 'quorumgate serve' runs a node");
@@ -32,11 +34,18 @@ public final class Main {
         switch (verb) {
             case "serve" -> ServeCommand.run(arguments.subList(1, arguments.size()));
             case "--version" -> System.out.print(BuildInfo.load().text());
-            case "help" -> help(arguments.subList(1, arguments.size()));
-            case "--help", "-h", "--help-long", "--help-man" -> help(List.of());
+            case "help" ->
+                help(arguments.stream()
+                        .skip(1)
+                        .takeWhile(word -> !word.startsWith("-"))
+                        .toList());
+            case "--help", "-h" -> help(List.of());
+            case "--help-long", "--help-man" -> System.out.print(Cli.usage() + "\n" + ServeCommand.flagsText());
             default -> {
                 // like a Pushgateway, which is started with flags only, or without any arguments
-                if (verb.isEmpty() || verb.startsWith("--") || verb.startsWith("@")) {
+                if (verb.isEmpty()
+                        || verb.startsWith("@")
+                        || (verb.startsWith("--") && !CommandWords.isCommonFlag(verb))) {
                     ServeCommand.run(arguments);
                     return;
                 }
@@ -50,7 +59,7 @@ public final class Main {
 
     private static void help(List<String> about) {
         if (about.isEmpty()) {
-            System.out.print(Cli.usage() + "\n" + ServeCommand.flagsText());
+            System.out.print(Cli.usage());
         } else if (about.get(0).equals("serve")) {
             ServeCommand.run(List.of("--help"));
         } else {

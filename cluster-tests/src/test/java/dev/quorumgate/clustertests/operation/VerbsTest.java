@@ -136,6 +136,23 @@ class VerbsTest {
 
     @Tag("long")
     @Test
+    void flagsMayComeBeforeTheCommand() throws Exception {
+        assertThat(cluster.cli()
+                        .require(PATIENT, "-o", "json", "member", "list")
+                        .json()
+                        .keySet())
+                .contains("members");
+    }
+
+    @Tag("long")
+    @Test
+    void theHelpFitsOnAScreen() throws Exception {
+        assertThat(cluster.cli().require("help").out().lines()).hasSizeLessThan(35);
+        assertThat(cluster.cli().require("--help-long").out()).contains("--web.listen-address");
+    }
+
+    @Tag("long")
+    @Test
     void onAFolder(TestRun run) throws Exception {
         NodeAddress address = NodeAddress.onLoopback();
         storage = run.folder("data").toString();

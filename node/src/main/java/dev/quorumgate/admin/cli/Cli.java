@@ -48,6 +48,7 @@ import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.Set;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import picocli.CommandLine;
@@ -103,6 +104,14 @@ public final class Cli {
     /** The usage. */
     public static String usage() {
         return tree().getUsageMessage(Ansi.OFF);
+    }
+
+    static Set<String> verbs() {
+        return Set.copyOf(VERBS);
+    }
+
+    static Set<String> subcommandsOf(String verb) {
+        return verb(verb).getSubcommands().keySet();
     }
 
     /** All commands. */
@@ -206,6 +215,9 @@ public final class Cli {
             List<String> unknown = unmatched.getUnmatched();
             boolean isFlag = unknown.get(0).startsWith("-");
             boolean isVerb = mistake.getCommandLine().getSubcommands().size() > 0;
+            if (isVerb && isFlag && CommandWords.isCommonFlag(unknown.get(0))) {
+                return "expected a command";
+            }
             return (isFlag ? "unknown flag " : isVerb ? "unknown command " : "unexpected argument ") + "'"
                     + unknown.get(0) + "'";
         }
