@@ -10,12 +10,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Goal: the data of a node outlives the folder of the package that started it, and its heap suits the machine.
+ * Goal: the data of a node outlives the folder of the package that started it, and the options of its JVM suit the machine and
+ * those of the user.
  *
  * <p>Method: {@code scripts/launcher} as {@code bin/quorumgate} of a package, with a script in place of Java that prints the
  * storage path or its options.
@@ -87,6 +91,49 @@ class LauncherTest {
                 .allSatisfy(options -> assertThat(options)
                         .contains("-XX:+ExitOnOutOfMemoryError")
                         .doesNotContain("GCTimeRatio", "MinHeapSize"));
+    }
+
+    @Test
+    void optionsBeforeACommandStartNoNode() throws Exception {
+        assertThat(run(home, "--endpoints", "a.example:9192", "status")).isEqualTo("storage path: default\n");
+        assertThat(run(home, "--endpoints=a.example:9192", "status")).isEqualTo("storage path: default\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "QUORUMGATE_JAVA_OPTS=-Xmx1g -Xshare:off",
+                "JAVA_TOOL_OPTIONS=-Xshare:off",
+                "JDK_JAVA_OPTIONS=-Xshare:auto",
+                "_JAVA_OPTIONS=-XX:SharedArchiveFile=own.jsa"
+            })
+    void java25GetsNoArchiveIfTheUserHasDecidedOnArchives(String variable) throws Exception {
+        assertThat(optionsOnJava25(variable))
+                .contains("dev.quorumgate.app.Main")
+                .doesNotContain("AOTCache");
+    }
+
+    @Test
+    void eachLayoutOfObjectsHasItsOwnArchive() throws Exception {
+        assertThat(archive("-Xmx31g")).isEqualTo(archive("")).isEqualTo(archive("-Xmx64g -Xmx512m"));
+        assertThat(List.of(archive(""), archive("-Xmx32768M"), archive("-XX:+UseZGC")))
+                .doesNotHaveDuplicates();
+        assertThat(optionsOnJava25("QUORUMGATE_JAVA_OPTS=")).contains("aot*=off");
+    }
+
+    private String archive(String given) throws Exception {
+        return Stream.of(optionsOnJava25("QUORUMGATE_JAVA_OPTS=" + given).split("\\s"))
+                .filter(option -> option.startsWith("-XX:AOTCache="))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private String optionsOnJava25(String variable) throws Exception {
+        Files.writeString(parent.resolve("java/release"), "JAVA_VERSION=\"25\"\n");
+        if (Files.notExists(home.resolve("quorumgate-node.jar"))) {
+            Files.createFile(home.resolve("quorumgate-node.jar"));
+        }
+        return run(List.of("PRINT_OPTIONS=yes", variable), parent, "status");
     }
 
     /** Returns the options of a node's JVM, in a namespace that has this much memory and this limit for its control group. */
