@@ -193,6 +193,10 @@ class ScriptsTest {
                         .containsPattern("n2 +(leader|follower) .* 1 +1 "));
         assertThat(host.shell(SCRAPE.formatted(9093), environment).output().lines())
                 .contains(SAMPLE);
+        assertThat(host.shell(script("quorumgate") + " --timeout 30s group list", environment)
+                        .output())
+                .as("a command without endpoints")
+                .contains("some_job");
 
         Shell.Result start = host.shell(script("cluster") + " start n1", environment);
         assertThat(start.exitCode()).as(start.output()).isZero();
