@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.quorumgate.FreePorts;
+import dev.quorumgate.admin.cli.Cli;
 import dev.quorumgate.app.lifecycle.ShutdownHook;
 import dev.quorumgate.app.lifecycle.Supervisor;
 import dev.quorumgate.common.grpc.RpcChannels;
@@ -47,14 +48,21 @@ import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.reflection.v1.ServerReflectionResponse;
 import io.grpc.reflection.v1.ServiceResponse;
 import io.grpc.stub.StreamObserver;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -68,6 +76,7 @@ class AdminServiceTest {
     private static NodeAssembly node;
     private static RpcChannels channels;
     private static Channel channel;
+    private static String endpoint;
 
     @BeforeAll
     static void startNode() throws Exception {
@@ -84,7 +93,8 @@ class AdminServiceTest {
                 new ShutdownHook());
         node.start();
         channels = new RpcChannels(Optional.empty());
-        channel = channels.to("127.0.0.1:" + ports.get(2));
+        endpoint = "127.0.0.1:" + ports.get(2);
+        channel = channels.to(endpoint);
     }
 
     @AfterAll
@@ -154,6 +164,38 @@ class AdminServiceTest {
                         .getGroups())
                 .isEqualTo(1);
         assertThat(list("{job=\"shown\"}")).isEmpty();
+    }
+
+    @Test
+    void aListIsCompleteOrSaysThatItIsNot() throws Exception {
+        ExecutorService clients = Executors.newFixedThreadPool(16);
+        List<Future<PushReply>> pushes = clients.invokeAll(IntStream.range(0, 1001)
+                .<Callable<PushReply>>mapToObj(i -> () -> push(List.of(label("job", "many" + i)), "m 1\n", false))
+                .toList());
+        clients.shutdown();
+        for (Future<PushReply> push : pushes) {
+            assertThat(push.get().getStatus()).isEqualTo(200);
+        }
+        String all = "--match={job=~\"many.*\"}";
+
+        for (String complete : List.of("group list -o json", "group list --limit=0", "job list -o yaml")) {
+            assertThat(command(complete))
+                    .filteredOn(line -> line.contains("many"))
+                    .hasSize(1001);
+        }
+        assertThat(command("group list " + all)).hasSize(102).last().asString().contains("more than these 100 groups");
+        assertThat(command("group list --limit=1001 " + all)).last().asString().contains("many999");
+        assertThat(command("group delete --dry-run " + all)).last().asString().contains("20 of 1001 groups");
+        command("group delete --yes " + all);
+    }
+
+    /** The output of a command, with its messages. */
+    private static List<String> command(String line) {
+        StringWriter text = new StringWriter();
+        PrintWriter out = new PrintWriter(text);
+        int exitCode = Cli.run(List.of((line + " --timeout=2m --endpoints=" + endpoint).split(" ")), out, out);
+        assertThat(exitCode).as(text.toString()).isZero();
+        return text.toString().lines().toList();
     }
 
     @Test

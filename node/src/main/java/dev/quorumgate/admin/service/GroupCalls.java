@@ -42,7 +42,6 @@ import java.util.OptionalLong;
 final class GroupCalls {
 
     private static final int LIMIT = 100;
-    private static final int LIMIT_MAX = 100_000;
     private static final int NAMED_MAX = 20;
 
     /** The number of groups of a list that are sorted at a time. */
@@ -61,8 +60,8 @@ final class GroupCalls {
 
     void list(ListGroupsRequest request, CallDeadline deadline, FlowControlledStream<GroupSummary> out)
             throws Exception {
-        int limit = request.getLimit() == 0 ? LIMIT : Math.min(request.getLimit(), LIMIT_MAX);
-        int left = Math.max(1, limit);
+        long limit = request.getLimit() == 0 ? LIMIT : Integer.toUnsignedLong(request.getLimit());
+        int left = (int) Math.min(limit, Integer.MAX_VALUE);
         GroupQuery query =
                 GroupQuery.of(selector(request.getSelector()), request.getSort(), Math.min(left, SORTED_MAX));
         List<Group> matching = query.groups(view(deadline));

@@ -64,6 +64,10 @@ public final class GroupDeleteVerb extends OnlineVerb {
         Report.Section groups = GroupListVerb.section(report, "groups");
         matching.getMatchingList().forEach(group -> GroupListVerb.add(groups, group));
         show(report);
+        if (matching.getMatchingCount() < matching.getGroups()) {
+            say("these are " + matching.getMatchingCount() + " of " + matching.getGroups()
+                    + " groups; 'group list --limit=0' with the same --match shows all");
+        }
         if (isDryRun) {
             return ExitCode.DONE;
         }

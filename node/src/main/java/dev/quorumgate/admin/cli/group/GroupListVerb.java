@@ -6,10 +6,14 @@ import dev.quorumgate.admin.cli.base.OnlineVerb;
 import dev.quorumgate.admin.cli.base.Texts;
 import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.admin.cli.output.Report;
+import dev.quorumgate.proto.admin.AdminServiceGrpc.AdminServiceBlockingStub;
 import dev.quorumgate.proto.admin.GroupSummary;
 import dev.quorumgate.proto.admin.ListGroupsRequest;
-import java.util.Iterator;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code group list}. */
@@ -29,36 +33,44 @@ public final class GroupListVerb extends OnlineVerb {
             description = "Order: key, age, size or last_failure. Default: key.")
     private String sort = "";
 
-    @Option(
-            names = "--limit",
-            paramLabel = "N",
-            defaultValue = "100",
-            description = "Maximum number of groups. Default: ${DEFAULT-VALUE}.")
-    private int limit;
+    @Mixin
+    private LimitOption limit = new LimitOption();
+
+    @Override
+    protected Duration maxWait() {
+        return limit.rows(format()) > LimitOption.OF_TABLES ? timeout().plus(STEPS) : timeout();
+    }
 
     @Override
     protected ExitCode run(Endpoints endpoints) {
-        if (limit < 1) {
-            throw usage("--limit: expected a number of at least 1, got " + limit);
+        int rows = limit.rows(format());
+        // Only a list that turns out to be long gets more time, so that a cluster that does not answer is reported as
+        // soon as usual.
+        int first = Math.min(rows, LimitOption.OF_TABLES);
+        List<GroupSummary> groups = oneMoreThan(first, endpoints.stub(timeout()));
+        if (groups.size() > first && rows > first) {
+            groups = oneMoreThan(rows, endpoints.stub());
         }
-        Iterator<GroupSummary> groups = endpoints
-                .stub()
-                .listGroups(ListGroupsRequest.newBuilder()
-                        .setSelector(selector)
-                        .setSort(sort)
-                        .setLimit(limit)
-                        .build());
         Report report = new Report();
         Report.Section section = section(report, "groups");
-        int count = 0;
-        for (; groups.hasNext(); count++) {
-            add(section, groups.next());
-        }
+        groups.stream().limit(rows).forEach(group -> add(section, group));
         show(report);
-        if (count == limit) {
-            say("there may be more; --limit shows them");
+        if (groups.size() > rows) {
+            say("there are more than these " + rows + " groups; --limit=0 shows all");
         }
         return ExitCode.DONE;
+    }
+
+    /** The additional group shows that the list is incomplete. */
+    private List<GroupSummary> oneMoreThan(int rows, AdminServiceBlockingStub stub) {
+        List<GroupSummary> groups = new ArrayList<>();
+        stub.listGroups(ListGroupsRequest.newBuilder()
+                        .setSelector(selector)
+                        .setSort(sort)
+                        .setLimit(rows == Integer.MAX_VALUE ? rows : rows + 1)
+                        .build())
+                .forEachRemaining(groups::add);
+        return groups;
     }
 
     static Report.Section section(Report report, String key) {

@@ -62,7 +62,15 @@ public final class GroupRestoreVerb extends OnlineVerb {
             filter.setMaxAgeSeconds(Math.max(1, since.toSeconds()));
         }
         if (isDryRun) {
-            show(report(endpoints.stub().listDeletions(filter.build())));
+            ListDeletionsReply found = endpoints.stub().listDeletions(filter.build());
+            show(report(found));
+            long listed = found.getDeletionsList().stream()
+                    .mapToLong(ListDeletionsReply.Deletion::getGroups)
+                    .sum();
+            if (listed < found.getGroups()) {
+                say("these are the latest " + found.getDeletionsCount() + " deletions, with " + listed + " of "
+                        + found.getGroups() + " groups; --match finds older ones");
+            }
             return ExitCode.DONE;
         }
         RestoreGroupsReply reply = endpoints

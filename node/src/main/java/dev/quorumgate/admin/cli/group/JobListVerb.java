@@ -12,7 +12,10 @@ import dev.quorumgate.proto.admin.JobSummary;
 import dev.quorumgate.proto.admin.ListJobsReply;
 import dev.quorumgate.proto.admin.ListJobsRequest;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code job list}. */
@@ -22,35 +25,29 @@ import picocli.CommandLine.Option;
 public final class JobListVerb extends OnlineVerb {
     private static final int REASON_LENGTH_MAX = 80;
 
+    /** The most jobs that a node returns for one call. */
+    private static final int PAGE_MAX = 1000;
+
     @Option(names = "--job", paramLabel = "NAME", description = "Only this job.")
     private String name = "";
 
     @Option(names = "--state", paramLabel = "STATE", description = "Only jobs that are failing, overdue, new or ok.")
     private String state = "";
 
-    @Option(
-            names = "--limit",
-            paramLabel = "N",
-            defaultValue = "100",
-            description = "Maximum number of jobs, up to 1000. Default: ${DEFAULT-VALUE}.")
-    private int limit;
+    @Mixin
+    private LimitOption limit = new LimitOption();
 
     @Option(names = "--offset", paramLabel = "N", description = "Skip the first N jobs.")
     private int offset;
 
     @Override
+    protected Duration maxWait() {
+        return limit.rows(format()) > PAGE_MAX ? timeout().plus(STEPS) : timeout();
+    }
+
+    @Override
     protected ExitCode run(Endpoints endpoints) {
-        if (limit < 1) {
-            throw usage("--limit: expected a number of at least 1, got " + limit);
-        }
-        ListJobsReply reply = endpoints
-                .stub()
-                .listJobs(ListJobsRequest.newBuilder()
-                        .setJob(name)
-                        .setState(state)
-                        .setLimit(limit)
-                        .setOffset(offset)
-                        .build());
+        ListJobsReply reply = allPages(endpoints);
         Report report = new Report();
         Report.Section jobs = report.section("jobs")
                 .column("job")
@@ -73,10 +70,31 @@ public final class JobListVerb extends OnlineVerb {
         show(report);
         if (reply.getJobsCount() < reply.getTotal()) {
             say("these are " + reply.getJobsCount() + " of " + reply.getTotal()
-                    + " jobs; --limit and --offset show others");
+                    + " jobs; --limit=0 without --offset shows all");
         }
         reply.getSilentList().forEach(member -> say(JobRefusedVerb.missing(member)));
         return ExitCode.DONE;
+    }
+
+    /** A job whose state changes between two pages moves in the list, so it may occur twice. Its latest row counts. */
+    private ListJobsReply allPages(Endpoints endpoints) {
+        int rows = limit.rows(format());
+        Map<String, JobSummary> jobs = new LinkedHashMap<>();
+        int received = 0;
+        ListJobsReply page;
+        do {
+            page = endpoints
+                    .stub(timeout())
+                    .listJobs(ListJobsRequest.newBuilder()
+                            .setJob(name)
+                            .setState(state)
+                            .setLimit(Math.min(rows - received, PAGE_MAX))
+                            .setOffset(offset + received)
+                            .build());
+            page.getJobsList().forEach(job -> jobs.put(job.getJob(), job));
+            received += page.getJobsCount();
+        } while (page.getJobsCount() > 0 && received < rows && (long) offset + received < page.getTotal());
+        return page.toBuilder().clearJobs().addAllJobs(jobs.values()).build();
     }
 
     private static Cell state(JobSummary job) {

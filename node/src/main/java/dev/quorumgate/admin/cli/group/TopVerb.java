@@ -18,11 +18,14 @@ import picocli.CommandLine.Option;
             "Refused pushes are counted since the start of each node."
         })
 public final class TopVerb extends OnlineVerb {
+    /** The most rows that a node returns. */
+    private static final int ROWS_MAX = 1000;
+
     @Option(
             names = "--limit",
             paramLabel = "N",
             defaultValue = "10",
-            description = "Number of rows. Default: ${DEFAULT-VALUE}.")
+            description = "Number of rows, up to 1000. Default: ${DEFAULT-VALUE}.")
     private int limit;
 
     @Override
@@ -55,6 +58,9 @@ public final class TopVerb extends OnlineVerb {
             refused.row(Cell.of(job.getJob()), Cell.of(job.getRefused()), Cell.of(job.getLastReason()));
         }
         show(report);
+        if (limit > ROWS_MAX && reply.getGroupsBySeriesCount() == ROWS_MAX) {
+            say("each list has at most " + ROWS_MAX + " rows; 'group list --sort=size --limit=0' shows all groups");
+        }
         if (reply.getSilentCount() > 0) {
             say("refusals counted by " + String.join(", ", reply.getSilentList())
                     + " are missing, because there was no answer");
