@@ -29,9 +29,54 @@ public record ShownFlags(SortedMap<String, String> all, List<String> given) {
             "web.systemd-socket",
             "web.telemetry-path");
 
+    /** The flags that identify a node or its data, or need its service manager. Another node cannot copy them. */
+    private static final Set<String> OF_ONE_NODE = Set.of(
+            "--admin.advertise-address",
+            "--admin.listen-address",
+            "--cluster.advertise-address",
+            "--cluster.initial-members",
+            "--cluster.join",
+            "--cluster.listen-address",
+            "--cluster.node-id",
+            "--persistence.file",
+            "--persistence.interval",
+            "--storage.path",
+            "--web.systemd-socket");
+
     public ShownFlags {
         all = Collections.unmodifiableSortedMap(new TreeMap<>(all));
         given = List.copyOf(given);
+    }
+
+    /** The values of all flags, with the addresses and files that the node uses in place of defaults that do not apply. */
+    public SortedMap<String, String> inEffect(NodeConfig.Web web, NodeConfig.Cluster cluster) {
+        SortedMap<String, String> flags = new TreeMap<>(all);
+        flags.put(
+                Flag.CLUSTER_LISTEN_ADDRESS.flagName(), cluster.listenAddress().toString());
+        flags.put(Flag.CLUSTER_ADVERTISE_ADDRESS.flagName(), cluster.self().raftAddress());
+        flags.put(
+                Flag.ADMIN_LISTEN_ADDRESS.flagName(),
+                cluster.adminListenAddress().toString());
+        flags.put(Flag.ADMIN_ADVERTISE_ADDRESS.flagName(), cluster.self().adminAddress());
+        cluster.adminTls().ifPresent(files -> {
+            flags.put(Flag.ADMIN_TLS_CERT_FILE.flagName(), files.certificate().toString());
+            flags.put(Flag.ADMIN_TLS_KEY_FILE.flagName(), files.key().toString());
+            flags.put(Flag.ADMIN_TLS_CA_FILE.flagName(), files.authorities().toString());
+        });
+        if (web.systemdSocket()) {
+            flags.put(Flag.WEB_LISTEN_ADDRESS.flagName(), "");
+        }
+        return flags;
+    }
+
+    /** The given flags that a new member needs as well, with placeholders for its own certificates. */
+    public List<String> ofNewNodes() {
+        return given.stream()
+                .filter(flag -> !OF_ONE_NODE.contains(flag.split("=", 2)[0]))
+                .map(flag -> flag.replaceFirst("(?s)^(--\\w+\\.tls-cert-file)=.*", "$1=ITS_CERTIFICATE")
+                        .replaceFirst("(?s)^(--\\w+\\.tls-key-file)=.*", "$1=ITS_KEY")
+                        .replaceFirst("(?s)^(--\\w+\\.tls-ca-file)=.*", "$1=AUTHORITIES"))
+                .toList();
     }
 
     /** The flags that the Pushgateway has, too. Its {@code /api/v1/status} shows them, and clients expect no others there. */
