@@ -107,7 +107,7 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase i
      * Creates the service, without a port.
      *
      * @param refusals refused pushes of this node
-     * @param flagsOfNewNodes TLS flags for the command that starts a new node
+     * @param flagsOfNewNodes the flags of this node that a new node needs as well
      */
     public AdminEndpoint(
             ClusterAdmin admin,

@@ -30,10 +30,10 @@ public final class MembershipCalls {
     private final ChangeRun changes;
     private final ReplaceCall replacing;
 
-    /** @param flags TLS flags for the command that starts a new node */
+    /** @param flags the flags of this node that a new node needs as well */
     public MembershipCalls(ClusterAdmin admin, Membership membership, List<String> flags) {
         this.admin = admin;
-        this.newNodes = new NewNodes(membership, flags);
+        this.newNodes = new NewNodes(membership, new StartCommand(admin.self(), flags));
         this.changes = new ChangeRun(membership);
         this.replacing = new ReplaceCall(admin, membership, newNodes);
     }

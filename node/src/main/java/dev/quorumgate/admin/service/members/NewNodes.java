@@ -25,12 +25,11 @@ final class NewNodes {
     private static final int RANDOM = 4;
 
     private final Membership membership;
-    private final List<String> flags;
+    private final StartCommand start;
 
-    /** @param flags TLS flags for the command */
-    NewNodes(Membership membership, List<String> flags) {
+    NewNodes(Membership membership, StartCommand start) {
         this.membership = membership;
-        this.flags = List.copyOf(flags);
+        this.start = start;
     }
 
     /** @throws io.grpc.StatusRuntimeException if the name or an address is invalid */
@@ -84,13 +83,7 @@ final class NewNodes {
 
     /** The command that starts the node. */
     String startCommand(MemberAddress wanted, List<Member> members) {
-        Member node = placeholder(wanted);
-        return "quorumgate serve --cluster.node-id=" + node.name() + " " + joining(members)
-                + " --cluster.listen-address=" + node.raftAddress()
-                + " --cluster.advertise-address=" + node.raftAddress()
-                + " --admin.listen-address=" + node.adminAddress()
-                + flags.stream().map(flag -> " " + flag).collect(Collectors.joining())
-                + " --storage.path=EMPTY_FOLDER";
+        return start.of(placeholder(wanted), joining(members));
     }
 
     /** The waiting node with this name and these addresses; empty if there is none that can be added yet. */
