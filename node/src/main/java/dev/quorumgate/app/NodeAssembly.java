@@ -304,7 +304,7 @@ final class NodeAssembly implements Closeable {
                 refusals.tally(),
                 backups,
                 new HostDiagnosticsCollector(config, webConfig),
-                NodeTls.flagsOfNewNodes(config.cluster()));
+                config.shownFlags().ofNewNodes());
     }
 
     /** For clients that use the gRPC health service instead of {@code /-/ready}. */
@@ -357,7 +357,10 @@ final class NodeAssembly implements Closeable {
                 metrics,
                 refusals,
                 new NodeInfo(
-                        build, config.shownFlags().all(), config.shownFlags().ofTheOriginal(), startedAt),
+                        build,
+                        config.shownFlags().inEffect(config.web(), config.cluster()),
+                        config.shownFlags().ofTheOriginal(),
+                        startedAt),
                 sight(node, admin),
                 config.scrape().maxStaleness(),
                 alarms.readMemory(),

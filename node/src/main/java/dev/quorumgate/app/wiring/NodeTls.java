@@ -11,7 +11,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,20 +51,6 @@ public final class NodeTls implements Closeable {
         NodeTls tls = new NodeTls(members, operators);
         tls.all.forEach(ReloadingTls::follow);
         return Optional.of(tls);
-    }
-
-    /** The TLS flags for a new node, with placeholders for the files. */
-    public static List<String> flagsOfNewNodes(NodeConfig.Cluster flags) {
-        if (flags.tls().isEmpty()) {
-            return List.of();
-        }
-        List<String> ports = flags.adminTls().equals(flags.tls())
-                ? List.of("--cluster.tls-")
-                : List.of("--cluster.tls-", "--admin.tls-");
-        return ports.stream()
-                .flatMap(port -> Stream.of(
-                        port + "cert-file=ITS_CERTIFICATE", port + "key-file=ITS_KEY", port + "ca-file=AUTHORITIES"))
-                .toList();
     }
 
     private static ReloadingTls opened(String flag, NodeConfig.TlsFiles files, String host) throws IOException {
