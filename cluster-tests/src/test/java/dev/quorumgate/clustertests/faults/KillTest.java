@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Folders;
+import dev.quorumgate.clustertests.harness.NodeLog;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.Waiting;
 import dev.quorumgate.clustertests.history.PushLoad;
 import dev.quorumgate.clustertests.history.Scenario;
 import java.io.IOException;
@@ -40,6 +42,32 @@ class KillTest {
         TestCluster cluster = run.cluster().start();
 
         killAndRestart(run, cluster, cluster.followers().get(0));
+    }
+
+    @Tag("long")
+    @Test
+    void aDeadMemberCausesFewWarnings(TestRun run) throws Exception {
+        TestCluster cluster = run.cluster().start();
+        NodeLog log = cluster.leader().log();
+        ClusterNode member = cluster.followers().get(0);
+
+        member.kill();
+        Waiting.until(
+                "the leader warns of the member", () -> lastAboutMembers(log).contains("does not answer"));
+        member.start();
+        Waiting.until(
+                "the leader reports its return", () -> lastAboutMembers(log).contains("answers again"));
+
+        assertThat(log.linesOfThisLife())
+                .filteredOn(
+                        line -> line.contains("->" + member.name()) && line.contains("Follower failed (request=null"))
+                .hasSize(1);
+    }
+
+    private static String lastAboutMembers(NodeLog log) {
+        return log.lines().stream()
+                .filter(line -> line.contains("caller=SilentMembers"))
+                .reduce("", (earlier, later) -> later);
     }
 
     /** RocksDB's native part has 17 MB; a node that is killed often must not fill the disk with copies of it. */

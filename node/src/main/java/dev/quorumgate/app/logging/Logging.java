@@ -80,6 +80,9 @@ public final class Logging {
         appender.setName(CONSOLE);
         appender.setTarget("System.err");
         appender.setEncoder(encoder);
+        if (log.level() != NodeConfig.Log.Level.DEBUG) {
+            appender.addFilter(new RepeatedWarnings());
+        }
         appender.start();
         ch.qos.logback.classic.Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
         root.addAppender(appender);

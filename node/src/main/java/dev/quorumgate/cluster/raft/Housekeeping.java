@@ -39,6 +39,7 @@ final class Housekeeping implements AutoCloseable {
     private final RatisMembership membership;
     private final LeadershipTransfer leadership;
     private final StalledAppenderWatch senders;
+    private final SilentMembers silentMembers;
     private final OwnerThread thread = new OwnerThread("raft-housekeeping");
 
     private long rounds;
@@ -63,6 +64,7 @@ final class Housekeeping implements AutoCloseable {
         this.membership = membership;
         this.leadership = leadership;
         this.senders = new StalledAppenderWatch(division);
+        this.silentMembers = new SilentMembers(settings.electionTimeout());
         thread.every(1000, this::round);
     }
 
@@ -95,6 +97,7 @@ final class Housekeeping implements AutoCloseable {
             return;
         }
         logChanges();
+        silentMembers.check(division.followers());
         boolean isChanging = membership.isUnderWay();
         if (senders.needsNewLeader(isChanging, membership.beingAdded())) {
             leadership.beginNewTerm(isChanging);
