@@ -94,6 +94,13 @@ class LauncherTest {
     }
 
     @Test
+    void zgcIsNotAskedForHugePages() throws Exception {
+        assertThat(run(List.of("PRINT_OPTIONS=yes", "QUORUMGATE_JAVA_OPTS=-XX:+UseZGC"), parent, "serve"))
+                .contains("UseZGC")
+                .doesNotContain("HugePages");
+    }
+
+    @Test
     void optionsBeforeACommandStartNoNode() throws Exception {
         assertThat(run(home, "--endpoints", "a.example:9192", "status")).isEqualTo("storage path: default\n");
         assertThat(run(home, "--endpoints=a.example:9192", "status")).isEqualTo("storage path: default\n");
