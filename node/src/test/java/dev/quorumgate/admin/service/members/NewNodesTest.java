@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorumgate.admin.service.UnchangingMembership;
 import dev.quorumgate.admin.service.base.CallDeadline;
+import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.proto.admin.MemberAddress;
 import io.grpc.Context;
 import java.util.List;
@@ -31,7 +32,8 @@ class NewNodesTest {
 
     @Test
     void stopsWaitingWhenTheCallerDisconnects() {
-        NewNodes newNodes = new NewNodes(new UnchangingMembership(), List.of());
+        StartCommand start = new StartCommand(new Member("n1", "host1", 9191, 9192), List.of());
+        NewNodes newNodes = new NewNodes(new UnchangingMembership(), start);
         Context.CancellableContext call = Context.current().withDeadlineAfter(1, TimeUnit.HOURS, clock);
         call.cancel(null);
 

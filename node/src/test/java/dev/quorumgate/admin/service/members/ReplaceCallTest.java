@@ -90,7 +90,8 @@ class ReplaceCallTest {
                 .setLeaving(leaving)
                 .setComing(coming)
                 .build();
-        ReplaceCall call = new ReplaceCall(cluster, membership, new NewNodes(membership, List.of()));
+        StartCommand start = new StartCommand(new Member("n1", "host1", 9191, 9192), List.of());
+        ReplaceCall call = new ReplaceCall(cluster, membership, new NewNodes(membership, start));
         Context.current().withDeadlineAfter(1, TimeUnit.HOURS, clock).call(() -> {
             call.replace(request, CallDeadline.ofCall(), new FlowControlledStream<>(answers));
             return null;
