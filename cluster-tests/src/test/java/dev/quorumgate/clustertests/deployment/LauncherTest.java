@@ -29,7 +29,7 @@ class LauncherTest {
             #!/bin/sh
             [ "$1" = -version ] && echo 'openjdk version "17.0.1"' >&2 && exit
             [ -n "$PRINT_OPTIONS" ] && echo "$@" && exit
-            echo "storage path: ${QUORUMGATE_STORAGE_PATH-default}"
+            echo "storage path: ${QUORUMGATE_STORAGE_PATH-${QUORUMGATE_DEFAULT_STORAGE_PATH-default}}"
             """;
 
     private Path parent;
@@ -71,6 +71,7 @@ class LauncherTest {
     void everythingElseStaysUnchanged() throws Exception {
         assertThat(run(parent, "serve")).isEqualTo("storage path: default\n");
         assertThat(run(home, "status")).isEqualTo("storage path: default\n");
+        assertThat(run(home, "serve", "--check=config")).isEqualTo("storage path: default\n");
         assertThat(run(home, "serve", "--help")).isEqualTo("storage path: default\n");
 
         Files.createDirectory(home.resolve("data"));

@@ -1,5 +1,6 @@
 package dev.quorumgate.gateway.telemetry;
 
+import dev.quorumgate.storage.folder.DataLayout;
 import dev.quorumgate.cluster.model.BackupSource;
 import dev.quorumgate.common.text.FileFailure;
 import dev.quorumgate.storage.folder.DurableFile;
@@ -22,7 +23,6 @@ import org.slf4j.LoggerFactory;
 public final class LastBackup {
     private static final Logger logger = LoggerFactory.getLogger(LastBackup.class);
 
-    private static final String FILE = "last-backup";
 
     private final Path file;
     private final Clock clock;
@@ -30,7 +30,7 @@ public final class LastBackup {
 
     /** Reads the time from the data folder. The node works without it, so a damaged file is only logged. */
     public LastBackup(Path storage, Clock clock) {
-        this.file = storage.resolve(FILE);
+        this.file = DataLayout.lastBackup(storage);
         this.clock = clock;
         this.time = read(file);
     }

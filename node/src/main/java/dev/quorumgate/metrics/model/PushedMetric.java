@@ -55,8 +55,14 @@ public final class PushedMetric {
         return new PushedMetric(newLabels, value, timestamp, fitsType);
     }
 
+    /** Returns whether the timestamp is more likely the end of the value, as in {@code m 412 870}. */
+    public boolean hasTimestampOfThreeDigits() {
+        return timestamp.filter(text -> text.length() <= 3).isPresent();
+    }
+
+    /** Keeps a timestamp of three digits, so that the push is refused instead of storing a thousandth of its value. */
     PushedMetric withoutTimestamp() {
-        return timestamp.isEmpty() ? this : new PushedMetric(labels, value, Optional.empty(), fitsType);
+        return timestamp.isEmpty() || hasTimestampOfThreeDigits() ? this : new PushedMetric(labels, value, Optional.empty(), fitsType);
     }
 
     /** Returns the same number as a value of another plain type. */

@@ -22,6 +22,7 @@ public final class DataLayout {
     private static final String MEMBERS = "members";
     private static final String FLAGS = "flags";
     private static final String TAKEOVER = "takeover";
+    private static final String LAST_BACKUP = "last-backup";
     private static final String LIVE = "live";
     private static final String PINS = "pins";
     private static final String REMOVED = "removed";
@@ -31,7 +32,7 @@ public final class DataLayout {
 
     /** The names that a folder may contain if no other program uses it. */
     static final Set<String> OWN_ENTRIES =
-            Set.of(LOCK, IDENTITY, MEMBERS, FLAGS, TAKEOVER, RAFT, OF_A_NEW_DISK, LIVE, PINS, REMOVED);
+            Set.of(LOCK, IDENTITY, MEMBERS, FLAGS, TAKEOVER, LAST_BACKUP, RAFT, OF_A_NEW_DISK, LIVE, PINS, REMOVED);
 
     private DataLayout() {}
 
@@ -43,6 +44,11 @@ public final class DataLayout {
     /** The file that says whether the groups of a Pushgateway were taken over. */
     static Path takeover(Path storage) {
         return storage.resolve(TAKEOVER);
+    }
+
+    /** The file with the time of the last backup that the node has sent. */
+    public static Path lastBackup(Path storage) {
+        return storage.resolve(LAST_BACKUP);
     }
 
     /** The file that the running node locks. It has the id of its process. */

@@ -27,6 +27,15 @@ class PushCommandsTest {
     }
 
     @Test
+    void doesNotDropTheLastDigitsOfANumberAsATimestamp() {
+        PushedMetric metric = new PushedMetric(List.of(), TestPushes.metric(412).value(), Optional.of("870"), true);
+
+        Command command = TestPushes.put(TestPushes.key("a"), TestPushes.family("m", MetricType.GAUGE, metric).withoutTimestamps());
+
+        assertThat(((Command.RecordFailure) command).reason()).endsWith("without blanks between its digits");
+    }
+
+    @Test
     void namesBothMetricsThatCollide() {
         assertThat(refusal(TestPushes.put(
                         TestPushes.key("j", "a", "9"),
