@@ -71,9 +71,12 @@ class RulesTest {
         assertThat(cli.require("rules", "diff", file.toString()).out())
                 .contains("-rules: []\n+rules:")
                 .containsPattern("denied +\\{job=\"payroll\"}");
-        assertThat(cli.runWith("access: [{user: ann, may: push}]", "rules", "apply", "-", "--dry-run")
-                        .err())
-                .contains("\"ann\" cannot log in", "no user may scrape");
+        String lockout = "access: [{user: ann, may: push}]";
+        Cli.Result tried = cli.runWith(lockout, "rules", "apply", "-", "--dry-run");
+        assertThat(tried.exitCode()).isZero();
+        assertThat(tried.err()).contains("\"ann\" cannot log in", "no user may scrape", "needs --yes");
+        assertThat(cli.runWith(lockout, "rules", "diff", "-").err()).contains("every client gets 403", "needs --yes");
+        assertThat(cli.runWith(lockout, "rules", "apply", "-").exitCode()).isEqualTo(6);
         assertThat(cli.require("rules", "get").out()).isEqualTo("rules: []\n");
         cli.require("rules", "apply", file.toString());
         assertAnswers(cluster);

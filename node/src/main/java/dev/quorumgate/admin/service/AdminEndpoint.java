@@ -130,11 +130,11 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase i
         groups = new GroupCalls(admin, access);
         trash = new TrashCalls(access);
         jobs = new JobCalls(admin, access.reader());
-        rules = new RulesCalls(access);
+        diagnosis = new DiagnoseCalls(admin, forwarding, access.reader(), surroundings);
+        rules = new RulesCalls(access, diagnosis);
         pushes = new PushCalls(access.pushes());
         top = new TopCalls(admin, access, new RefusedJobs(admin, forwarding, refusals));
         backups = new BackupCalls(backupSource);
-        diagnosis = new DiagnoseCalls(admin, forwarding, surroundings);
         members = new MembershipCalls(admin, membership, flagsOfNewNodes);
     }
 

@@ -2,48 +2,100 @@ package dev.quorumgate.admin.service;
 
 import dev.quorumgate.admin.service.base.CallDeadline;
 import dev.quorumgate.admin.service.base.Forwarding;
+import dev.quorumgate.admin.service.base.Round;
+import dev.quorumgate.cluster.log.GroupsReader;
 import dev.quorumgate.cluster.model.ClusterAdmin;
+import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NodeReport;
+import dev.quorumgate.cluster.model.SilentMemberException;
 import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.common.grpc.PortCheck;
+import dev.quorumgate.gateway.rules.Logins;
+import dev.quorumgate.gateway.rules.UserReview;
 import dev.quorumgate.proto.admin.AdminServiceGrpc;
 import dev.quorumgate.proto.admin.DiagnoseReply;
 import dev.quorumgate.proto.admin.DiagnoseRequest;
+import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Reports the machine of a node, and which members it can reach. */
+/** Reports the machine and the users of a node, and which members it can reach. */
 final class DiagnoseCalls {
     /** Timeout for one port or one report. */
     private static final Duration REACH = Duration.ofMillis(1500);
 
     private final ClusterAdmin admin;
     private final Forwarding forwarding;
+    private final GroupsReader reader;
     private final Supplier<HostDiagnostics> surroundings;
 
-    DiagnoseCalls(ClusterAdmin admin, Forwarding forwarding, Supplier<HostDiagnostics> surroundings) {
+    /**
+     * The logins of the members, by their names.
+     *
+     * @param unknown the members that do not answer, or run a version that does not report them
+     */
+    record MemberLogins(Map<String, Logins> known, List<String> unknown) {
+        static final MemberLogins NOT_ASKED = new MemberLogins(Map.of(), List.of());
+    }
+
+    DiagnoseCalls(
+            ClusterAdmin admin, Forwarding forwarding, GroupsReader reader, Supplier<HostDiagnostics> surroundings) {
         this.admin = admin;
         this.forwarding = forwarding;
+        this.reader = reader;
         this.surroundings = surroundings;
     }
 
     /** Runs on the named member, or on this node if there is no name. */
     DiagnoseReply diagnose(DiagnoseRequest request, CallDeadline deadline) throws Exception {
         return request.getName().isEmpty()
-                ? here(deadline)
-                : forwarding.by(request.getName(), AdminServiceGrpc.getDiagnoseMethod(), request, deadline, this::here);
+                ? here(request, deadline)
+                : forwarding.by(
+                        request.getName(),
+                        AdminServiceGrpc.getDiagnoseMethod(),
+                        request,
+                        deadline,
+                        left -> here(request, left));
     }
 
-    private DiagnoseReply here(CallDeadline deadline) {
+    /** Asks all members. A short round comes first, so that a member that hangs does not use up the time of the call. */
+    MemberLogins logins(CallDeadline deadline) {
+        ClusterView view = Round.ask(admin, deadline);
+        Map<String, Logins> known = new HashMap<>();
+        List<String> unknown = new ArrayList<>();
+        for (Member member : view.configuration().all()) {
+            Optional<Logins> logins = forwarding.isSelf(member.name())
+                    ? Optional.of(surroundings.get().logins())
+                    : view.of(member.id()).flatMap(report -> loginsOf(member, deadline));
+            logins.ifPresentOrElse(found -> known.put(member.name(), found), () -> unknown.add(member.name()));
+        }
+        return new MemberLogins(known, unknown);
+    }
+
+    private Optional<Logins> loginsOf(Member member, CallDeadline deadline) {
+        DiagnoseRequest request =
+                DiagnoseRequest.newBuilder().setSkipReach(true).build();
+        try {
+            DiagnoseReply reply = forwarding.call(member, AdminServiceGrpc.getDiagnoseMethod(), request, deadline);
+            return reply.hasLogins() ? Optional.of(Logins.of(reply.getLogins())) : Optional.empty();
+        } catch (SilentMemberException | StatusRuntimeException e) {
+            return Optional.empty();
+        }
+    }
+
+    private DiagnoseReply here(DiagnoseRequest request, CallDeadline deadline) {
         Duration time = deadline.upTo(REACH);
         List<CompletableFuture<DiagnoseReply.Reach>> reached = new ArrayList<>();
         for (Member member : admin.configuration().all()) {
-            if (!member.id().equals(admin.self().id())) {
+            if (!request.getSkipReach() && !member.id().equals(admin.self().id())) {
                 reached.add(PortCheck.problem(member.raftAddress(), time)
                         .thenApply(problem -> reach(member, member.raftAddress())
                                 .setProblem(problem.orElse(""))
@@ -58,7 +110,10 @@ final class DiagnoseCalls {
                 .setFilesOpen(around.filesOpen())
                 .setJavaVersion(around.javaVersion())
                 .setStoragePath(around.storage().toString())
-                .setStorageKind(around.storageKind());
+                .setStorageKind(around.storageKind())
+                .setLogins(around.logins().message())
+                .addAllAccessUsers(
+                        UserReview.of(reader.latest().rules().document()).users());
         for (HostDiagnostics.Certificate each : around.certificates()) {
             reply.addCertificatesBuilder()
                     .setUse(each.use())

@@ -1,5 +1,6 @@
 package dev.quorumgate.admin.service;
 
+import dev.quorumgate.gateway.rules.Logins;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -16,7 +17,8 @@ public record HostDiagnostics(
         String javaVersion,
         Path storage,
         String storageKind,
-        List<Certificate> certificates) {
+        List<Certificate> certificates,
+        Logins logins) {
     public HostDiagnostics {
         certificates = List.copyOf(certificates);
     }

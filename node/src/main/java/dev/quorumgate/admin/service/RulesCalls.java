@@ -1,5 +1,6 @@
 package dev.quorumgate.admin.service;
 
+import dev.quorumgate.admin.service.DiagnoseCalls.MemberLogins;
 import dev.quorumgate.admin.service.base.CallDeadline;
 import dev.quorumgate.admin.service.base.Operators;
 import dev.quorumgate.common.text.Utf16;
@@ -7,6 +8,7 @@ import dev.quorumgate.gateway.rules.InvalidRulesException;
 import dev.quorumgate.gateway.rules.RuleWarnings;
 import dev.quorumgate.gateway.rules.RulesParser;
 import dev.quorumgate.gateway.rules.RulesPreview;
+import dev.quorumgate.gateway.rules.UserReview;
 import dev.quorumgate.proto.admin.ApplyRulesReply;
 import dev.quorumgate.proto.admin.ApplyRulesRequest;
 import dev.quorumgate.proto.admin.GetRulesReply;
@@ -25,9 +27,11 @@ final class RulesCalls {
     private static final int KEY_LENGTH_MAX = 250;
 
     private final GroupAccess groups;
+    private final DiagnoseCalls diagnosis;
 
-    RulesCalls(GroupAccess groups) {
+    RulesCalls(GroupAccess groups, DiagnoseCalls diagnosis) {
         this.groups = groups;
+        this.diagnosis = diagnosis;
     }
 
     GetRulesReply get(CallDeadline deadline) throws Exception {
@@ -49,9 +53,11 @@ final class RulesCalls {
         }
         Groups view = deadline.await(groups.reader().linearizable());
         describe(RulesPreview.of(view, rules, Instant.now()), reply);
+        review(view.rules().document(), rules, deadline, reply);
+        boolean isRefused = request.getRefuseLockout() && reply.getNeedsConfirmation();
         boolean isChange =
                 !rules.equals(view.rules().document()) || view.backlog().rules().isPresent();
-        if (!request.getDryRun() && isChange) {
+        if (!request.getDryRun() && !isRefused && isChange) {
             if (deadline.isOver()) {
                 // DEADLINE_EXCEEDED would mean that the effect is unknown.
                 throw Status.ABORTED
@@ -60,9 +66,19 @@ final class RulesCalls {
             }
             deadline.await(groups.append(Operators.current(), new Command.SetRules(rules)));
         }
-        return reply.setPreviousText(view.rules().document().text())
-                .addAllWarnings(RuleWarnings.of(view.rules().document(), rules, groups.canLogIn()))
-                .build();
+        return reply.setPreviousText(view.rules().document().text()).build();
+    }
+
+    private void review(Rules before, Rules next, CallDeadline deadline, ApplyRulesReply.Builder reply) {
+        UserReview users = UserReview.of(next);
+        MemberLogins logins = users.named().isEmpty() ? MemberLogins.NOT_ASKED : diagnosis.logins(deadline);
+        reply.addAllWarnings(RuleWarnings.of(before, next, logins.known()))
+                .setNeedsConfirmation(users.locksOutAfter(UserReview.of(before), logins.known()));
+        logins.unknown()
+                .forEach(
+                        member -> reply.addWarnings(
+                                "the users of " + member
+                                        + " were not checked, because it does not answer or runs an older version; run 'doctor' later"));
     }
 
     private static void describe(RulesPreview preview, ApplyRulesReply.Builder reply) {

@@ -5,7 +5,9 @@ import dev.quorumgate.admin.service.HostDiagnostics;
 import dev.quorumgate.common.tls.InvalidPemException;
 import dev.quorumgate.common.tls.Pem;
 import dev.quorumgate.config.NodeConfig;
+import dev.quorumgate.gateway.rules.Logins;
 import dev.quorumgate.http.webconfig.TlsMaterial;
+import dev.quorumgate.http.webconfig.WebConfig;
 import dev.quorumgate.http.webconfig.WebConfigFile;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -47,7 +49,15 @@ public final class HostDiagnosticsCollector implements Supplier<HostDiagnostics>
                 System.getProperty("java.version", ""),
                 storage,
                 kind(storage),
-                certificates());
+                certificates(),
+                logins(webConfig.state().config()));
+    }
+
+    static Logins logins(WebConfig web) {
+        return new Logins(
+                List.copyOf(web.passwords().keySet()),
+                web.tls().filter(tls -> tls.clientAuth().asks()).isPresent(),
+                web.verifiesClients());
     }
 
     private static String kind(Path storage) {

@@ -1,15 +1,14 @@
 package dev.quorumgate.gateway.rules;
 
-import dev.quorumgate.state.rules.Grant;
 import dev.quorumgate.state.rules.Right;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.select.LabelMatcher;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
@@ -19,8 +18,8 @@ public final class RuleWarnings {
 
     private RuleWarnings() {}
 
-    /** Returns a sentence for each. {@code canLogIn} knows the users of this node. */
-    public static List<String> of(Rules before, Rules next, Predicate<String> canLogIn) {
+    /** Returns a sentence for each. {@code logins} has the members by their names. */
+    public static List<String> of(Rules before, Rules next, Map<String, Logins> logins) {
         List<String> warnings = new ArrayList<>();
         if (next.access().isEmpty() && !before.access().isEmpty()) {
             warnings.add("the file has no access section any more, so every client may do everything");
@@ -28,12 +27,7 @@ public final class RuleWarnings {
         if (!next.access().isEmpty() && next.access().stream().noneMatch(grant -> grant.gives(Right.SCRAPE))) {
             warnings.add("no user may scrape, so Prometheus gets 403");
         }
-        next.access().stream()
-                .map(Grant::user)
-                .distinct()
-                .filter(user -> !user.equals(Grant.EVERYONE) && !canLogIn.test(user))
-                .forEach(user -> warnings.add("user \"" + user
-                        + "\" cannot log in; start the nodes with a --web.config.file that has this user"));
+        checkUsers(UserReview.of(before), UserReview.of(next), logins, warnings);
         next.selectors()
                 .flatMap(selector -> selector.matchers().stream())
                 .distinct()
@@ -44,6 +38,18 @@ public final class RuleWarnings {
             checkOrder(next.list(), i, "aggregate", Rule::aggregation, warnings);
         }
         return warnings;
+    }
+
+    private static void checkUsers(
+            UserReview before, UserReview next, Map<String, Logins> logins, List<String> warnings) {
+        next.problems(logins).forEach(problem -> warnings.add(problem.sentence()));
+        List<String> added = next.named().stream()
+                .filter(user -> !before.users().contains(user))
+                .toList();
+        if (!added.isEmpty() && logins.values().stream().anyMatch(Logins::usesCertificateNames)) {
+            warnings.add("the nodes do not know which client certificates exist; check the spelling of "
+                    + UserReview.quoted(added) + " against their common names and alternative names");
+        }
     }
 
     private static void checkMatcher(LabelMatcher matcher, List<String> warnings) {

@@ -3,6 +3,8 @@ package dev.quorumgate.gateway.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.state.rules.Rules;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -17,15 +19,28 @@ class RuleWarningsTest {
             access: [{user: ann, may: admin}]                                                 | cannot log in
             """)
     void warnsAboutProbableMistakes(String yaml, String warning) throws InvalidRulesException {
-        assertThat(RuleWarnings.of(Rules.NONE, RulesParser.parse(yaml), user -> false))
+        assertThat(RuleWarnings.of(
+                        Rules.NONE, RulesParser.parse(yaml), Map.of("n1", new Logins(List.of(), false, false))))
                 .singleElement()
                 .asString()
                 .contains(warning);
     }
 
     @Test
+    void asksOnceToCheckTheNamesOfCertificates() throws InvalidRulesException {
+        Rules rules = RulesParser.parse("access: [{user: a, may: admin}]");
+        Map<String, Logins> logins = Map.of("n1", new Logins(List.of(), true, true));
+
+        assertThat(RuleWarnings.of(Rules.NONE, rules, logins))
+                .singleElement()
+                .asString()
+                .contains("spelling of \"a\"");
+        assertThat(RuleWarnings.of(rules, rules, logins)).isEmpty();
+    }
+
+    @Test
     void warnsWhenAccessControlEnds() throws InvalidRulesException {
-        assertThat(RuleWarnings.of(RulesParser.parse("access: [{user: a, may: push}]"), Rules.NONE, user -> true))
+        assertThat(RuleWarnings.of(RulesParser.parse("access: [{user: a, may: push}]"), Rules.NONE, Map.of()))
                 .singleElement()
                 .asString()
                 .contains("every client may do everything");

@@ -8,6 +8,7 @@ import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.admin.cli.output.OutputFormat;
 import dev.quorumgate.admin.cli.output.Report;
 import dev.quorumgate.proto.admin.ApplyRulesReply;
+import dev.quorumgate.proto.admin.ApplyRulesRequest;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -22,7 +23,8 @@ public final class RulesDiffVerb extends RulesFileVerb {
     @Override
     protected ExitCode run(Endpoints endpoints) throws IOException {
         String text = text();
-        ApplyRulesReply reply = send(endpoints, text, true);
+        ApplyRulesReply reply =
+                send(endpoints, ApplyRulesRequest.newBuilder().setText(text).setDryRun(true));
         List<String> before = reply.getPreviousText().lines().toList();
         String diff = String.join(
                 "\n",
@@ -32,7 +34,7 @@ public final class RulesDiffVerb extends RulesFileVerb {
                         before,
                         DiffUtils.diff(before, text.lines().toList()),
                         CONTEXT_LINES));
-        Report report = report(reply, text, true);
+        Report report = report(reply, text, false);
         if (format() != OutputFormat.TABLE) {
             report.fact("diff", Cell.of(diff));
         } else if (!diff.isEmpty()) {

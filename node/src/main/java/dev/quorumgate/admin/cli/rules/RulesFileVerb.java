@@ -46,25 +46,25 @@ abstract class RulesFileVerb extends OnlineVerb {
                 .replaceAll("\r\n?", "\n");
     }
 
-    final ApplyRulesReply send(Endpoints endpoints, String text, boolean isDryRun) {
-        ApplyRulesReply reply = endpoints
-                .stub()
-                .applyRules(ApplyRulesRequest.newBuilder()
-                        .setText(text)
-                        .setDryRun(isDryRun)
-                        .build());
+    final ApplyRulesReply send(Endpoints endpoints, ApplyRulesRequest.Builder request) {
+        ApplyRulesReply reply = endpoints.stub().applyRules(request.build());
         reply.getMistakesList().forEach(mistake -> say(file + ":" + mistake));
         if (reply.getMistakesCount() > 0) {
             throw new CliException(ExitCode.USAGE, "the rules are invalid; nothing was changed");
         }
         reply.getWarningsList().forEach(warning -> say("warning: " + warning));
+        if (request.getDryRun() && reply.getNeedsConfirmation()) {
+            say("warning: these rules lock clients out, so 'rules apply' needs --yes");
+        }
         return reply;
     }
 
-    final Report report(ApplyRulesReply reply, String text, boolean isDryRun) {
+    final Report report(ApplyRulesReply reply, String text, boolean isAccepted) {
         boolean differs = !reply.getPreviousText().equals(text);
-        Report report =
-                new Report().fact("differs", Cell.yesOrNo(differs)).fact("applied", Cell.yesOrNo(differs && !isDryRun));
+        Report report = new Report()
+                .fact("differs", Cell.yesOrNo(differs))
+                .fact("applied", Cell.yesOrNo(differs && isAccepted))
+                .fact("needs_confirmation", Cell.yesOrNo(reply.getNeedsConfirmation()));
         Report.Section rules = report.section("rules")
                 .number("rule")
                 .column("match")
