@@ -14,6 +14,7 @@ import dev.quorumgate.app.lifecycle.Supervisor;
 import dev.quorumgate.app.wiring.FreeAddress;
 import dev.quorumgate.app.wiring.HostDiagnosticsCollector;
 import dev.quorumgate.app.wiring.LeaderTasks;
+import dev.quorumgate.app.wiring.MissingUsers;
 import dev.quorumgate.app.wiring.NodeAdmin;
 import dev.quorumgate.app.wiring.NodeAlarms;
 import dev.quorumgate.app.wiring.NodeBackups;
@@ -191,6 +192,7 @@ final class NodeAssembly implements Closeable {
                 this::showWaiting);
         awaitFirstRead(node);
         handshake.confirmed();
+        MissingUsers.warn(identity.node(), node.latest(), webConfig);
         parts.opened("expiry", LeaderTasks.startExpiry(node, commands, ruleMetrics));
         parts.opened("backlog", LeaderTasks.startBacklogWatch(node, commands));
         if (!config.scrape().maxStaleness().isZero()) {
@@ -296,11 +298,7 @@ final class NodeAssembly implements Closeable {
                 admin,
                 node,
                 channels,
-                new GroupAccess(
-                        new OwnClusterReader(node, node.foreignMembership()),
-                        commands,
-                        pushes,
-                        user -> webConfig.state().config().canLogIn(user)),
+                new GroupAccess(new OwnClusterReader(node, node.foreignMembership()), commands, pushes),
                 refusals.tally(),
                 backups,
                 new HostDiagnosticsCollector(config, webConfig),

@@ -10,14 +10,9 @@ import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ForkJoinPool;
-import java.util.function.Predicate;
 
-/**
- * Access to groups, with the settings of this node.
- *
- * @param canLogIn whether HTTP clients of this node can have a user name
- */
-public record GroupAccess(GroupsReader reader, CommandLog log, PushService pushes, Predicate<String> canLogIn) {
+/** Access to groups, with the settings of this node. */
+public record GroupAccess(GroupsReader reader, CommandLog log, PushService pushes) {
     /** Which names metrics and labels may have. */
     NameRules names() {
         return pushes.settings().names();

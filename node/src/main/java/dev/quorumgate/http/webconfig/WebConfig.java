@@ -72,9 +72,4 @@ public record WebConfig(
     public boolean verifiesClients() {
         return tls.isPresent() && tls.get().clientAuth().verifies();
     }
-
-    /** Whether a client can have this user name. With passwords, certificates do not name the user. */
-    public boolean canLogIn(String user) {
-        return passwords.isEmpty() ? verifiesClients() : passwords.containsKey(user);
-    }
 }
