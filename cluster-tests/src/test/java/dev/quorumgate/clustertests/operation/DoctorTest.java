@@ -67,34 +67,80 @@ class DoctorTest {
 
     @Tag("long")
     @Test
-    void reportsMissingMembersAndWhatToDo(TestRun run) throws Exception {
+    void reportsALostMemberAsOneError(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().nodes(3).start();
-        List<ClusterNode> followers = cluster.followers();
-        ClusterNode lost = followers.get(0);
-        ClusterNode other = followers.get(1);
+        ClusterNode lost = cluster.followers().get(0);
         lost.kill();
 
-        Cli.Result result = cluster.cli()
-                .run("doctor", "-o", "json", "--http=" + lost.gateway().url());
+        Cli.Result result = Cli.of(
+                        run,
+                        cluster.all().stream()
+                                .map(node -> node.address().admin())
+                                .toList())
+                .run("doctor", "-o", "json");
 
         assertThat(result.exitCode()).as(result.toString()).isEqualTo(1);
         assertThat(findings(result.json()))
-                .contains(
-                        "error quorum cluster",
-                        "error members " + lost.name(),
-                        "error ports " + other.name() + " to " + lost.name(),
-                        "error http " + lost.gateway().url())
-                .doesNotContain("ok quorum cluster");
+                .doesNotContain("ok quorum cluster")
+                .filteredOn(finding -> finding.matches("error (?!disk|file limit).*"))
+                .containsExactly("error members " + lost.name());
         assertThat(result.json().getAsJsonArray("findings").toString())
-                .contains(lost.address().raft());
+                .contains(
+                        "Connection refused",
+                        "no further one may fail",
+                        lost.address().raft(),
+                        "the endpoint " + lost.address().admin());
         for (JsonElement each : result.json().getAsJsonArray("findings")) {
             JsonObject finding = each.getAsJsonObject();
             assertThat(finding.get("advice").getAsString().isEmpty())
                     .as(finding.toString())
                     .isEqualTo(finding.get("result").getAsString().equals("ok"));
         }
-        assertThat(cluster.cli().run("doctor", "--node=" + lost.name()).exitCode())
-                .isEqualTo(3);
+        Cli.Result named = cluster.cli()
+                .run(
+                        "doctor",
+                        "--node=" + lost.name(),
+                        "--http=" + lost.gateway().url());
+        assertThat(named.exitCode()).isEqualTo(3);
+        assertThat(named.out()).contains(lost.gateway().url());
+        assertThat(cluster.cli()
+                        .runWith("access: [{user: etl, may: admin}]", "rules", "diff", "-")
+                        .err())
+                .contains("the users of " + lost.name() + " were not checked");
+    }
+
+    @Tag("long")
+    @Test
+    void reportsALockoutThatTheOperatorHasConfirmed(TestRun run) throws Exception {
+        Path folder = run.folder("web");
+        Path config = Files.writeString(
+                folder.resolve("web.yml"),
+                "basic_auth_users: {etl: $2y$08$FLJh5iU8hlHFWClewr2ptu5SmVZW629AzzWl/KhzBP7aq3.lwLci2}\n");
+        TestCluster cluster = run.cluster()
+                .nodes(2)
+                .flagsOf("n1", "--web.config.file=" + config)
+                .start();
+        ClusterNode withoutUsers = cluster.node("n2");
+        // The member that answers has the user.
+        Cli cli = Cli.of(run, List.of(cluster.node("n1").address().admin()));
+        String rules = "access: [{user: etl, may: admin}]\n";
+
+        Cli.Result refused = cli.runWith(rules, "rules", "apply", "-", "-o", "json");
+        assertThat(refused.exitCode()).as(refused.toString()).isEqualTo(6);
+        assertThat(refused.err()).contains("on n2, \"etl\" cannot log in", "add --yes");
+        assertThat(refused.json().get("applied").getAsBoolean()).isFalse();
+        assertThat(withoutUsers.gateway().scrape().status()).isEqualTo(200);
+
+        assertThat(cli.runWith(rules, "rules", "apply", "-", "--yes").exitCode())
+                .isZero();
+        assertThat(withoutUsers.gateway().scrape().status()).isEqualTo(403);
+        assertThat(findings(cli.run("doctor", "-o", "json").json()))
+                .filteredOn(finding -> finding.contains(" access "))
+                .containsExactly("error access n2");
+
+        withoutUsers.kill();
+        withoutUsers.start();
+        withoutUsers.log().awaitSaying("the access rules lock clients out");
     }
 
     @Test

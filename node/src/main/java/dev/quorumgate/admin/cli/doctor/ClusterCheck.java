@@ -1,6 +1,7 @@
 package dev.quorumgate.admin.cli.doctor;
 
 import dev.quorumgate.proto.admin.Alarm;
+import dev.quorumgate.proto.admin.AlarmKind;
 import dev.quorumgate.proto.admin.MemberAddress;
 import dev.quorumgate.proto.admin.NodeReport;
 import dev.quorumgate.proto.admin.QuorumSafety;
@@ -24,16 +25,18 @@ public final class ClusterCheck {
     private static final String VERSIONS = "versions";
 
     private final StatusReply status;
+    private final SilentMembers silent;
     private final Findings findings;
 
-    private ClusterCheck(StatusReply status, Findings findings) {
+    private ClusterCheck(StatusReply status, SilentMembers silent, Findings findings) {
         this.status = status;
+        this.silent = silent;
         this.findings = findings;
     }
 
     /** Checks what a node reports about the whole cluster. */
-    public static void run(StatusReply status, Findings findings) {
-        ClusterCheck check = new ClusterCheck(status, findings);
+    static void run(StatusReply status, SilentMembers silent, Findings findings) {
+        ClusterCheck check = new ClusterCheck(status, silent, findings);
         check.quorum();
         check.members();
         check.addresses();
@@ -55,7 +58,10 @@ public final class ClusterCheck {
     private void quorum() {
         QuorumSafety quorum = status.getQuorum();
         int before = findings.size();
-        if (status.getLeader().isEmpty()) {
+        boolean hasLeader = !status.getLeader().isEmpty();
+        if (!hasLeader && (silent.costTheMajority() || isElecting())) {
+            silent.addToVoters("no majority confirms a leader");
+        } else if (!hasLeader) {
             findings.error(
                     QUORUM,
                     "cluster",
@@ -69,12 +75,16 @@ public final class ClusterCheck {
                                 "cluster",
                                 problem,
                                 "if that lasts, stop the one that has lost the list of members, and replace it: member replace"));
-        if (quorum.getVoters() > 1 && quorum.getTolerance() < 1) {
+        boolean isAtRisk = quorum.getVoters() > 1 && quorum.getTolerance() < 1;
+        String healthy = quorum.getSoundVoters() + " of " + quorum.getVoters() + " voters are healthy, "
+                + (quorum.getTolerance() < 0 ? "fewer than a majority" : "no further one may fail");
+        if (isAtRisk && (silent.costTheMajority() || areOnlySilentVotersUnhealthy())) {
+            silent.addToVoters(healthy);
+        } else if (isAtRisk) {
             findings.error(
                     QUORUM,
                     "cluster",
-                    quorum.getSoundVoters() + " of " + quorum.getVoters() + " voters are healthy, "
-                            + (quorum.getTolerance() < 0 ? "fewer than a majority" : "no further one may fail"),
+                    healthy,
                     quorum.getVoters() == 2
                             ? "two voters tolerate no more failures than one; add a third: member add"
                             : "repair the others, or replace one: member replace");
@@ -85,26 +95,35 @@ public final class ClusterCheck {
                     quorum.getVoters() + " voters tolerate no more failures than " + (quorum.getVoters() - 1),
                     "use three or five voters");
         }
-        findings.okUnlessMoreThan(
-                before,
-                QUORUM,
-                "cluster",
-                quorum.getVoters() == 1
-                        ? "a cluster of one node"
-                        : quorum.getTolerance() + " of " + quorum.getVoters() + " may be lost");
+        if (hasLeader && !isAtRisk) {
+            findings.okUnlessMoreThan(
+                    before,
+                    QUORUM,
+                    "cluster",
+                    quorum.getVoters() == 1
+                            ? "a cluster of one node"
+                            : quorum.getTolerance() + " of " + quorum.getVoters() + " may be lost");
+        }
+    }
+
+    /** Whether a silent voter may have led until just now. A member that has had no leader for long raises an alarm. */
+    private boolean isElecting() {
+        return silent.voters() > 0
+                && status.getMembersList().stream()
+                        .flatMap(row -> row.getReport().getAlarmsList().stream())
+                        .noneMatch(alarm -> alarm.getKind() == AlarmKind.NO_LEADER);
+    }
+
+    private boolean areOnlySilentVotersUnhealthy() {
+        QuorumSafety quorum = status.getQuorum();
+        return silent.voters() > 0 && quorum.getSoundVoters() + silent.voters() == quorum.getVoters();
     }
 
     private void members() {
         for (StatusReply.Row row : status.getMembersList()) {
             NodeReport report = row.getReport();
             String name = report.getMember().getName();
-            if (report.getRole() == Role.SILENT) {
-                findings.error(
-                        "members",
-                        name,
-                        "it does not answer: " + row.getSilentBecause(),
-                        "start it, or check its log and the network between the nodes");
-            } else if (report.getRole() == Role.WAITING) {
+            if (report.getRole() == Role.WAITING) {
                 findings.warning("members", name, "it waits to be added", "member add " + spelled(report.getMember()));
             } else if (report.getRole() == Role.NON_VOTER) {
                 findings.warning(
@@ -115,6 +134,10 @@ public final class ClusterCheck {
                         "members", name, "it is drained", "undrain " + name + ", when the " + "maintenance is over");
             }
             for (Alarm alarm : report.getAlarmsList()) {
+                if (alarm.getKind() == AlarmKind.NO_LEADER && silent.costTheMajority()) {
+                    silent.addToVoters(name + " has the alarm NO_LEADER");
+                    continue;
+                }
                 findings.error(
                         "alarms",
                         alarm.getMember(),

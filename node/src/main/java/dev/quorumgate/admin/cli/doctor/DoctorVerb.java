@@ -15,6 +15,7 @@ import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +34,7 @@ import picocli.CommandLine.Option;
         name = "doctor",
         description = {
             "Find problems around the cluster, from clocks to the scrape configuration.",
-            "Checks clocks, addresses, ports, disks, file limits, certificates, and the configuration of the "
+            "Checks clocks, addresses, ports, disks, file limits, certificates, users, and the configuration of the "
                     + "Prometheus that"
                     + " scrapes the cluster. Changes nothing."
         })
@@ -72,20 +73,28 @@ public final class DoctorVerb extends OnlineVerb {
     @Override
     protected ExitCode run(Endpoints endpoints) throws Exception {
         Findings findings = new Findings();
-        endpoints.prefer(EndpointCheck.run(endpoints.addresses(), endpoints.upTo(CONNECT_MAX), findings));
+        EndpointCheck reachable = new EndpointCheck(endpoints.addresses(), endpoints.upTo(CONNECT_MAX));
+        endpoints.prefer(reachable.open());
         Optional<StatusReply> status = Optional.empty();
         Optional<RuntimeException> unanswered = Optional.empty();
         try {
             status = Optional.of(endpoints.stub().status(StatusRequest.getDefaultInstance()));
-            check(endpoints, status.get(), findings);
         } catch (CliException | StatusRuntimeException e) {
             unanswered = Optional.of(e); // show the results so far first
+        }
+        SilentMembers silent = new SilentMembers(status.orElse(StatusReply.getDefaultInstance()));
+        reachable.report(silent, findings);
+        try {
+            status.ifPresent(found -> check(endpoints, found, silent, findings));
+        } catch (CliException e) {
+            unanswered = Optional.of(e);
         }
         SSLContext trust =
                 httpAuthorities == null ? SSLContext.getDefault() : authorities("--http-ca-file", httpAuthorities);
         for (String url : urls) {
-            HttpCheck.run(url, trust, endpoints.left(), findings);
+            HttpCheck.run(url, trust, endpoints.left(), silent, findings);
         }
+        silent.report(findings);
         if (scrapeConfig != null) {
             ScrapeConfigCheck.run(read("--scrape-config", scrapeConfig), cluster(status), findings);
         }
@@ -96,8 +105,8 @@ public final class DoctorVerb extends OnlineVerb {
         return findings.hasError() ? ExitCode.FAILED : ExitCode.DONE;
     }
 
-    private void check(Endpoints endpoints, StatusReply status, Findings findings) {
-        ClusterCheck.run(status, findings);
+    private void check(Endpoints endpoints, StatusReply status, SilentMembers silent, Findings findings) {
+        ClusterCheck.run(status, silent, findings);
         List<String> names = status.getMembersList().stream()
                 .map(StatusReply.Row::getReport)
                 .filter(report -> report.getRole() != Role.SILENT && report.getRole() != Role.WAITING)
@@ -114,13 +123,16 @@ public final class DoctorVerb extends OnlineVerb {
             AdminServiceBlockingStub stub = endpoints.stub();
             asked.put(name, CompletableFuture.supplyAsync(() -> stub.diagnose(request)));
         }
+        List<DiagnoseReply> replies = new ArrayList<>();
         asked.forEach((name, reply) -> {
             try {
-                NodeCheck.run(reply.join(), Instant.now(), findings);
+                NodeCheck.run(reply.join(), Instant.now(), silent, findings);
+                replies.add(reply.join());
             } catch (CompletionException e) {
                 findings.unasked(name, String.valueOf(Status.fromThrowable(e).getDescription()));
             }
         });
+        AccessCheck.run(replies, findings);
     }
 
     private ScrapeConfigCheck.Cluster cluster(Optional<StatusReply> status) {

@@ -2,7 +2,6 @@ package dev.quorumgate.admin.cli.doctor;
 
 import dev.quorumgate.common.grpc.PortCheck;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,27 +9,34 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Checks whether the endpoints of the command line accept connections. */
-public final class EndpointCheck {
-    private EndpointCheck() {}
+final class EndpointCheck {
+    private final Map<String, CompletableFuture<Optional<String>>> problems = new LinkedHashMap<>();
 
     /**
      * Connects to all of them at the same time.
      *
      * @param timeout for the DNS lookup, and the same for the connection
-     * @return those that accept connections
      */
-    public static List<String> run(List<String> endpoints, Duration timeout, Findings findings) {
-        Map<String, CompletableFuture<Optional<String>>> problems = new LinkedHashMap<>();
+    EndpointCheck(List<String> endpoints, Duration timeout) {
         for (String endpoint : endpoints) {
             problems.put(endpoint, PortCheck.problem(endpoint, timeout));
         }
-        List<String> open = new ArrayList<>();
+    }
+
+    /** Returns those that accept connections. */
+    List<String> open() {
+        return problems.entrySet().stream()
+                .filter(each -> each.getValue().join().isEmpty())
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    void report(SilentMembers silent, Findings findings) {
         problems.forEach((endpoint, asked) -> {
             Optional<String> problem = asked.join();
             if (problem.isEmpty()) {
                 findings.ok("endpoints", endpoint, "it takes connections");
-                open.add(endpoint);
-            } else {
+            } else if (!silent.takeEndpoint(endpoint)) {
                 findings.error(
                         "endpoints",
                         endpoint,
@@ -38,6 +44,5 @@ public final class EndpointCheck {
                         "start that node, or correct --endpoints, which names admin ports: HOST:9192");
             }
         });
-        return open;
     }
 }

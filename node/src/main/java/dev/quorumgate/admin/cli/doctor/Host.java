@@ -1,7 +1,16 @@
 package dev.quorumgate.admin.cli.doctor;
 
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
 /** The host of a {@code host:port}, IPv6 in brackets. */
 final class Host {
+    private static final long LOOKUP_MILLIS_MAX = 200;
+
     private Host() {}
 
     static String of(String address) {
@@ -11,6 +20,22 @@ final class Host {
 
     static String port(String address) {
         return address.substring(address.lastIndexOf(':') + 1);
+    }
+
+    /** Whether two hosts have the same name, or an address in common. A slow lookup counts as no. */
+    static boolean isSame(String one, String other) {
+        return one.equalsIgnoreCase(other)
+                || CompletableFuture.supplyAsync(() -> !Collections.disjoint(addresses(one), addresses(other)))
+                        .completeOnTimeout(false, LOOKUP_MILLIS_MAX, TimeUnit.MILLISECONDS)
+                        .join();
+    }
+
+    private static List<InetAddress> addresses(String host) {
+        try {
+            return List.of(InetAddress.getAllByName(host));
+        } catch (UnknownHostException e) {
+            return List.of();
+        }
     }
 
     /** By its spelling: no name is looked up. */

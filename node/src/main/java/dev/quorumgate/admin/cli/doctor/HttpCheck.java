@@ -11,8 +11,9 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 
 /** Checks whether clients can reach a node, or the load balancer in front of the nodes. */
-public final class HttpCheck {
+final class HttpCheck {
     private static final int OK = 200;
+    private static final int UNAUTHORIZED = 401;
 
     private HttpCheck() {}
 
@@ -22,7 +23,7 @@ public final class HttpCheck {
      * @param url {@code http://host:port}, with a path if there is one
      * @param trust for {@code https}
      */
-    public static void run(String url, SSLContext trust, Duration maxWait, Findings findings)
+    static void run(String url, SSLContext trust, Duration maxWait, SilentMembers silent, Findings findings)
             throws InterruptedException {
         String asked = url.replaceAll("/+$", "") + "/-/ready";
         try {
@@ -35,6 +36,12 @@ public final class HttpCheck {
                     .send(request, BodyHandlers.ofString());
             if (answer.statusCode() == OK) {
                 findings.ok("http", url, "it is ready");
+            } else if (answer.statusCode() == UNAUTHORIZED) {
+                findings.warning(
+                        "http",
+                        url,
+                        "it answers, but /-/ready needs a password",
+                        "check it with curl -u; health checks need the password too, unless --web.public-health is true");
             } else {
                 findings.error(
                         "http",
@@ -50,11 +57,13 @@ public final class HttpCheck {
                     "no TLS connection: " + e.getMessage(),
                     "set --http-ca-file to the authority that signed its certificate; without TLS use http://");
         } catch (IOException e) {
-            findings.error(
-                    "http",
-                    url,
-                    "no answer: " + e,
-                    "does a node listen there (--web.listen-address), and do firewalls allow it?");
+            if (!silent.takeUrl(url, URI.create(asked).getHost())) {
+                findings.error(
+                        "http",
+                        url,
+                        "no answer: " + e,
+                        "does a node listen there (--web.listen-address), and do firewalls allow it?");
+            }
         } catch (IllegalArgumentException e) {
             findings.error("http", url, "this is not a URL: " + e.getMessage(), "write it as http://HOST:9091");
         }

@@ -5,11 +5,13 @@ import dev.quorumgate.proto.admin.DiagnoseReply;
 import dev.quorumgate.proto.admin.NodeReport;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
 /** Checks what a node reports about its own machine. */
-public final class NodeCheck {
+final class NodeCheck {
     /** Each client connection needs a file descriptor, and the store needs some hundred. */
     private static final long FILES_MIN = 1024;
 
@@ -32,6 +34,9 @@ public final class NodeCheck {
     private final Instant now;
     private final Findings findings;
 
+    /** The connections to the members that answer. */
+    private final List<DiagnoseReply.Reach> reached = new ArrayList<>();
+
     private NodeCheck(DiagnoseReply reply, Instant now, Findings findings) {
         this.reply = reply;
         this.name = reply.getReport().getMember().getName();
@@ -40,8 +45,13 @@ public final class NodeCheck {
     }
 
     /** Checks what a node reports about itself. */
-    public static void run(DiagnoseReply reply, Instant now, Findings findings) {
+    static void run(DiagnoseReply reply, Instant now, SilentMembers silent, Findings findings) {
         NodeCheck check = new NodeCheck(reply, now, findings);
+        for (DiagnoseReply.Reach reach : reply.getReachList()) {
+            if (!silent.takeReach(check.name, reach)) {
+                check.reached.add(reach);
+            }
+        }
         check.ports();
         check.clocks();
         check.disk();
@@ -51,7 +61,7 @@ public final class NodeCheck {
 
     private void ports() {
         int before = findings.size();
-        for (DiagnoseReply.Reach reach : reply.getReachList()) {
+        for (DiagnoseReply.Reach reach : reached) {
             if (!reach.getProblem().isEmpty()) {
                 findings.error(
                         "ports",
@@ -61,14 +71,14 @@ public final class NodeCheck {
                                 + name + "?");
             }
         }
-        if (reply.getReachCount() > 0) {
-            findings.okUnlessMoreThan(before, "ports", name, "it reaches all ports of the other members");
+        if (!reached.isEmpty()) {
+            findings.okUnlessMoreThan(before, "ports", name, "it reaches all ports of " + others());
         }
     }
 
     private void clocks() {
         int before = findings.size();
-        for (DiagnoseReply.Reach reach : reply.getReachList()) {
+        for (DiagnoseReply.Reach reach : reached) {
             long millis = reach.getClockOffsetMillis();
             if (Math.abs(millis) > CLOCK_OFFSET_MAX.toMillis()) {
                 findings.error(
@@ -80,9 +90,13 @@ public final class NodeCheck {
                         "synchronize both with NTP; push times come from the leader's clock");
             }
         }
-        if (reply.getReachCount() > 0) {
-            findings.okUnlessMoreThan(before, "clocks", name, "like those of the other members");
+        if (!reached.isEmpty()) {
+            findings.okUnlessMoreThan(before, "clocks", name, "like those of " + others());
         }
+    }
+
+    private String others() {
+        return reached.size() == reply.getReachCount() ? "the other members" : "the members that answer";
     }
 
     private void disk() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.admin.cli.doctor.Findings.Level;
 import dev.quorumgate.proto.admin.DiagnoseReply;
+import dev.quorumgate.proto.admin.StatusReply;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -59,7 +60,7 @@ class NodeCheckTest {
 
     private static List<String> check(DiagnoseReply.Builder reply) {
         Findings findings = new Findings();
-        NodeCheck.run(reply.build(), NOW, findings);
+        NodeCheck.run(reply.build(), NOW, new SilentMembers(StatusReply.getDefaultInstance()), findings);
         findings.all().stream()
                 .filter(each -> each.level() != Level.OK)
                 .forEach(each -> assertThat(each.advice()).as(each.what()).isNotEmpty());

@@ -1,0 +1,58 @@
+package dev.quorumgate.admin.cli.doctor;
+
+import dev.quorumgate.gateway.rules.Logins;
+import dev.quorumgate.gateway.rules.UserReview;
+import dev.quorumgate.proto.admin.DiagnoseReply;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Checks that the users of the access rules can log in, and that all members have the same users. */
+final class AccessCheck {
+    private static final String ACCESS = "access";
+
+    private AccessCheck() {}
+
+    /** Leaves out the members whose version does not report their users. */
+    static void run(List<DiagnoseReply> replies, Findings findings) {
+        List<DiagnoseReply> known =
+                replies.stream().filter(DiagnoseReply::hasLogins).toList();
+        Map<String, Logins> logins = new HashMap<>();
+        known.forEach(reply -> logins.put(reply.getReport().getMember().getName(), Logins.of(reply.getLogins())));
+        known.stream()
+                .max(Comparator.comparingLong(reply -> reply.getReport().getAppliedIndex()))
+                .ifPresent(newest -> check(new UserReview(newest.getAccessUsersList()), logins, findings));
+    }
+
+    private static void check(UserReview rules, Map<String, Logins> logins, Findings findings) {
+        List<UserReview.Problem> problems = rules.problems(logins);
+        for (UserReview.Problem problem : problems) {
+            String where = String.join(", ", problem.members());
+            if (problem.locksOut()) {
+                findings.error(ACCESS, where, problem.what(), problem.advice());
+            } else {
+                findings.warning(ACCESS, where, problem.what(), problem.advice());
+            }
+        }
+        if (!problems.isEmpty()) {
+            return; // they already name the members that differ
+        }
+        Map<Logins, List<String>> members = UserReview.membersByLogins(logins);
+        String found = members.entrySet().stream()
+                .map(same -> String.join(", ", same.getValue())
+                        + (same.getValue().size() == 1 ? " has " : " have ")
+                        + same.getKey().describe())
+                .collect(Collectors.joining("; "));
+        if (members.size() > 1) {
+            findings.warning(
+                    ACCESS,
+                    "cluster",
+                    "the members identify clients differently: " + found,
+                    "give all nodes the same users and the same client_auth_type in --web.config.file");
+        } else {
+            findings.ok(ACCESS, "cluster", found + (rules.users().isEmpty() ? "; there are no access rules" : ""));
+        }
+    }
+}
