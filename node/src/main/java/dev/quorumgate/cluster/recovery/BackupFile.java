@@ -1,5 +1,6 @@
 package dev.quorumgate.cluster.recovery;
 
+import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.storage.backup.BackupManifest;
 import dev.quorumgate.storage.backup.BackupReader;
@@ -31,6 +32,9 @@ public final class BackupFile {
         }
     }
 
+    /** A file with which a node can start, and the rules in it. */
+    record Verified(Path file, Facts facts, Rules rules) {}
+
     /**
      * Reads the file to its end, to check that it is intact.
      *
@@ -53,12 +57,19 @@ public final class BackupFile {
      * @throws CorruptStoreException if the store was already damaged when the backup was taken, or has a newer format
      */
     public static Facts verify(Path file) throws IOException {
+        return verified(file).facts();
+    }
+
+    static Verified verified(Path file) throws IOException {
         try (BackupReader reader = BackupReader.open(Files.newInputStream(file))) {
             Cursor cursor = new Cursor(reader);
             BackupManifest manifest = reader.manifest();
             GroupStore.Content content = StoreLoader.load("the store in '" + file + "'", manifest.clusterId(), cursor);
             requireAsPromised(manifest, content);
-            return new Facts(manifest, reader.sha256(), reader.bytes(), cursor.records);
+            return new Verified(
+                    file,
+                    new Facts(manifest, reader.sha256(), reader.bytes(), cursor.records),
+                    content.groups().rules().document());
         }
     }
 

@@ -3,6 +3,10 @@ package dev.quorumgate.cluster.recovery;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.Members;
 import dev.quorumgate.cluster.raft.logfile.SnapshotSeed;
+import dev.quorumgate.state.apply.CommandExecutor;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.storage.backup.BackupManifest;
 import dev.quorumgate.storage.backup.BackupReader;
 import dev.quorumgate.storage.folder.DataFolder;
@@ -29,8 +33,8 @@ public final class Restore {
 
     private static final Set<String> MEMBERSHIP = Set.of("cluster.join", "cluster.initial-members");
 
-    private final Path file;
-    private final BackupFile.Facts facts;
+    private final BackupFile.Verified backup;
+    private final boolean keepsRules;
     private final Path storage;
     private final String node;
     private final Members members;
@@ -39,16 +43,16 @@ public final class Restore {
     private final UUID clusterId;
 
     private Restore(
-            Path file,
-            BackupFile.Facts facts,
+            BackupFile.Verified backup,
+            boolean keepsRules,
             Path storage,
             String node,
             Members members,
             boolean alone,
             boolean beginsAtOnce,
             UUID clusterId) {
-        this.file = file;
-        this.facts = facts;
+        this.backup = backup;
+        this.keepsRules = keepsRules;
         this.storage = storage;
         this.node = node;
         this.members = members;
@@ -63,9 +67,9 @@ public final class Restore {
      * @param self the node as a member of its new cluster
      */
     public static Restore alone(Path file, Path storage, Member self) throws IOException {
-        BackupFile.Facts facts = BackupFile.verify(file);
+        BackupFile.Verified backup = BackupFile.verified(file);
         return new Restore(
-                file, facts, storage, self.name(), new Members(List.of(self)), true, true, UUID.randomUUID());
+                backup, true, storage, self.name(), new Members(List.of(self)), true, true, UUID.randomUUID());
     }
 
     /**
@@ -76,12 +80,12 @@ public final class Restore {
      * @param node the name in {@code members} for which the folder is
      */
     public static Restore among(Path file, Path storage, String node, Members members) throws IOException {
-        BackupFile.Facts facts = BackupFile.verify(file);
-        String name = "quorumgate restored " + facts.sha256() + " " + members.canonical();
+        BackupFile.Verified backup = BackupFile.verified(file);
+        String name = "quorumgate restored " + backup.facts().sha256() + " " + members.canonical();
         UUID clusterId = members.all().size() == 1
                 ? UUID.randomUUID()
                 : UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));
-        return new Restore(file, facts, storage, node, members, false, false, clusterId);
+        return new Restore(backup, true, storage, node, members, false, false, clusterId);
     }
 
     /**
@@ -90,7 +94,21 @@ public final class Restore {
      */
     public Restore ofTheOnlySurvivor() {
         return new Restore(
-                file, facts, storage, node, members, alone, members.all().size() == 1, clusterId);
+                backup, keepsRules, storage, node, members, alone, members.all().size() == 1, clusterId);
+    }
+
+    /**
+     * The same without the rules of the backup. The cluster gets another id, because a member that has restored the rules has
+     * another state at the same log index.
+     */
+    public Restore withoutRules() {
+        UUID otherId = UUID.nameUUIDFromBytes((clusterId + " without rules").getBytes(StandardCharsets.UTF_8));
+        return new Restore(backup, false, storage, node, members, alone, beginsAtOnce, otherId);
+    }
+
+    /** Returns the rules that the new cluster has. */
+    public Rules rules() {
+        return keepsRules ? backup.rules() : Rules.NONE;
     }
 
     /** Returns the name of the node for which the folder is. */
@@ -121,7 +139,7 @@ public final class Restore {
     }
 
     public BackupFile.Facts facts() {
-        return facts;
+        return backup.facts();
     }
 
     /** Returns the id of the new cluster. */
@@ -171,7 +189,7 @@ public final class Restore {
         requireFree(target);
         try (DataFolder folder = DataFolder.open(target)) {
             try {
-                BackupManifest.Position position = facts.manifest().position();
+                BackupManifest.Position position = facts().manifest().position();
                 SnapshotSeed.write(
                         target,
                         clusterId,
@@ -195,14 +213,18 @@ public final class Restore {
 
     private void writeSnapshot(Path target, Path scratch) throws IOException {
         try {
-            try (BackupReader reader = BackupReader.open(Files.newInputStream(file));
+            try (BackupReader reader = BackupReader.open(Files.newInputStream(backup.file()));
                     StoreWriter store = StoreWriter.open(scratch, clusterId.toString())) {
                 while (reader.next()) {
                     store.put(reader.key(), reader.value());
                 }
                 store.finish(target);
             }
-            requireReadable(target, scratch);
+            if (keepsRules) {
+                requireReadable(target, scratch);
+            } else {
+                removeRules(target, scratch);
+            }
         } finally {
             WorkingCopy.delete(scratch);
         }
@@ -212,7 +234,32 @@ public final class Restore {
     private void requireReadable(Path snapshot, Path scratch) throws IOException {
         WorkingCopy.make(Optional.of(snapshot), scratch);
         try (GroupStore store = GroupStore.open(scratch, clusterId.toString())) {
-            BackupFile.requireAsPromised(facts.manifest(), store.load());
+            BackupFile.requireAsPromised(facts().manifest(), store.load());
         }
+    }
+
+    /** Checks the written data like {@link #requireReadable}, and writes them again without the rules. */
+    private void removeRules(Path snapshot, Path scratch) throws IOException {
+        WorkingCopy.make(Optional.of(snapshot), scratch);
+        try (GroupStore store = GroupStore.open(scratch, clusterId.toString())) {
+            GroupStore.Content content = store.load();
+            BackupFile.requireAsPromised(facts().manifest(), content);
+            WorkingCopy.delete(snapshot);
+            store.checkpoint(removeRules(content.groups()), content.appliedTerm(), snapshot);
+        }
+    }
+
+    /** The state machine makes the change, so that the hash fits. It accepts new rules only after an unfinished change. */
+    private static Groups removeRules(Groups stored) {
+        Groups groups = stored;
+        while (groups.backlog().rules().isPresent()) {
+            Command step = new Command.Resume(groups.backlog().rules().get().id());
+            groups = CommandExecutor.tried(groups, step).next();
+        }
+        if (!groups.rules().document().equals(Rules.NONE)) {
+            groups = CommandExecutor.tried(groups, new Command.SetRules(Rules.NONE))
+                    .next();
+        }
+        return groups.at(stored.position().appliedIndex());
     }
 }

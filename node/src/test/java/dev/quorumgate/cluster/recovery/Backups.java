@@ -39,9 +39,12 @@ final class Backups {
 
     /** Writes a backup of that into {@code file}. */
     static void write(int seed, Path file) throws IOException {
-        Groups groups = stored(seed);
+        write(stored(seed), file);
+    }
+
+    static void write(Groups groups, Path file) throws IOException {
         write(
-                seed,
+                groups,
                 file,
                 new BackupManifest(
                         CLUSTER,
@@ -61,14 +64,11 @@ final class Backups {
     }
 
     /** Writes a backup of that which says that it is of something else. */
-    static void write(int seed, Path file, BackupManifest manifest) throws IOException {
+    static void write(Groups groups, Path file, BackupManifest manifest) throws IOException {
         Path scratch = Files.createTempDirectory(file.getParent(), "scratch");
         Path checkpoint = scratch.resolve("checkpoint");
         try (GroupStore store = GroupStore.open(scratch.resolve("live"), CLUSTER)) {
-            Groups groups = store.load().groups();
-            for (Batch batch : log(seed)) {
-                groups = CommandExecutor.apply(groups, batch).next();
-            }
+            store.load();
             store.checkpoint(groups, TERM, checkpoint);
         }
         WorkingCopy.make(Optional.of(checkpoint), scratch.resolve("copy"));

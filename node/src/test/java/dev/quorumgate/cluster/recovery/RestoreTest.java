@@ -6,6 +6,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.Members;
+import dev.quorumgate.state.apply.LargePushes;
+import dev.quorumgate.state.apply.TestPushes;
+import dev.quorumgate.state.apply.TestReplica;
+import dev.quorumgate.state.apply.TestRules;
+import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.state.view.Views;
 import dev.quorumgate.storage.backup.BackupManifest;
@@ -21,6 +26,8 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -64,20 +71,38 @@ class RestoreTest {
         restore.run();
 
         Groups stored = Backups.stored(3);
-        Path snapshot = storage.resolve("raft")
-                .resolve(restore.clusterId().toString())
-                .resolve("sm/snapshot." + Backups.TERM + "_" + stored.position().appliedIndex());
-        Path copy = folder.resolve("copy");
-        WorkingCopy.make(Optional.of(snapshot), copy);
-        try (GroupStore store = GroupStore.open(copy, restore.clusterId().toString())) {
-            GroupStore.Content content = store.load();
-            assertThat(Views.dump(content.groups())).isEqualTo(Views.dump(stored));
-            assertThat(content.appliedTerm()).isEqualTo(Backups.TERM);
-        }
+        assertThat(Views.dump(load(restore, stored))).isEqualTo(Views.dump(stored));
         try (Stream<Path> all = Files.list(storage)) {
             assertThat(all.map(each -> each.getFileName().toString()))
                     .containsExactlyInAnyOrder("identity", "lock", "raft");
         }
+    }
+
+    @Test
+    void leavesOutTheRulesAndAnUnfinishedChangeOfThem() throws IOException {
+        TestReplica replica = new TestReplica();
+        replica.store(LargePushes.groups(4000, i -> TestPushes.key("ci", "run", "r" + i)));
+        replica.run(TestRules.set("access: [{user: ann, may: admin}]"));
+        replica.entry(List.of(TestRules.set(IntStream.range(0, 60)
+                .mapToObj(i -> "- {match: '{run=~\".*" + i + "\"}', max_series: 1000000}\n")
+                .collect(Collectors.joining("", "rules:\n", "")))));
+        Groups stored = replica.view();
+        assertThat(stored.backlog().rules()).isPresent();
+        Backups.write(stored, file);
+        Restore complete = Restore.among(file, storage, "n1", BOTH);
+
+        Restore restore = complete.withoutRules();
+        restore.run();
+
+        Groups restored = load(restore, stored);
+        assertThat(restored.rules().document()).isEqualTo(Rules.NONE);
+        assertThat(restored.backlog().rules()).isEmpty();
+        assertThat(Views.exposedSeries(restored)).isEqualTo(Views.exposedSeries(stored));
+        assertThat(complete.rules()).isEqualTo(stored.rules().document());
+        assertThat(restore.clusterId())
+                .isNotEqualTo(complete.clusterId())
+                .isEqualTo(
+                        Restore.among(file, storage, "n2", BOTH).withoutRules().clusterId());
     }
 
     /**
@@ -192,7 +217,7 @@ class RestoreTest {
     void refusesABackupWhoseRecordsDoNotMatchItsHeader() throws IOException {
         BackupManifest honest = BackupFile.inspect(file).manifest();
         Backups.write(
-                3,
+                Backups.stored(3),
                 file,
                 new BackupManifest(
                         honest.clusterId(),
@@ -209,6 +234,22 @@ class RestoreTest {
         assertThatThrownBy(() -> BackupFile.verify(file))
                 .isInstanceOf(CorruptStoreException.class)
                 .hasMessageContaining("the number of groups of the backup is " + (honest.groups() + 1));
+    }
+
+    /** Reads the snapshot in the restored folder, which must be at the log position of the backup. */
+    private Groups load(Restore restore, Groups stored) throws IOException {
+        long index = stored.position().appliedIndex();
+        Path snapshot = storage.resolve("raft")
+                .resolve(restore.clusterId().toString())
+                .resolve("sm/snapshot." + Backups.TERM + "_" + index);
+        Path copy = folder.resolve("copy");
+        WorkingCopy.make(Optional.of(snapshot), copy);
+        try (GroupStore store = GroupStore.open(copy, restore.clusterId().toString())) {
+            GroupStore.Content content = store.load();
+            assertThat(content.appliedTerm()).isEqualTo(Backups.TERM);
+            assertThat(content.groups().position().appliedIndex()).isEqualTo(index);
+            return content.groups();
+        }
     }
 
     private static DataFolder.Identity identity(Path storage) throws IOException {

@@ -4,11 +4,15 @@ import dev.quorumgate.admin.cli.base.CliException;
 import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.admin.cli.output.Report;
 import dev.quorumgate.cluster.recovery.BackupFile;
+import dev.quorumgate.cluster.recovery.Restore;
+import dev.quorumgate.gateway.rules.UserReview;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.storage.backup.BackupManifest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
 
 /** The common output of the commands for backup files. */
 final class BackupReport {
@@ -32,6 +36,16 @@ final class BackupReport {
                 .fact("records", Cell.of(facts.records()))
                 .fact("bytes", "size", Cell.bytes(facts.bytes()))
                 .fact("sha256", Cell.of(facts.sha256()));
+    }
+
+    /** A warning if the restored rules name users, because a backup does not contain the web configuration. */
+    static Optional<String> neededUsers(Restore restore) {
+        List<String> users = UserReview.of(restore.rules()).named();
+        return users.isEmpty()
+                ? Optional.empty()
+                : Optional.of("warning: the access rules name " + UserReview.quoted(users)
+                        + ", and a backup contains no passwords; add the --web.config.file of the old nodes to the"
+                        + " start command, or clients get 403");
     }
 
     static void requireFile(Path file) {

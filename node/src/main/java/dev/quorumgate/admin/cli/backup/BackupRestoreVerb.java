@@ -46,6 +46,12 @@ public final class BackupRestoreVerb extends Verb {
     @Option(names = "--members", paramLabel = "LIST", description = NewMembers.DESCRIPTION)
     private Optional<String> list = Optional.empty();
 
+    @Option(
+            names = "--without-rules",
+            description = "Leave out the rules of the backup, so that the node needs no users and no group expires."
+                    + " For a rehearsal, or to import groups from the node.")
+    private boolean isWithoutRules;
+
     @Option(names = "--dry-run", description = "Check the backup and the folder, but restore nothing.")
     private boolean isDryRun;
 
@@ -54,9 +60,10 @@ public final class BackupRestoreVerb extends Verb {
         BackupReport.requireFile(file);
         Optional<Members> members = list.map(text -> NewMembers.parse(text, node, this::usage));
         try {
-            Restore restore = members.isPresent()
+            Restore complete = members.isPresent()
                     ? Restore.among(file, storage, node, members.get())
                     : Restore.alone(file, storage, NewMembers.alone(node, this::usage));
+            Restore restore = isWithoutRules ? complete.withoutRules() : complete;
             restore.requireFree();
             if (!isDryRun) {
                 restore.run();
@@ -67,6 +74,8 @@ public final class BackupRestoreVerb extends Verb {
                     .fact(
                             "start_command",
                             Cell.of(restore.startLine(new StartLine(List.of())).toString())));
+            BackupReport.neededUsers(restore)
+                    .ifPresent(warning -> say(warning + ". For a rehearsal, restore with --without-rules"));
         } catch (RefusedForSafetyException e) {
             throw new CliException(ExitCode.REFUSED, String.valueOf(e.getMessage()));
         }

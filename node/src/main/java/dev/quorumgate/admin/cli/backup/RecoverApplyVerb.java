@@ -105,18 +105,18 @@ public final class RecoverApplyVerb extends Verb {
         Recovery.Done done = recovery.apply((file, storage) -> alone
                 ? Restore.alone(file, storage, members.all().get(0))
                 : Restore.among(file, storage, node, members).ofTheOnlySurvivor());
+        StartLine start = done.restore()
+                .startLine(before(plan, lastStart, members.named(node).orElseThrow()));
         Report report = BackupReport.of(done.file(), done.restore().facts())
                 .fact("copy", Cell.of(done.copy().toString()))
                 .fact("storage_path", Cell.of(done.restore().storage().toString()))
                 .fact("new_cluster_id", Cell.of(done.restore().clusterId().toString()))
-                .fact(
-                        "start_command",
-                        Cell.of(done.restore()
-                                .startLine(before(
-                                        plan, lastStart, members.named(node).orElseThrow()))
-                                .toString()));
+                .fact("start_command", Cell.of(start.toString()));
         addCommandsForTheOthers(report, done.restore());
         show(report);
+        if (start.flags().stream().noneMatch(flag -> flag.startsWith("--web.config.file="))) {
+            BackupReport.neededUsers(done.restore()).ifPresent(this::say);
+        }
         return ExitCode.DONE;
     }
 
