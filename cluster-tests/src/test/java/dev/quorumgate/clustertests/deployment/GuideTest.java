@@ -22,13 +22,16 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Goal: the commands of the operator's guide do what it says.
  *
  * <p>Method: the test reads them from the pages of the guide and runs them on three machines with the names in the
  * guide. It causes the problem of a section, runs the commands one after the other on the right machine, and checks the
- * result. A command that was not run fails the test, and so does a section without a test.
+ * result. A command that was not run fails the test, and so does a section without a test. Each
+ * procedure runs without and with passwords and access rules.
  */
 @ClusterTest
 class GuideTest {
@@ -61,6 +64,69 @@ class GuideTest {
                     .toArray(Path[]::new);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    /** The way in which a cluster treats its clients. */
+    enum Clients {
+        ANONYMOUS,
+        WITH_PASSWORDS;
+
+        /** The password of both users is "secret". */
+        private static final String WEB_CONFIG = """
+                basic_auth_users:
+                  batch: $2y$08$FLJh5iU8hlHFWClewr2ptu5SmVZW629AzzWl/KhzBP7aq3.lwLci2
+                  prometheus: $2y$08$FLJh5iU8hlHFWClewr2ptu5SmVZW629AzzWl/KhzBP7aq3.lwLci2
+                """;
+
+        private static final String RULES =
+                "access: [{user: batch, may: [push, delete]}, {user: prometheus, may: scrape}]";
+
+        /** Starts a member. The guide says to add the web configuration to its commands. */
+        NodeProcess serve(Machines machines, String host, String name, String line) throws IOException {
+            if (this == ANONYMOUS) {
+                return machines.serve(host, name, line);
+            }
+            Files.writeString(machines.home(host).resolve("web.yml"), WEB_CONFIG);
+            return machines.serve(
+                    host, name, line.contains("--web.config.file") ? line : line + " --web.config.file=web.yml");
+        }
+
+        void applyRules(Machines machines) throws Exception {
+            if (this == WITH_PASSWORDS) {
+                require(machines, "host1", "echo '" + RULES + "' | quorumgate rules apply -");
+            }
+        }
+
+        void push(Machines machines, String host, String job, int value) throws Exception {
+            require(
+                    machines,
+                    host,
+                    "echo 'value " + value + "' | " + curl("batch", host, "/job/" + job) + " -X PUT --data-binary @-");
+        }
+
+        void delete(Machines machines, String host, String job) throws Exception {
+            require(machines, host, curl("batch", host, "/job/" + job) + " -X DELETE");
+        }
+
+        /** Also checks that the passwords and the rules are still in force. */
+        String scrape(Machines machines, String host) throws Exception {
+            if (this == WITH_PASSWORDS) {
+                assertThat(machines.gateway(host).scrape().status()).isEqualTo(401);
+                assertThat(machines.run(host, curl("batch", host, "")).output()).contains("403");
+            }
+            return require(machines, host, curl("prometheus", host, "?collect[]=pushed"));
+        }
+
+        private String curl(String user, String host, String path) {
+            return "curl -sSf -g 'http://" + host + ":9091/metrics" + path + "'"
+                    + (this == ANONYMOUS ? "" : " -u " + user + ":secret");
+        }
+
+        private static String require(Machines machines, String host, String line) throws Exception {
+            Shell.Result result = machines.run(host, line);
+            assertThat(result.exitCode()).as("%s\n%s", line, result.output()).isZero();
+            return result.output();
         }
     }
 
@@ -106,21 +172,30 @@ class GuideTest {
         assertThat(GUIDE.sections()).containsExactlyInAnyOrderElementsOf(HERE);
     }
 
+    /** These procedures leave the members as they are, so they share one cluster. */
     @Tag("long")
-    @Test
-    void runbooksForTheFirstDayAndALostNode(TestRun run) throws Exception {
+    @ParameterizedTest(name = "{0}")
+    @EnumSource
+    void runbooksForDailyWork(Clients clients, TestRun run) throws Exception {
         Machines machines = Machines.create(run, 3);
-        List<NodeProcess> nodes = firstDay(machines);
-        push(machines, "host1", "etl", 3);
+        List<NodeProcess> nodes = firstDay(machines, clients);
+        backups(machines, clients);
+        lostNodeAndEachDay(machines, clients, nodes);
+        restartsUpgradesAndAnIsolatedNode(machines, clients);
+    }
+
+    private static void lostNodeAndEachDay(Machines machines, Clients clients, List<NodeProcess> nodes)
+            throws Exception {
+        clients.push(machines, "host1", "etl", 3);
 
         Walk down = new Walk(machines, "One node is down");
         nodes.get(2).kill();
         assertThat(down.next("host1")).contains("n3");
-        push(machines, "host1", "etl", 4);
-        machines.serve("host3", "n3", down.take());
+        clients.push(machines, "host1", "etl", 4);
+        clients.serve(machines, "host3", "n3", down.take());
         down.next("host1");
         down.end();
-        assertThat(machines.gateway("host3").scrapePushed().text()).contains("value{instance=\"\",job=\"etl\"} 4");
+        assertThat(clients.scrape(machines, "host3")).contains("value{instance=\"\",job=\"etl\"} 4");
 
         Walk days = new Walk(machines, "Each day");
         assertThat(days.next("host2")).contains("n1", "n2", "n3");
@@ -130,12 +205,8 @@ class GuideTest {
         assertThat(machines.backups().resolve("today.qgb")).isNotEmptyFile();
     }
 
-    @Test
-    @Tag("long")
-    void runbookForBackups(TestRun run) throws Exception {
-        Machines machines = Machines.create(run, 3);
-        firstDay(machines);
-        push(machines, "host1", "etl", 3);
+    private static void backups(Machines machines, Clients clients) throws Exception {
+        clients.push(machines, "host1", "etl", 3);
 
         Walk rehearsal = new Walk(machines, "Take a backup and rehearse a restore");
         String today = "$(date +%F)";
@@ -147,17 +218,18 @@ class GuideTest {
         awaitRestored(machines, "host2", 3);
         rehearsed.stop();
 
-        push(machines, "host1", "etl", 9);
-        push(machines, "host1", "db", 5);
-        assertThat(machines.gateway("host1").delete("/job/etl").status()).isEqualTo(202);
+        clients.push(machines, "host1", "etl", 9);
+        clients.push(machines, "host1", "db", 5);
+        clients.delete(machines, "host1", "etl");
         Walk undo = new Walk(machines, "Wiped by mistake");
         undo.next("host1");
-        machines.serve("host1", "u1", undo.take());
+        NodeProcess source = machines.serve("host1", "u1", undo.take());
         awaitRestored(machines, "host1", 3);
         undo.next("host1");
         undo.next("host1");
         undo.end();
-        assertThat(machines.gateway("host3").scrapePushed().text())
+        source.kill();
+        assertThat(clients.scrape(machines, "host3"))
                 .contains("value{instance=\"\",job=\"etl\"} 3", "value{instance=\"\",job=\"db\"} 5");
 
         Walk same = new Walk(machines, "Compare the data of the members");
@@ -165,17 +237,14 @@ class GuideTest {
         same.end();
     }
 
-    @Test
-    @Tag("long")
-    void runbooksForRestartsUpgradesAndAnIsolatedNode(TestRun run) throws Exception {
-        Machines machines = Machines.create(run, 3);
-        firstDay(machines);
+    private static void restartsUpgradesAndAnIsolatedNode(Machines machines, Clients clients) throws Exception {
         Walk restart = new Walk(machines, "Stopping and restarting");
         restart.next("host1");
         restart.next("host1");
-        machines.serve("host1", "n1", restart.take());
+        clients.serve(machines, "host1", "n1", restart.take());
         restart.next("host2");
         restart.end();
+        assertThat(clients.scrape(machines, "host1")).contains("value{instance=\"\",job=\"etl\"} 4");
 
         Walk upgrade = new Walk(machines, "An upgrade that fails");
         upgrade.next("host2");
@@ -200,40 +269,44 @@ class GuideTest {
         clock.end();
     }
 
-    @Test
     @Tag("long")
-    void addsAndRemovesMembers(TestRun run) throws Exception {
+    @ParameterizedTest(name = "{0}")
+    @EnumSource
+    void addsAndRemovesMembers(Clients clients, TestRun run) throws Exception {
         Machines machines = Machines.create(run, 4);
-        List<NodeProcess> nodes = firstDay(machines);
+        List<NodeProcess> nodes = firstDay(machines, clients);
 
         Walk added = new Walk(machines, "Add a member");
         String dryRun = added.next("host1");
         int command = dryRun.indexOf("quorumgate serve");
         assertThat(command).as(dryRun).isNotNegative();
         String line = dryRun.substring(command).lines().findFirst().orElse("");
-        machines.serve("host4", "n4", line);
+        clients.serve(machines, "host4", "n4", line);
         added.next("host1");
         added.end();
 
         nodes.get(2).kill();
         Walk gone = new Walk(machines, "Replace a member");
         machines.run("host3", "rm -rf /var/lib/quorumgate");
-        machines.serve("host3", "n3", gone.take());
+        clients.serve(machines, "host3", "n3", gone.take());
         gone.next("host1");
         gone.next("host1");
         gone.end();
+        clients.push(machines, "host3", "etl", 3);
+        assertThat(clients.scrape(machines, "host4")).contains("value{instance=\"\",job=\"etl\"} 3");
 
         Walk disk = new Walk(machines, "A disk fills up");
         disk.next("host1");
         disk.end();
     }
 
-    @Test
     @Tag("long")
-    void runbookForALostMajority(TestRun run) throws Exception {
+    @ParameterizedTest(name = "{0}")
+    @EnumSource
+    void runbookForALostMajority(Clients clients, TestRun run) throws Exception {
         Machines machines = Machines.create(run, 3);
-        List<NodeProcess> nodes = firstDay(machines);
-        push(machines, "host1", "etl", 3);
+        List<NodeProcess> nodes = firstDay(machines, clients);
+        clients.push(machines, "host1", "etl", 3);
         for (NodeProcess node : nodes) {
             node.kill();
         }
@@ -254,30 +327,34 @@ class GuideTest {
         Shell.Result recovered = machines.run("host1", apply);
         assertThat(recovered.exitCode()).as(recovered.output()).isZero();
         assertThat(recovered.output()).contains("quorumgate serve ", "--cluster.node-id=n1");
-        NodeProcess survivor = machines.serve("host1", "n1", again);
+        NodeProcess survivor = clients.serve(machines, "host1", "n1", again);
         machines.awaitReady("host1");
-        assertThat(machines.gateway("host1").scrapePushed().text()).contains("value{instance=\"\",job=\"etl\"} 3");
-        push(machines, "host1", "etl", 4);
+        assertThat(clients.scrape(machines, "host1")).contains("value{instance=\"\",job=\"etl\"} 3");
+        clients.push(machines, "host1", "etl", 4);
         for (String host : HOSTS.subList(1, 3)) {
-            machines.serve(host, name(host), joining.replace("node-id=n2", "node-id=" + name(host)));
+            clients.serve(machines, host, name(host), joining.replace("node-id=n2", "node-id=" + name(host)));
             Shell.Result added = machines.run("host1", adding.replace("n2=host2", name(host) + "=" + host));
             assertThat(added.exitCode()).as(added.output()).isZero();
             machines.awaitReady(host);
         }
-        assertThat(machines.gateway("host3").scrapePushed().text()).contains("value{instance=\"\",job=\"etl\"} 4");
+        assertThat(clients.scrape(machines, "host3")).contains("value{instance=\"\",job=\"etl\"} 4");
 
         survivor.stop();
         machines.run("host1", "rm -rf /var/lib/quorumgate");
         Shell.Result restored = machines.run("host1", restore);
         assertThat(restored.exitCode()).as(restored.output()).isZero();
+        assertThat(restored.output().contains("add the --web.config.file"))
+                .as(restored.output())
+                .isEqualTo(clients == Clients.WITH_PASSWORDS);
     }
 
-    @Test
     @Tag("long")
-    void allAddressesChange(TestRun run) throws Exception {
+    @ParameterizedTest(name = "{0}")
+    @EnumSource
+    void allAddressesChange(Clients clients, TestRun run) throws Exception {
         Machines machines = Machines.create(run, 3);
-        List<NodeProcess> nodes = firstDay(machines);
-        push(machines, "host1", "etl", 3);
+        List<NodeProcess> nodes = firstDay(machines, clients);
+        clients.push(machines, "host1", "etl", 3);
         for (NodeProcess node : nodes) {
             node.stop();
         }
@@ -290,29 +367,31 @@ class GuideTest {
             assertThat(machines.run(host, away).exitCode()).isZero();
         }
         restoreElsewhere(machines, moved.take());
-        startAll(machines, moved.take());
+        startAll(machines, clients, moved.take());
         moved.next("host2");
         moved.end();
-        assertThat(machines.gateway("host3").scrapePushed().text()).contains("value{instance=\"\",job=\"etl\"} 3");
+        assertThat(clients.scrape(machines, "host3")).contains("value{instance=\"\",job=\"etl\"} 3");
     }
 
     /** Three nodes, started and looked at as the guide says. */
-    private static List<NodeProcess> firstDay(Machines machines) throws Exception {
+    private static List<NodeProcess> firstDay(Machines machines, Clients clients) throws Exception {
         machines.endpoints(GUIDE.commands("Operating Quorumgate").get(0).replace("export QUORUMGATE_ENDPOINTS=", ""));
         Walk first = new Walk(machines, FIRST);
-        List<NodeProcess> nodes = startAll(machines, first.take());
+        List<NodeProcess> nodes = startAll(machines, clients, first.take());
         first.next("host1");
         // Its last command looks at a Prometheus and a balancer: DoctorTest has them.
         assertThat(first.take()).startsWith("quorumgate doctor");
         first.end();
+        clients.applyRules(machines);
         return nodes;
     }
 
-    private static List<NodeProcess> startAll(Machines machines, String lineOfTheFirst) throws Exception {
+    private static List<NodeProcess> startAll(Machines machines, Clients clients, String lineOfTheFirst)
+            throws Exception {
         List<NodeProcess> nodes = new ArrayList<>();
         for (String host : HOSTS) {
             String name = name(host);
-            nodes.add(machines.serve(host, name, lineOfTheFirst.replace("node-id=n1", "node-id=" + name)));
+            nodes.add(clients.serve(machines, host, name, lineOfTheFirst.replace("node-id=n1", "node-id=" + name)));
         }
         for (String host : HOSTS) {
             machines.awaitReady(host);
@@ -344,13 +423,6 @@ class GuideTest {
                 () -> assertThat(machines.run(host, "curl -sSf -g 'http://127.0.0.1:23511/metrics?collect[]=pushed'")
                                 .output())
                         .contains("value{instance=\"\",job=\"etl\"} " + value));
-    }
-
-    private static void push(Machines machines, String host, String job, int value) throws Exception {
-        assertThat(machines.gateway(host)
-                        .push("/job/" + job, "value " + value + "\n")
-                        .status())
-                .isEqualTo(200);
     }
 
     private static String name(String host) {
