@@ -14,6 +14,7 @@ import dev.quorumgate.clustertests.harness.Waiting;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,6 +37,9 @@ class DoctorTest {
                 params: {"collect[]": [node]}
                 static_configs: [{targets: ["a:9091", "b:9091", "c:9091"]}]
             """;
+
+    private static final String USERS =
+            "basic_auth_users: {etl: $2y$08$FLJh5iU8hlHFWClewr2ptu5SmVZW629AzzWl/KhzBP7aq3.lwLci2}\n";
 
     @Tag("long")
     @Test
@@ -113,9 +117,7 @@ class DoctorTest {
     @Test
     void reportsALockoutThatTheOperatorHasConfirmed(TestRun run) throws Exception {
         Path folder = run.folder("web");
-        Path config = Files.writeString(
-                folder.resolve("web.yml"),
-                "basic_auth_users: {etl: $2y$08$FLJh5iU8hlHFWClewr2ptu5SmVZW629AzzWl/KhzBP7aq3.lwLci2}\n");
+        Path config = Files.writeString(folder.resolve("web.yml"), USERS);
         TestCluster cluster = run.cluster()
                 .nodes(2)
                 .flagsOf("n1", "--web.config.file=" + config)
@@ -168,8 +170,10 @@ class DoctorTest {
         Certificates certificates = Certificates.make(folder, "web");
         Path config = Files.writeString(
                 folder.resolve("web.yml"), "tls_server_config: {cert_file: web.crt, key_file: web.key}\n");
-        TestCluster cluster =
-                run.cluster().nodes(1).flags("--web.config.file=" + config).build();
+        TestCluster cluster = run.cluster()
+                .nodes(1)
+                .flags("--web.config.file=" + config, "--web.public-health=false")
+                .build();
         cluster.startAll();
         ClusterNode node = cluster.node("n1");
         node.log().awaitSaying("is ready");
@@ -178,6 +182,20 @@ class DoctorTest {
 
         Cli.Result trusting = cli.run("doctor", "--http=" + url, "--http-ca-file=" + certificates.authority());
         Cli.Result distrusting = cli.run("doctor", "--http=" + url);
+        String tls = Files.readString(config);
+        Map<String, String> guards = Map.of(
+                "needs a password",
+                tls + USERS,
+                "needs a client certificate",
+                tls.replace("}", ", client_auth_type: RequireAnyClientCert}") + USERS);
+        for (Map.Entry<String, String> guard : guards.entrySet()) {
+            Files.writeString(config, guard.getValue());
+            Waiting.untilAsserted(
+                    "a warning that the node " + guard.getKey(),
+                    () -> assertThat(cli.run("doctor", "--http=" + url, "--http-ca-file=" + certificates.authority())
+                                    .out())
+                            .containsPattern("http +warning .*" + guard.getKey()));
+        }
         Files.writeString(certificates.key("web"), "damaged");
 
         assertThat(trusting.out()).containsPattern("http +ok +" + url);

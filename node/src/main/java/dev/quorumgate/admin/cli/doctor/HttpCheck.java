@@ -1,5 +1,6 @@
 package dev.quorumgate.admin.cli.doctor;
 
+import dev.quorumgate.common.concurrent.Futures;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -7,6 +8,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 
@@ -14,6 +16,8 @@ import javax.net.ssl.SSLException;
 final class HttpCheck {
     private static final int OK = 200;
     private static final int UNAUTHORIZED = 401;
+    private static final Pattern CERTIFICATE_WANTED =
+            Pattern.compile("Received fatal alert: (bad_certificate|certificate_required)");
 
     private HttpCheck() {}
 
@@ -50,22 +54,31 @@ final class HttpCheck {
                                 + answer.body().strip(),
                         "clients get 503 from it; a load balancer that checks /-/ready avoids it");
             }
-        } catch (SSLException e) {
+        } catch (IOException e) {
+            unanswered(url, e, silent, findings);
+        } catch (IllegalArgumentException e) {
+            findings.error("http", url, "this is not a URL: " + e.getMessage(), "write it as http://HOST:9091");
+        }
+    }
+
+    private static void unanswered(String url, IOException failure, SilentMembers silent, Findings findings) {
+        if (CERTIFICATE_WANTED
+                .matcher(String.valueOf(Futures.root(failure).getMessage()))
+                .find()) {
+            findings.warning(
+                    "http", url, "it answers, but needs a client certificate", "check /-/ready with curl --cert");
+        } else if (failure instanceof SSLException) {
             findings.error(
                     "http",
                     url,
-                    "no TLS connection: " + e.getMessage(),
+                    "no TLS connection: " + failure.getMessage(),
                     "set --http-ca-file to the authority that signed its certificate; without TLS use http://");
-        } catch (IOException e) {
-            if (!silent.takeUrl(url, URI.create(asked).getHost())) {
-                findings.error(
-                        "http",
-                        url,
-                        "no answer: " + e,
-                        "does a node listen there (--web.listen-address), and do firewalls allow it?");
-            }
-        } catch (IllegalArgumentException e) {
-            findings.error("http", url, "this is not a URL: " + e.getMessage(), "write it as http://HOST:9091");
+        } else if (!silent.takeUrl(url, URI.create(url).getHost())) {
+            findings.error(
+                    "http",
+                    url,
+                    "no answer: " + failure,
+                    "does a node listen there (--web.listen-address), and do firewalls allow it?");
         }
     }
 }
