@@ -16,6 +16,7 @@ import dev.quorumgate.app.lifecycle.Supervisor;
 import dev.quorumgate.app.wiring.FreeAddress;
 import dev.quorumgate.app.wiring.HostDiagnosticsCollector;
 import dev.quorumgate.app.wiring.LeaderTasks;
+import dev.quorumgate.app.wiring.MissingUsers;
 import dev.quorumgate.app.wiring.NodeAdmin;
 import dev.quorumgate.app.wiring.NodeAlarms;
 import dev.quorumgate.app.wiring.NodeBackups;
@@ -210,6 +211,7 @@ final class NodeAssembly implements Closeable {
             takeover.get().run(node, node.commandLog(), this::showWaiting);
             gate.open();
         }
+        MissingUsers.warn(identity.node(), node.latest(), webConfig);
         parts.opened("expiry", LeaderTasks.startExpiry(node, commands, ruleMetrics));
         parts.opened("backlog", LeaderTasks.startBacklogWatch(node, commands));
         if (!config.scrape().maxStaleness().isZero()) {
@@ -316,11 +318,7 @@ final class NodeAssembly implements Closeable {
                 admin,
                 node,
                 channels,
-                new GroupAccess(
-                        services.reader(),
-                        commands,
-                        services.pushes(),
-                        user -> webConfig.state().config().canLogIn(user)),
+                new GroupAccess(services.reader(), commands, services.pushes()),
                 refusals.tally(),
                 lastBackup.recording(backups),
                 new HostDiagnosticsCollector(config, webConfig),

@@ -14,6 +14,7 @@ import dev.quorumgate.clustertests.harness.Waiting;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,6 +37,9 @@ class DoctorTest {
                 params: {"collect[]": [node]}
                 static_configs: [{targets: ["a:9091", "b:9091", "c:9091"]}]
             """;
+
+    private static final String USERS =
+            "basic_auth_users: {etl: $2y$08$FLJh5iU8hlHFWClewr2ptu5SmVZW629AzzWl/KhzBP7aq3.lwLci2}\n";
 
     @Tag("long")
     @Test
@@ -67,34 +71,78 @@ class DoctorTest {
 
     @Tag("long")
     @Test
-    void reportsMissingMembersAndWhatToDo(TestRun run) throws Exception {
+    void reportsALostMemberAsOneError(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().nodes(3).start();
-        List<ClusterNode> followers = cluster.followers();
-        ClusterNode lost = followers.get(0);
-        ClusterNode other = followers.get(1);
+        ClusterNode lost = cluster.followers().get(0);
         lost.kill();
 
-        Cli.Result result = cluster.cli()
-                .run("doctor", "-o", "json", "--http=" + lost.gateway().url());
+        Cli.Result result = Cli.of(
+                        run,
+                        cluster.all().stream()
+                                .map(node -> node.address().admin())
+                                .toList())
+                .run("doctor", "-o", "json");
 
         assertThat(result.exitCode()).as(result.toString()).isEqualTo(1);
         assertThat(findings(result.json()))
-                .contains(
-                        "error quorum cluster",
-                        "error members " + lost.name(),
-                        "error ports " + other.name() + " to " + lost.name(),
-                        "error http " + lost.gateway().url())
-                .doesNotContain("ok quorum cluster");
+                .doesNotContain("ok quorum cluster")
+                .filteredOn(finding -> finding.matches("error (?!disk|file limit).*"))
+                .containsExactly("error members " + lost.name());
         assertThat(result.json().getAsJsonArray("findings").toString())
-                .contains(lost.address().raft());
+                .contains(
+                        "Connection refused",
+                        "no further one may fail",
+                        lost.address().raft(),
+                        "the endpoint " + lost.address().admin());
         for (JsonElement each : result.json().getAsJsonArray("findings")) {
             JsonObject finding = each.getAsJsonObject();
             assertThat(finding.get("advice").getAsString().isEmpty())
                     .as(finding.toString())
                     .isEqualTo(finding.get("result").getAsString().equals("ok"));
         }
-        assertThat(cluster.cli().run("doctor", "--node=" + lost.name()).exitCode())
-                .isEqualTo(3);
+        Cli.Result named = cluster.cli()
+                .run(
+                        "doctor",
+                        "--node=" + lost.name(),
+                        "--http=" + lost.gateway().url());
+        assertThat(named.exitCode()).isEqualTo(3);
+        assertThat(named.out()).contains(lost.gateway().url());
+        assertThat(cluster.cli()
+                        .runWith("access: [{user: etl, may: admin}]", "rules", "diff", "-")
+                        .err())
+                .contains("the users of " + lost.name() + " were not checked");
+    }
+
+    @Tag("long")
+    @Test
+    void reportsALockoutThatTheOperatorHasConfirmed(TestRun run) throws Exception {
+        Path folder = run.folder("web");
+        Path config = Files.writeString(folder.resolve("web.yml"), USERS);
+        TestCluster cluster = run.cluster()
+                .nodes(2)
+                .flagsOf("n1", "--web.config.file=" + config)
+                .start();
+        ClusterNode withoutUsers = cluster.node("n2");
+        // The member that answers has the user.
+        Cli cli = Cli.of(run, List.of(cluster.node("n1").address().admin()));
+        String rules = "access: [{user: etl, may: admin}]\n";
+
+        Cli.Result refused = cli.runWith(rules, "rules", "apply", "-", "-o", "json");
+        assertThat(refused.exitCode()).as(refused.toString()).isEqualTo(6);
+        assertThat(refused.err()).contains("on n2, \"etl\" cannot log in", "add --yes");
+        assertThat(refused.json().get("applied").getAsBoolean()).isFalse();
+        assertThat(withoutUsers.gateway().scrape().status()).isEqualTo(200);
+
+        assertThat(cli.runWith(rules, "rules", "apply", "-", "--yes").exitCode())
+                .isZero();
+        assertThat(withoutUsers.gateway().scrape().status()).isEqualTo(403);
+        assertThat(findings(cli.run("doctor", "-o", "json").json()))
+                .filteredOn(finding -> finding.contains(" access "))
+                .containsExactly("error access n2");
+
+        withoutUsers.kill();
+        withoutUsers.start();
+        withoutUsers.log().awaitSaying("the access rules lock clients out");
     }
 
     @Test
@@ -122,8 +170,10 @@ class DoctorTest {
         Certificates certificates = Certificates.make(folder, "web");
         Path config = Files.writeString(
                 folder.resolve("web.yml"), "tls_server_config: {cert_file: web.crt, key_file: web.key}\n");
-        TestCluster cluster =
-                run.cluster().nodes(1).flags("--web.config.file=" + config).build();
+        TestCluster cluster = run.cluster()
+                .nodes(1)
+                .flags("--web.config.file=" + config, "--web.public-health=false")
+                .build();
         cluster.startAll();
         ClusterNode node = cluster.node("n1");
         node.log().awaitSaying("is ready");
@@ -132,6 +182,20 @@ class DoctorTest {
 
         Cli.Result trusting = cli.run("doctor", "--http=" + url, "--http-ca-file=" + certificates.authority());
         Cli.Result distrusting = cli.run("doctor", "--http=" + url);
+        String tls = Files.readString(config);
+        Map<String, String> guards = Map.of(
+                "needs a password",
+                tls + USERS,
+                "needs a client certificate",
+                tls.replace("}", ", client_auth_type: RequireAnyClientCert}") + USERS);
+        for (Map.Entry<String, String> guard : guards.entrySet()) {
+            Files.writeString(config, guard.getValue());
+            Waiting.untilAsserted(
+                    "a warning that the node " + guard.getKey(),
+                    () -> assertThat(cli.run("doctor", "--http=" + url, "--http-ca-file=" + certificates.authority())
+                                    .out())
+                            .containsPattern("http +warning .*" + guard.getKey()));
+        }
         Files.writeString(certificates.key("web"), "damaged");
 
         assertThat(trusting.out()).containsPattern("http +ok +" + url);

@@ -1,5 +1,6 @@
 package dev.quorumgate.admin.cli.doctor;
 
+import dev.quorumgate.common.concurrent.Futures;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -7,12 +8,16 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 
 /** Checks whether clients can reach a node, or the load balancer in front of the nodes. */
-public final class HttpCheck {
+final class HttpCheck {
     private static final int OK = 200;
+    private static final int UNAUTHORIZED = 401;
+    private static final Pattern CERTIFICATE_WANTED =
+            Pattern.compile("Received fatal alert: (bad_certificate|certificate_required)");
 
     private HttpCheck() {}
 
@@ -22,7 +27,7 @@ public final class HttpCheck {
      * @param url {@code http://host:port}, with a path if there is one
      * @param trust for {@code https}
      */
-    public static void run(String url, SSLContext trust, Duration maxWait, Findings findings)
+    static void run(String url, SSLContext trust, Duration maxWait, SilentMembers silent, Findings findings)
             throws InterruptedException {
         String asked = url.replaceAll("/+$", "") + "/-/ready";
         try {
@@ -35,6 +40,12 @@ public final class HttpCheck {
                     .send(request, BodyHandlers.ofString());
             if (answer.statusCode() == OK) {
                 findings.ok("http", url, "it is ready");
+            } else if (answer.statusCode() == UNAUTHORIZED) {
+                findings.warning(
+                        "http",
+                        url,
+                        "it answers, but /-/ready needs a password",
+                        "check it with curl -u; health checks need the password too, unless --web.public-health is true");
             } else {
                 findings.error(
                         "http",
@@ -43,20 +54,31 @@ public final class HttpCheck {
                                 + answer.body().strip(),
                         "clients get 503 from it; a load balancer that checks /-/ready avoids it");
             }
-        } catch (SSLException e) {
-            findings.error(
-                    "http",
-                    url,
-                    "no TLS connection: " + e.getMessage(),
-                    "set --http-ca-file to the authority that signed its certificate; without TLS use http://");
         } catch (IOException e) {
-            findings.error(
-                    "http",
-                    url,
-                    "no answer: " + e,
-                    "does a node listen there (--web.listen-address), and do firewalls allow it?");
+            unanswered(url, e, silent, findings);
         } catch (IllegalArgumentException e) {
             findings.error("http", url, "this is not a URL: " + e.getMessage(), "write it as http://HOST:9091");
+        }
+    }
+
+    private static void unanswered(String url, IOException failure, SilentMembers silent, Findings findings) {
+        if (CERTIFICATE_WANTED
+                .matcher(String.valueOf(Futures.root(failure).getMessage()))
+                .find()) {
+            findings.warning(
+                    "http", url, "it answers, but needs a client certificate", "check /-/ready with curl --cert");
+        } else if (failure instanceof SSLException) {
+            findings.error(
+                    "http",
+                    url,
+                    "no TLS connection: " + failure.getMessage(),
+                    "set --http-ca-file to the authority that signed its certificate; without TLS use http://");
+        } else if (!silent.takeUrl(url, URI.create(url).getHost())) {
+            findings.error(
+                    "http",
+                    url,
+                    "no answer: " + failure,
+                    "does a node listen there (--web.listen-address), and do firewalls allow it?");
         }
     }
 }
