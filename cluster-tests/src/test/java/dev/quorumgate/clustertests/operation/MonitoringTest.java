@@ -196,6 +196,7 @@ class MonitoringTest {
 
         Files.writeString(watched.webConfig(), USERS);
         watched.assertCannotBeScraped(open);
+        assertThat(watched.doctor(OPEN_JOBS)).contains("the nodes ask for a password, and the job has none");
 
         watched.cli().applyRules(RULES + "access:\n" + OTHER_RIGHTS);
         cluster.node("n2").kill();
@@ -203,9 +204,10 @@ class MonitoringTest {
         cluster.awaitAllReady();
         Prometheus secured = watched.prometheus(JOBS_WITH_PASSWORD);
         watched.assertCannotBeScraped(secured);
+        assertThat(watched.doctor(JOBS_WITH_PASSWORD)).contains("lacks the right", "scrapes get 403");
 
         watched.cli().applyRules(RULES + example(ACCESS_SECTION) + OTHER_RIGHTS);
-        secured.awaitGoodScrapes();
+        assertThat(watched.doctor(JOBS_WITH_PASSWORD)).contains("no common mistake found");
         watched.assertAlertsAndPanels(secured, PASSWORD);
         assertThat(dashboard.value(secured, "Age of the last backup"))
                 .as("after a restart of the node that sent it")
@@ -278,6 +280,12 @@ class MonitoringTest {
                     folder.resolve("prometheus.yml"),
                     "global: {scrape_interval: 2s, evaluation_interval: 1s}\n" + text);
             return Prometheus.start(run, name, List.of(), configuration, "127.0.0.1:" + FreePorts.take(), List.of());
+        }
+
+        /** The findings about the configuration of a Prometheus that was started. */
+        String doctor(int jobs) throws Exception {
+            Path file = run.folder("prometheus-" + jobs).resolve("prometheus.yml");
+            return cli.run("doctor", "--scrape-config=" + file, "--output=json").out();
         }
 
         /** @param password empty for none */

@@ -84,8 +84,10 @@ public final class DoctorVerb extends OnlineVerb {
         }
         SilentMembers silent = new SilentMembers(status.orElse(StatusReply.getDefaultInstance()));
         reachable.report(silent, findings);
+        List<DiagnoseReply> replies = List.of();
         try {
-            status.ifPresent(found -> check(endpoints, found, silent, findings));
+            replies = status.map(found -> check(endpoints, found, silent, findings))
+                    .orElse(List.of());
         } catch (CliException e) {
             unanswered = Optional.of(e);
         }
@@ -96,7 +98,8 @@ public final class DoctorVerb extends OnlineVerb {
         }
         silent.report(findings);
         if (scrapeConfig != null) {
-            ScrapeConfigCheck.run(read("--scrape-config", scrapeConfig), cluster(status), findings);
+            String text = read("--scrape-config", scrapeConfig);
+            ScrapeConfigCheck.run(text, cluster(status), ScrapeAccess.ask(endpoints, replies, findings), findings);
         }
         show(findings.report());
         if (unanswered.isPresent()) {
@@ -105,7 +108,8 @@ public final class DoctorVerb extends OnlineVerb {
         return findings.hasError() ? ExitCode.FAILED : ExitCode.DONE;
     }
 
-    private void check(Endpoints endpoints, StatusReply status, SilentMembers silent, Findings findings) {
+    private List<DiagnoseReply> check(
+            Endpoints endpoints, StatusReply status, SilentMembers silent, Findings findings) {
         ClusterCheck.run(status, silent, findings);
         List<String> names = status.getMembersList().stream()
                 .map(StatusReply.Row::getReport)
@@ -133,6 +137,7 @@ public final class DoctorVerb extends OnlineVerb {
             }
         });
         AccessCheck.run(replies, findings);
+        return replies;
     }
 
     private ScrapeConfigCheck.Cluster cluster(Optional<StatusReply> status) {

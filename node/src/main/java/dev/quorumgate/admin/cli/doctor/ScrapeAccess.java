@@ -2,12 +2,20 @@ package dev.quorumgate.admin.cli.doctor;
 
 import static dev.quorumgate.admin.cli.doctor.ScrapeConfigCheck.CHECK;
 
+import dev.quorumgate.admin.cli.base.CliException;
+import dev.quorumgate.admin.cli.base.Endpoints;
+import dev.quorumgate.gateway.rules.InvalidRulesException;
+import dev.quorumgate.gateway.rules.RulesParser;
+import dev.quorumgate.proto.admin.DiagnoseReply;
+import dev.quorumgate.proto.admin.GetRulesRequest;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Right;
 import dev.quorumgate.state.rules.Rules;
+import io.grpc.StatusRuntimeException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The demands of the nodes on a scrape job: TLS, a password, and the right to scrape. The password itself is not checked, because
@@ -20,6 +28,44 @@ record ScrapeAccess(boolean usesTls, Set<String> users, Rules rules) {
 
     private static final String BASIC_AUTH =
             "basic_auth: {username: USER, password_file: FILE}, with a user of --web.config.file";
+
+    /** Takes the demands from the replies of the nodes, and asks for the rules if they have an access section. */
+    static ScrapeAccess ask(Endpoints endpoints, List<DiagnoseReply> replies, Findings findings) {
+        if (replies.stream().noneMatch(DiagnoseReply::hasLogins)) {
+            findings.warning(
+                    CHECK,
+                    "file",
+                    "the passwords of the jobs were not checked, because no node has reported its users",
+                    "repeat this when a node of this version answers");
+            return OPEN;
+        }
+        return new ScrapeAccess(
+                replies.stream()
+                        .flatMap(reply -> reply.getCertificatesList().stream())
+                        .anyMatch(certificate -> certificate.getUse().equals("clients")),
+                replies.stream()
+                        .flatMap(reply -> reply.getLogins().getUsersList().stream())
+                        .collect(Collectors.toSet()),
+                replies.stream().anyMatch(reply -> reply.getAccessUsersCount() > 0)
+                        ? rules(endpoints, findings)
+                        : Rules.NONE);
+    }
+
+    private static Rules rules(Endpoints endpoints, Findings findings) {
+        try {
+            return RulesParser.parse(endpoints
+                    .stub()
+                    .getRules(GetRulesRequest.getDefaultInstance())
+                    .getText());
+        } catch (CliException | StatusRuntimeException | InvalidRulesException e) {
+            findings.warning(
+                    CHECK,
+                    "file",
+                    "the rights of the jobs were not checked, because the rules could not be read",
+                    "'quorumgate rules get' shows the cause");
+            return Rules.NONE;
+        }
+    }
 
     void check(ScrapeJob job, String where, Findings findings) {
         // Only a job on the nodes themselves, because a load balancer may use another scheme than they do.

@@ -56,10 +56,6 @@ public final class ScrapeConfigCheck {
      *
      * @param text of the file
      */
-    public static void run(String text, Cluster cluster, Findings findings) {
-        run(text, cluster, ScrapeAccess.OPEN, findings);
-    }
-
     static void run(String text, Cluster cluster, ScrapeAccess access, Findings findings) {
         new ScrapeConfigCheck(cluster, access, findings).check(text);
     }
