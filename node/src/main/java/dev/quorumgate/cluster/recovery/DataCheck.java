@@ -11,6 +11,8 @@ public final class DataCheck {
     private DataCheck() {}
 
     /**
+     * Reads all data.
+     *
      * @param folder that the caller has locked
      * @throws IOException if the data is damaged or has a newer format; the message says what to do
      */

@@ -1,8 +1,8 @@
 package dev.quorumgate.gateway.telemetry;
 
-import dev.quorumgate.storage.folder.DataLayout;
 import dev.quorumgate.cluster.model.BackupSource;
 import dev.quorumgate.common.text.FileFailure;
+import dev.quorumgate.storage.folder.DataLayout;
 import dev.quorumgate.storage.folder.DurableFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -22,7 +22,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class LastBackup {
     private static final Logger logger = LoggerFactory.getLogger(LastBackup.class);
-
 
     private final Path file;
     private final Clock clock;

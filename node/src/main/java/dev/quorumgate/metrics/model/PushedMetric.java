@@ -62,7 +62,9 @@ public final class PushedMetric {
 
     /** Keeps a timestamp of three digits, so that the push is refused instead of storing a thousandth of its value. */
     PushedMetric withoutTimestamp() {
-        return timestamp.isEmpty() || hasTimestampOfThreeDigits() ? this : new PushedMetric(labels, value, Optional.empty(), fitsType);
+        return timestamp.isEmpty() || hasTimestampOfThreeDigits()
+                ? this
+                : new PushedMetric(labels, value, Optional.empty(), fitsType);
     }
 
     /** Returns the same number as a value of another plain type. */

@@ -94,7 +94,10 @@ public final class PushCommands {
         return "pushed metrics must not have timestamps\nmetric \"" + Utf16.cut(family.name(), 100) + "\" "
                 + Utf16.cut(Label.format(metric.labels()), 200) + " has the timestamp "
                 + metric.timestamp().orElseThrow()
-                + "; send the value alone, " + (metric.hasTimestampOfThreeDigits() ? "without blanks between its digits" : "or start the gateway with --push.drop-timestamps");
+                + "; send the value alone, "
+                + (metric.hasTimestampOfThreeDigits()
+                        ? "without blanks between its digits"
+                        : "or start the gateway with --push.drop-timestamps");
     }
 
     private Command failure(String reason) {

@@ -30,7 +30,9 @@ class PushCommandsTest {
     void doesNotDropTheLastDigitsOfANumberAsATimestamp() {
         PushedMetric metric = new PushedMetric(List.of(), TestPushes.metric(412).value(), Optional.of("870"), true);
 
-        Command command = TestPushes.put(TestPushes.key("a"), TestPushes.family("m", MetricType.GAUGE, metric).withoutTimestamps());
+        Command command = TestPushes.put(
+                TestPushes.key("a"),
+                TestPushes.family("m", MetricType.GAUGE, metric).withoutTimestamps());
 
         assertThat(((Command.RecordFailure) command).reason()).endsWith("without blanks between its digits");
     }
