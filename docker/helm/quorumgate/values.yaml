@@ -110,7 +110,8 @@ strategy:
 podDisruptionBudget:
   maxUnavailable: 1
 
-# hard: never two nodes on one machine. soft: only if necessary. "": no rule. A podAntiAffinity in affinity replaces this.
+# hard: never two nodes on one machine. soft: only if necessary. "": no rule. With affinity, the rule is soft, and a podAntiAffinity in
+# affinity replaces it.
 podAntiAffinity: hard
 podAntiAffinityTopologyKey: kubernetes.io/hostname
 affinity: {}

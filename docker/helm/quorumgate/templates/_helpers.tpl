@@ -117,14 +117,14 @@ imagePullSecrets:
 {{- toYaml $probe -}}
 {{- end -}}
 
-{{/* The affinity of the nodes. Two nodes on the same machine would fail together. */}}
+{{/* The affinity of the nodes. Two nodes on the same machine would fail together. A given affinity may leave too few machines for a hard rule. */}}
 {{- define "quorumgate.affinity" -}}
 {{- $affinity := deepCopy (.Values.affinity | default dict) -}}
 {{- $apart := dict "topologyKey" .Values.podAntiAffinityTopologyKey "labelSelector" (dict "matchLabels" (include "quorumgate.labels" . | fromYaml)) -}}
 {{- if $affinity.podAntiAffinity -}}
-{{- else if eq (toString .Values.podAntiAffinity) "hard" -}}
+{{- else if and (eq (toString .Values.podAntiAffinity) "hard") (not $affinity) -}}
   {{- $_ := set $affinity "podAntiAffinity" (dict "requiredDuringSchedulingIgnoredDuringExecution" (list $apart)) -}}
-{{- else if eq (toString .Values.podAntiAffinity) "soft" -}}
+{{- else if has (toString .Values.podAntiAffinity) (list "hard" "soft") -}}
   {{- $_ := set $affinity "podAntiAffinity" (dict "preferredDuringSchedulingIgnoredDuringExecution" (list (dict "weight" 100 "podAffinityTerm" $apart))) -}}
 {{- end -}}
 {{- with $affinity }}{{ toYaml . }}{{ end -}}

@@ -40,10 +40,6 @@ Describes the Pushgateway's --persistence.file, as a JSON object that is empty w
     {{- $arguments = append $arguments (ternary $file . (and (not (empty $file)) (eq (last $arguments) "--persistence.file"))) -}}
   {{- end -}}
 {{- end -}}
-{{- /* Otherwise the node would keep its data beside that file. */ -}}
-{{- if and $file (not (include "quorumgate.flag" (list . "storage.path"))) -}}
-  {{- $arguments = append $arguments (print "--storage.path=" .Values.persistentVolume.mountPath) -}}
-{{- end -}}
 {{- toJson $arguments -}}
 {{- end -}}
 

@@ -142,6 +142,7 @@ final class NodeAssembly implements Closeable {
         Optional<Takeover> takeover = Takeover.due(config);
         if (takeover.isPresent()) {
             takeover.get().begin();
+            supervisor.readiness().setTakingOver(true);
         }
         DataFolder.Identity identity = DataFolderCheck.of(folder, cluster);
         folder.rememberStart(new StartLine(config.shownFlags().given()));
@@ -209,6 +210,8 @@ final class NodeAssembly implements Closeable {
         handshake.confirmed();
         if (takeover.isPresent()) {
             takeover.get().run(node, node.commandLog(), this::showWaiting);
+            supervisor.readiness().setTakingOver(false);
+            takeover.get().awaitOthers(admin::survey, this::showWaiting);
             gate.open();
         }
         MissingUsers.warn(identity.node(), node.latest(), webConfig);

@@ -26,8 +26,8 @@ final class ForeignFlags {
         if (time.filter(Duration::isZero).isPresent()) {
             return "groups do not expire unless a rule says so; remove the flag";
         }
-        return "a rule replaces this flag. Remove it, start the node, and run: echo \"rules: [{match: '{}', expire_after: "
-                + (time.isPresent() ? timeToLive : "TIME")
-                + ", keep_push_time: 0s}]\" > rules.yml && quorumgate rules apply rules.yml";
+        return "a rule replaces this flag: {match: '{}', expire_after: " + (time.isPresent() ? timeToLive : "TIME")
+                + ", keep_push_time: 0s}. Remove the flag, and start the node. Then add the rule to the list 'rules:' of your rules"
+                + " file, or write 'rules: [RULE]' to a new file if there are no rules yet, and run: quorumgate rules apply FILE";
     }
 }

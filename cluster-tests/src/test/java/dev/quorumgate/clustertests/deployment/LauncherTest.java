@@ -52,6 +52,7 @@ class LauncherTest {
         assertThat(run(home, "serve")).contains(beside, "keeping the data in ");
         assertThat(run(home)).contains(beside);
         assertThat(run(home.resolve("bin"), "--log.level=debug")).contains(beside);
+        assertThat(run(home, "serve", "--check")).contains(beside);
     }
 
     @Test
@@ -71,7 +72,6 @@ class LauncherTest {
     void everythingElseStaysUnchanged() throws Exception {
         assertThat(run(parent, "serve")).isEqualTo("storage path: default\n");
         assertThat(run(home, "status")).isEqualTo("storage path: default\n");
-        assertThat(run(home, "serve", "--check=config")).isEqualTo("storage path: default\n");
         assertThat(run(home, "serve", "--help")).isEqualTo("storage path: default\n");
 
         Files.createDirectory(home.resolve("data"));

@@ -100,7 +100,7 @@ class PushgatewayValuesTest {
 
         assertThat(message)
                 .contains(
-                        "the values have 20 problems",
+                        "the values have 19 problems",
                         "image.repository is that of the Pushgateway",
                         "{match: '{}', expire_after: 120s, keep_push_time: 0s}",
                         "set service.port",
@@ -171,6 +171,7 @@ class PushgatewayValuesTest {
         assertThat(at(node(manifest), "readinessProbe").keySet()).doesNotContain("httpGet");
         assertIs(set.get("updateStrategy"), "{type: RollingUpdate}");
         assertThat(at(pod, "affinity").keySet()).containsExactly("nodeAffinity", "podAntiAffinity");
+        assertThat(at(pod, "affinity").toString()).doesNotContain("required");
         assertIs(
                 at(set, "template", "metadata", "annotations"), "{agent/template: '{{ with secret \"a\" }}{{ end }}'}");
         assertThat(at(node(manifest), "lifecycle").keySet()).containsExactly("postStart", "preStop");
@@ -261,7 +262,7 @@ class PushgatewayValuesTest {
                 List.of(render(values.formatted("ReadWriteOnce", 1)), render(values.formatted("ReadWriteMany", 3)))) {
             assertIs(
                     node(manifest).get("args"),
-                    "[serve, --persistence.file, /var/lib/pushgateway-claim/old/metrics.data, --storage.path=/store/]");
+                    "[serve, --persistence.file, /var/lib/pushgateway-claim/old/metrics.data]");
             assertIs(
                     list(node(manifest), "volumeMounts").get(1),
                     "{name: pushgateway-claim, mountPath: /var/lib/pushgateway-claim, readOnly: true, subPath: gateway}");
@@ -286,9 +287,7 @@ class PushgatewayValuesTest {
                 .extracting(Manifest::name)
                 .containsExactly("storage-volume");
         assertIs(list(node(manifest), "volumeMounts").get(0), "{name: storage-volume, mountPath: /pushgateway}");
-        assertIs(
-                node(manifest).get("args"),
-                "[serve, --persistence.file=/pushgateway/metrics.data, --storage.path=/pushgateway]");
+        assertIs(node(manifest).get("args"), "[serve, --persistence.file=/pushgateway/metrics.data]");
     }
 
     private static Manifest render(String values) throws Exception {

@@ -2,6 +2,9 @@ package dev.quorumgate.app.bootstrap;
 
 import dev.quorumgate.cluster.log.CommandLog;
 import dev.quorumgate.cluster.log.GroupsReader;
+import dev.quorumgate.cluster.model.ClusterView;
+import dev.quorumgate.cluster.model.NodeReport;
+import dev.quorumgate.common.concurrent.Moment;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.storage.folder.TakeoverMark;
 import dev.quorumgate.storage.pushgateway.PersistenceFile;
@@ -9,8 +12,11 @@ import dev.quorumgate.storage.pushgateway.PushgatewayGroup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,14 +29,19 @@ public final class Takeover {
 
     private static final String FLAG = "--persistence.file";
 
+    private static final Duration SILENCE_MAX = Duration.ofSeconds(10);
+    private static final long SURVEY_MILLIS = 200;
+
     private final Path file;
     private final TakeoverMark mark;
     private final int groupBytesMax;
+    private final boolean isJoining;
 
-    private Takeover(Path file, TakeoverMark mark, int groupBytesMax) {
+    private Takeover(Path file, NodeConfig config) {
         this.file = file;
-        this.mark = mark;
-        this.groupBytesMax = groupBytesMax;
+        this.mark = new TakeoverMark(config.storage());
+        this.groupBytesMax = config.push().commandBytesMax();
+        this.isJoining = !config.cluster().join().isEmpty();
     }
 
     /**
@@ -43,21 +54,13 @@ public final class Takeover {
             return Optional.empty();
         }
         Path file = config.pushgatewayFile().get();
-        TakeoverMark mark = new TakeoverMark(config.storage());
-        if (mark.isDue()) {
-            Takeover takeover = new Takeover(file, mark, config.push().commandBytesMax());
+        Takeover takeover = new Takeover(file, config);
+        if (takeover.mark.isDue()) {
             takeover.check();
             return Optional.of(takeover);
         }
-        if (Files.isRegularFile(file) && !mark.covers(file)) {
-            logger.warn(
-                    "{}: '{}' may have pushes that this node lacks, and is not read, because data folder '{}' is not new."
-                            + " To copy them, run: quorumgate import {}; then remove the flag, and set --storage.path={}",
-                    FLAG,
-                    file,
-                    config.storage(),
-                    file,
-                    config.storage());
+        if (Files.isRegularFile(file) && !takeover.mark.covers(file)) {
+            takeover.warnNotRead("data folder '" + config.storage() + "' is not new");
         }
         return Optional.empty();
     }
@@ -69,8 +72,14 @@ public final class Takeover {
 
     private void check() throws IOException {
         try {
-            if (!isMissing()) {
-                PersistenceFile.check(file, groupBytesMax);
+            if (isMissing()) {
+                logger.warn("{}: there is no file '{}', so there is nothing to take over", FLAG, file);
+            } else {
+                logger.info(
+                        "{}: '{}' is intact, and has {} groups",
+                        FLAG,
+                        file,
+                        PersistenceFile.check(file, groupBytesMax));
             }
         } catch (PersistenceFile.GroupTooLargeException e) {
             throw new IOException(
@@ -92,28 +101,75 @@ public final class Takeover {
     /**
      * Stores the groups, and waits as long as the cluster cannot take them.
      *
+     * @param reader of a node that has caught up
      * @param progress called with what it waits for
      */
     public void run(GroupsReader reader, CommandLog log, Consumer<String> progress)
             throws IOException, InterruptedException {
         if (isMissing()) {
-            logger.info("{}: there is no file '{}', so there is nothing to take over", FLAG, file);
+            mark.cancel();
+        } else if (isJoining
+                && reader.latest().history().imports().deletedAtNanos().isEmpty()) {
+            // This node may replace a lost disk, and the cluster would not know which of these groups it has deleted.
+            warnNotRead("this node has joined a cluster that has never taken over or imported groups");
+            mark.cancel();
         } else {
             progress.accept("taking over the groups in '" + file + "'");
-            TakeoverPushes pushes = new TakeoverPushes(reader, log, groupBytesMax, progress);
-            try (PersistenceFile groups = PersistenceFile.open(file, groupBytesMax)) {
-                for (Optional<PushgatewayGroup> next = groups.next(); next.isPresent(); next = groups.next()) {
-                    pushes.add(next.get());
-                }
-            }
-            pushes.finish();
-            logger.atInfo()
-                    .addKeyValue("file", file)
-                    .addKeyValue("groups", pushes.groups())
-                    .addKeyValue("incomplete_groups", pushes.incomplete())
-                    .log("took over the file of the Pushgateway; it is not read again. If you remove " + FLAG
-                            + ", set --storage.path=" + mark.storage());
+            store(new TakeoverPushes(reader, log, groupBytesMax, progress));
+            mark.finish(file);
         }
-        mark.finish();
+    }
+
+    private void store(TakeoverPushes pushes) throws IOException, InterruptedException {
+        try (PersistenceFile groups = PersistenceFile.open(file, groupBytesMax)) {
+            for (Optional<PushgatewayGroup> next = groups.next(); next.isPresent(); next = groups.next()) {
+                pushes.add(next.get());
+            }
+        }
+        pushes.finish();
+        logger.atInfo()
+                .addKeyValue("file", file)
+                .addKeyValue("groups", pushes.groups())
+                .addKeyValue("incomplete_groups", pushes.incomplete())
+                .log("took over the file of the Pushgateway; it is not read again. If you remove " + FLAG
+                        + ", set --storage.path=" + mark.storage());
+    }
+
+    private void warnNotRead(String because) {
+        logger.warn(
+                "{}: '{}' may have pushes that this node lacks, and is not read, because {}. To copy them, run: quorumgate import {};"
+                        + " then remove the flag, and set --storage.path={}",
+                FLAG,
+                file,
+                because,
+                file,
+                mark.storage());
+    }
+
+    /**
+     * Waits until the other members have stored their files. A member that stays silent is given up, so that a majority can serve.
+     *
+     * @param progress called once with the member that it waits for
+     */
+    public void awaitOthers(Supplier<CompletableFuture<ClusterView>> survey, Consumer<String> progress)
+            throws InterruptedException {
+        Moment lastBusy = Moment.now();
+        boolean isReported = false;
+        while (!isJoining) {
+            ClusterView view = survey.get().join();
+            Optional<NodeReport> busy = view.reports().values().stream()
+                    .filter(NodeReport::isTakingOver)
+                    .findFirst();
+            if (busy.isEmpty() && (view.silent().isEmpty() || lastBusy.isPast(SILENCE_MAX))) {
+                return;
+            }
+            if (busy.isPresent() && !isReported) {
+                progress.accept(
+                        "waiting for member " + busy.get().self().name() + " to take over the file of its Pushgateway");
+                isReported = true;
+            }
+            lastBusy = busy.isPresent() ? Moment.now() : lastBusy;
+            Thread.sleep(SURVEY_MILLIS);
+        }
     }
 }

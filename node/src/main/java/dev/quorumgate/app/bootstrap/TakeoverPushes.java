@@ -41,7 +41,7 @@ final class TakeoverPushes {
     private static final int WARNINGS_MAX = 100;
     private static final long RETRY_MILLIS = 1000;
 
-    private record Sent(PushgatewayGroup group, CompletableFuture<PushResult> result) {}
+    private record Sent(PushgatewayGroup group, Command.Scope scope, CompletableFuture<PushResult> result) {}
 
     private final PushService service;
     private final Consumer<String> progress;
@@ -63,7 +63,7 @@ final class TakeoverPushes {
 
     void add(PushgatewayGroup group) throws InterruptedException {
         groups++;
-        inFlight.add(new Sent(group, service.push(CLIENT, push(group), body(group))));
+        inFlight.add(send(group, Command.Scope.GROUP));
         bytesInFlight += group.families().stream()
                 .mapToLong(MetricFamily::getSerializedSize)
                 .sum();
@@ -75,9 +75,8 @@ final class TakeoverPushes {
     /** Waits for all groups so far. */
     void finish() throws InterruptedException {
         for (Sent sent : inFlight) {
-            if (refusal(sent.group, sent.result).isPresent()) {
-                incomplete++;
-                storeValidFamilies(sent.group);
+            if (refusal(sent).isPresent()) {
+                storeEachFamily(sent.group);
             }
         }
         inFlight.clear();
@@ -94,24 +93,25 @@ final class TakeoverPushes {
     }
 
     /** A Pushgateway accepts some metrics that break scrapes. Such a metric must not cost the others of its group. */
-    private void storeValidFamilies(PushgatewayGroup group) throws InterruptedException {
-        List<MetricFamily> valid = new ArrayList<>();
-        for (MetricFamily family : group.families()) {
-            PushgatewayGroup alone = group.with(List.of(family));
-            if (service.dryRun(CLIENT, push(alone), body(alone)).join() instanceof PushResult.Refused refused) {
-                warn("a metric of the group", group, refused.text());
-            } else {
-                valid.add(family);
-            }
+    private void storeEachFamily(PushgatewayGroup group) throws InterruptedException {
+        Optional<String> ofTheKey = refusal(send(group.with(List.of()), Command.Scope.GROUP));
+        if (ofTheKey.isPresent()) {
+            warn("the group", group, ofTheKey.get());
+            incomplete++;
+            return;
         }
-        PushgatewayGroup rest = group.with(valid);
-        refusal(rest, service.push(CLIENT, push(rest), body(rest))).ifPresent(text -> warn("the group", group, text));
+        boolean isComplete = true;
+        for (MetricFamily family : group.families()) {
+            Optional<String> refusal = refusal(send(group.with(List.of(family)), Command.Scope.NAMED_FAMILIES));
+            refusal.ifPresent(text -> warn("a metric of the group", group, text));
+            isComplete &= refusal.isEmpty();
+        }
+        incomplete += isComplete ? 0 : 1;
     }
 
     /** Repeats the push until its result is final, and returns why it was refused. */
-    private Optional<String> refusal(PushgatewayGroup group, CompletableFuture<PushResult> first)
-            throws InterruptedException {
-        PushResult result = first.join();
+    private Optional<String> refusal(Sent sent) throws InterruptedException {
+        PushResult result = sent.result.join();
         for (int attempt = 0; result instanceof PushResult.Refused refused; attempt++) {
             if (refused.reason().status() < Reason.UNAVAILABLE.status()) {
                 return Optional.of(refused.text());
@@ -120,7 +120,7 @@ final class TakeoverPushes {
                 progress.accept("the takeover of the Pushgateway's file waits: " + refused.text());
                 Thread.sleep(RETRY_MILLIS);
             }
-            result = service.push(CLIENT, push(group), body(group)).join();
+            result = send(sent.group, sent.scope).result.join();
         }
         return Optional.empty();
     }
@@ -132,15 +132,10 @@ final class TakeoverPushes {
         }
     }
 
-    private static Push push(PushgatewayGroup group) {
-        return new Push(
-                group.key(),
-                Command.Scope.GROUP,
-                PushgatewayGroup.CONTENT_TYPE,
-                Optional.of(new Command.Times(group.pushedAtNanos(), group.failedAtNanos())));
-    }
-
-    private static RawBody body(PushgatewayGroup group) {
-        return RawBody.of(group.body().asReadOnlyByteBuffer());
+    private Sent send(PushgatewayGroup group, Command.Scope scope) {
+        Command.Times times = new Command.Times(group.pushedAtNanos(), group.failedAtNanos());
+        Push push = new Push(group.key(), scope, PushgatewayGroup.CONTENT_TYPE, Optional.of(times));
+        return new Sent(
+                group, scope, service.push(CLIENT, push, RawBody.of(group.body().asReadOnlyByteBuffer())));
     }
 }

@@ -98,6 +98,7 @@ public final class NodeReporter {
                         alarms.board().all().stream().map(Alarm::toMessage).toList())
                 .setDrained(readiness.isDrained())
                 .setUnreadyBecause(readiness.unreadyBecause().orElse(""))
+                .setTakingOver(readiness.isTakingOver())
                 .setUptimeSeconds(Duration.between(startedAt, now).toSeconds())
                 .setClockNanos(TimeUnit.SECONDS.toNanos(now.getEpochSecond()) + now.getNano())
                 .setLogFormatMax(LogFormat.NEWEST)

@@ -88,6 +88,11 @@ public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
         return text(message.getUnreadyBecause());
     }
 
+    /** Whether the node has yet to store the file of its Pushgateway. */
+    public boolean isTakingOver() {
+        return message.getTakingOver();
+    }
+
     /** Whether load balancers should send clients to the node. */
     public boolean isReady() {
         return !drained() && unreadyBecause().isEmpty();

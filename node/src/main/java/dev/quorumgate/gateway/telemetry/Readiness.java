@@ -14,6 +14,7 @@ public final class Readiness {
 
     private volatile Optional<String> unreadyBecause = Optional.of("this node is starting");
     private final AtomicBoolean isDrained = new AtomicBoolean();
+    private volatile boolean isTakingOver;
     private volatile Optional<String> stoppingBecause = Optional.empty();
     private volatile Optional<String> brokenBecause = Optional.empty();
     private volatile Supplier<Optional<String>> objection = Optional::empty;
@@ -40,6 +41,15 @@ public final class Readiness {
 
     public boolean isDrained() {
         return isDrained.get();
+    }
+
+    /** Sets whether the node has yet to store the file of its Pushgateway, which other new members wait for. */
+    public void setTakingOver(boolean takingOver) {
+        isTakingOver = takingOver;
+    }
+
+    public boolean isTakingOver() {
+        return isTakingOver;
     }
 
     /** Sets the node to not ready for good. */

@@ -8,28 +8,42 @@ import java.nio.file.Path;
 /** Records in a data folder how far the takeover of a Pushgateway's file has come, so that it is completed once. */
 public record TakeoverMark(Path storage) {
     private static final String BEGUN = "begun\n";
-    private static final String DONE = "done\n";
 
     /** Whether the folder is new, or a start has ended before the takeover was complete. */
     public boolean isDue() throws IOException {
-        Path file = DataLayout.takeover(storage);
-        return !Files.exists(DataLayout.identity(storage))
-                || (Files.exists(file) && Files.readString(file).equals(BEGUN));
+        return !DataLayout.belongsToANode(storage) || is(BEGUN);
     }
 
     /** Must be called before the folder gets its identity. */
     public void begin() throws IOException {
-        DurableFile.replace(DataLayout.takeover(storage), BEGUN.getBytes(StandardCharsets.UTF_8));
+        write(BEGUN);
     }
 
-    public void finish() throws IOException {
-        DurableFile.replace(DataLayout.takeover(storage), DONE.getBytes(StandardCharsets.UTF_8));
+    /** Records that a file was taken over. */
+    public void finish(Path pushgatewayFile) throws IOException {
+        write(done(pushgatewayFile));
     }
 
-    /** Whether a takeover was completed after the last change of a file. */
+    /** Records that nothing was taken over. */
+    public void cancel() throws IOException {
+        write("none\n");
+    }
+
+    /** Whether this file was taken over, and has not changed since. */
     public boolean covers(Path pushgatewayFile) throws IOException {
+        return is(done(pushgatewayFile));
+    }
+
+    private static String done(Path file) throws IOException {
+        return "done: " + Files.size(file) + " bytes, written " + Files.getLastModifiedTime(file) + "\n";
+    }
+
+    private boolean is(String state) throws IOException {
         Path file = DataLayout.takeover(storage);
-        return Files.exists(file)
-                && Files.getLastModifiedTime(file).compareTo(Files.getLastModifiedTime(pushgatewayFile)) >= 0;
+        return Files.exists(file) && Files.readString(file).equals(state);
+    }
+
+    private void write(String state) throws IOException {
+        DurableFile.replace(DataLayout.takeover(storage), state.getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -7,20 +7,31 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorumgate.cluster.log.CommandLog;
 import dev.quorumgate.cluster.log.GroupsReader;
 import dev.quorumgate.cluster.log.NotAppendedException;
+import dev.quorumgate.cluster.model.ClusterView;
+import dev.quorumgate.cluster.model.NodeReport;
+import dev.quorumgate.cluster.model.SampleReport;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.config.NodeConfigReader;
+import dev.quorumgate.http.Logs;
 import dev.quorumgate.http.MemoryLog;
 import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.proto.client.Metric;
+import dev.quorumgate.proto.client.MetricFamily;
+import dev.quorumgate.proto.client.MetricType;
+import dev.quorumgate.proto.client.Summary;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.storage.folder.TakeoverMark;
 import dev.quorumgate.storage.pushgateway.GobFiles;
 import dev.quorumgate.storage.pushgateway.PushgatewayGroup;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,6 +40,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TakeoverTest {
     private final MemoryLog log = new MemoryLog();
@@ -50,9 +63,75 @@ class TakeoverTest {
     }
 
     @Test
-    void isNotDueForAFolderThatWasUsedBefore() throws Exception {
-        NodeConfig config = config(new byte[] {1, 2, 3});
+    void warnsOfAFileThatItHasNotRead() throws Exception {
+        NodeConfig config = config(GobFiles.of(GobFiles.group("a", 5, "m")));
+        Path file = config.pushgatewayFile().orElseThrow();
+        Path aside = Files.move(file, volume.resolve("aside"));
+        Takeover.due(config).orElseThrow().run(log, log, progress::add);
         Files.createFile(config.storage().resolve("identity"));
+        Files.move(aside, file);
+
+        assertThat(warningsOfAStart(config)).singleElement().asString().contains("quorumgate import " + file);
+        new TakeoverMark(config.storage()).finish(file);
+        assertThat(warningsOfAStart(config)).isEmpty();
+        Files.write(file, GobFiles.of());
+        assertThat(warningsOfAStart(config)).hasSize(1);
+    }
+
+    private static List<String> warningsOfAStart(NodeConfig config) throws IOException {
+        try (Logs logs = Logs.open()) {
+            assertThat(Takeover.due(config)).isEmpty();
+            return logs.events().stream().map(Object::toString).toList();
+        }
+    }
+
+    @Test
+    void aNewMemberLeavesItsFileOutOfAClusterThatHasNeverImported() throws Exception {
+        NodeConfig config = config(GobFiles.of(GobFiles.group("a", 5, "m")), "--cluster.join=127.0.0.1:1");
+
+        Takeover.due(config).orElseThrow().run(log, log, progress::add);
+
+        assertThat(log.latest().byKey().isEmpty()).isTrue();
+    }
+
+    @Test
+    void waitsForAMemberThatIsStillTakingOver() throws Exception {
+        NodeReport done = SampleReport.of("n2").build();
+        NodeReport busy =
+                new NodeReport(done.message().toBuilder().setTakingOver(true).build());
+        Iterator<NodeReport> reports = List.of(busy, busy, done).iterator();
+
+        Takeover.due(config(GobFiles.of()))
+                .orElseThrow()
+                .awaitOthers(
+                        () -> CompletableFuture.completedFuture(new ClusterView(
+                                SampleReport.MEMBERS, Map.of(done.self().id(), reports.next()), Map.of())),
+                        progress::add);
+
+        assertThat(reports).isExhausted();
+        assertThat(progress).singleElement().asString().contains("member n2");
+    }
+
+    @Test
+    void keepsAGroupWhoseMetricsContradictEachOther() throws Exception {
+        PushgatewayGroup group = GobFiles.group("a", 5, "m", "x_count");
+        List<MetricFamily> families = new ArrayList<>(group.families());
+        families.add(MetricFamily.newBuilder()
+                .setName("x")
+                .setType(MetricType.SUMMARY)
+                .addMetric(Metric.newBuilder().setSummary(Summary.getDefaultInstance()))
+                .build());
+
+        Takeover.due(config(GobFiles.of(group.with(families)))).orElseThrow().run(log, log, progress::add);
+
+        assertThat(group("a").familyNames()).containsExactly("m", "x", "x_count");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"identity", "raft"})
+    void isNotDueForAFolderThatWasUsedBefore(String entry) throws Exception {
+        NodeConfig config = config(new byte[] {1, 2, 3});
+        Files.createFile(config.storage().resolve(entry));
 
         assertThat(Takeover.due(config)).isEmpty();
     }

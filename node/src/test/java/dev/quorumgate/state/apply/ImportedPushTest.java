@@ -2,6 +2,7 @@ package dev.quorumgate.state.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.gateway.rules.RulesParser;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.state.command.Batch;
@@ -94,6 +95,19 @@ class ImportedPushTest {
 
         assertThat(apply(NOW, imported(5, 0))).isEqualTo(skipped(new Hint.DeletedSince()));
         assertThat(apply(NOW, imported(new Command.Times(5, 0, true), 1))).isEqualTo(Outcome.ACCEPTED);
+        assertThat(group().familyNames()).containsExactly("there");
+    }
+
+    @Test
+    void leavesAGroupExpired() throws Exception {
+        apply(NOW, new Command.SetRules(RulesParser.parse("rules: [{match: '{}', expire_after: 1s}]")));
+        apply(NOW, imported(5, 0));
+        for (int step = 0; step < 1000 && !group().isExpired(); step++) {
+            apply(2 * NOW, new Command.Expire(groups.rules().clock().nowNanos(), 1_000_000_000, List.of(KEY)));
+        }
+
+        assertThat(apply(3 * NOW, imported(5, 0))).isEqualTo(skipped(new Hint.DeletedSince()));
+        assertThat(apply(3 * NOW, imported(new Command.Times(5, 0, true), 1))).isEqualTo(Outcome.ACCEPTED);
         assertThat(group().familyNames()).containsExactly("there");
     }
 
