@@ -126,7 +126,8 @@ public final class ScrapeConfigCheck {
             findings.error(
                     CHECK,
                     where,
-                    "the nodes' own counters come from a different node each time, and seem to be reset",
+                    "it has one target. If that is a node, the others are not scraped. If it is a load balancer,"
+                            + " the nodes' own counters come from a different node each time, and seem to be reset",
                     TWO_JOBS);
         } else if (job.takesNodes() && !job.isDiscovered() && job.targets().size() < cluster.size()) {
             findings.warning(

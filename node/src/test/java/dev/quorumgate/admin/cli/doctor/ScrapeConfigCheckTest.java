@@ -85,7 +85,8 @@ class ScrapeConfigCheckTest {
                 .hasSize(1)
                 .first()
                 .asString()
-                .startsWith("ERROR: the nodes' own counters come from a different node each time");
+                .startsWith("ERROR: it has one target")
+                .contains("the nodes' own counters come from a different node each time");
         assertThat(check(FOR_A_PUSHGATEWAY.replace("\"gateway:9091\"", "a:9091, b:9091, c:9091"), THREE))
                 .hasSize(1)
                 .first()
