@@ -309,17 +309,19 @@ class ProtocolTest extends SharedServer {
 
     @Test
     void toleratesAClientThatDisconnectsBeforeTheResponse() throws IOException {
-        server.log.hold();
-        try (Logs logs = Logs.open()) {
-            try (RawConnection connection = server.connect()) {
+        // On a busy machine, the push would otherwise count as late, and be dropped.
+        try (TestServer patient = TestServer.with().held(Duration.ofHours(1)).start();
+                Logs logs = Logs.open()) {
+            patient.log.hold();
+            try (RawConnection connection = patient.connect()) {
                 connection.send(PUSH);
-                await().until(() -> server.log.heldCount() == 1);
+                await().until(() -> patient.log.heldCount() == 1);
                 connection.reset();
             }
-            server.log.release();
+            patient.log.release();
 
-            await().untilAsserted(
-                            () -> assertThat(server.get("/metrics").text()).contains("m{instance=\"\",job=\"a\"} 1\n"));
+            await().untilAsserted(() ->
+                    assertThat(patient.get("/metrics").text()).contains("m{instance=\"\",job=\"a\"} 1\n"));
             assertThat(logs.events()).isEmpty();
         }
     }

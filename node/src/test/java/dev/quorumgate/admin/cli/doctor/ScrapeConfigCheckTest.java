@@ -60,7 +60,7 @@ class ScrapeConfigCheckTest {
     @ParameterizedTest(name = "{2}")
     @CsvSource(delimiter = '|', textBlock = """
             honor_labels: true | honor_labels: false | ERROR: without honor_labels
-            params: {"collect[]": [pushed]} | params: {} | ERROR: the nodes' own counters come from a different node
+            params: {"collect[]": [pushed]} | params: {} | ERROR: it has one target
             "balancer:80" | "host1:9091", "host2:9091" | ERROR: each pushed series is scraped from 2 targets
             job_name: quorumgate-pushed | job_name: quorumgate-pushed, scrape_interval: 10m | ERROR: scraped every 600 s
             job_name: quorumgate-pushed | job_name: quorumgate-pushed, scrape_interval: 150s | WARNING: scraped every 150 s
