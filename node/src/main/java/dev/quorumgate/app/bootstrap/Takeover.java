@@ -153,9 +153,12 @@ public final class Takeover {
      */
     public void awaitOthers(Supplier<CompletableFuture<ClusterView>> survey, Consumer<String> progress)
             throws InterruptedException {
+        if (isJoining) {
+            return; // its cluster serves clients already
+        }
         Moment lastBusy = Moment.now();
         boolean isReported = false;
-        while (!isJoining) {
+        while (true) {
             ClusterView view = survey.get().join();
             Optional<NodeReport> busy = view.reports().values().stream()
                     .filter(NodeReport::isTakingOver)

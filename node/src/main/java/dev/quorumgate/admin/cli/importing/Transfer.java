@@ -47,7 +47,7 @@ public final class Transfer implements AutoCloseable {
     private final Deque<Future<Pushed>> underWay = new ArrayDeque<>();
     private final List<Pushed> pushed = new ArrayList<>();
 
-    /** What has happened to a group. */
+    /** The effect of the import on a group. */
     public enum Result {
         STORED,
         /** The cluster had it with these metrics and times already. */
