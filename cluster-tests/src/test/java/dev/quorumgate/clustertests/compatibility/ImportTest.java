@@ -92,7 +92,8 @@ public class ImportTest {
         cli.require("import", pushgateway.url(), "--match", "job=~\"etl-.*\"", "--match", "{zone=\"eu\"}");
 
         assertThat(tried.out())
-                .contains("{job=\"etl-1\",zone=\"eu\"}", "{job=\"etl-2\",zone=\"us\"}", "would be stored    2 groups")
+                .contains("{job=\"etl-1\",zone=\"eu\"}", "{job=\"etl-2\",zone=\"us\"}")
+                .containsPattern("would be stored +2 groups")
                 .doesNotContain("other");
         assertThat(before).hasSize(3);
         assertThat(samples(quorumgate))

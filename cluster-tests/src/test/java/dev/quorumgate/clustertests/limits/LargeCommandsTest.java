@@ -109,6 +109,10 @@ class LargeCommandsTest {
     private static TestCluster filled(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().start();
         ManyGroups.push(cluster.leader().gateway(), "ci", GROUPS);
+        // A follower that lags behind would look as if a deletion had begun.
+        for (ClusterNode node : cluster.all()) {
+            Waiting.until("each node has all groups", () -> groupsOf(node) == GROUPS);
+        }
         return cluster;
     }
 

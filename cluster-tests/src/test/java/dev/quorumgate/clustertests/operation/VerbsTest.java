@@ -81,7 +81,7 @@ class VerbsTest {
                 new Verb("group get --job etl -g zone=eu", "m\\{.*\\} 1", "exposition", "(?s).*m\\{.*\\} 1\n.*"),
                 new Verb("group delete --match {job=\"etl\"} --dry-run", "(?s)GROUP .*job=\"etl\"", "matching", "1"),
                 new Verb("push - --job etl -g zone=eu", "accepted +yes", "accepted", "true"),
-                new Verb("import NODE --dry-run", "(?s)GROUP .*job=\"etl\"", "dry_run", "true"),
+                new Verb("import NODE --dry-run", "unchanged +1 group", "dry_run", "true"),
                 new Verb("wipe --dry-run", "groups +1", "groups", "1"),
                 new Verb("top", "(?s)GROUP .*JOB +GROUPS .*etl +1 ", "jobs/0/job", "etl"),
                 new Verb("doctor", "(?s)CHECK +RESULT .*clocks +ok ", "errors", "\\d+"),
