@@ -16,7 +16,6 @@ import java.util.Optional;
 final class PushCalls {
     private static final int OK = 200;
 
-    private static final Client OPERATOR = Client.operator("quorumgate push");
 
     private final PushService service;
 
@@ -31,11 +30,12 @@ final class PushCalls {
                 request.getContentType(),
                 request.hasPushedAtNanos()
                         ? Optional.of(new Command.Times(
-                                request.getPushedAtNanos(), request.getFailedAtNanos(), request.getUndoDeletion()))
+                                request.getPushedAtNanos(), request.getFailedAtNanos(), request.getUndoDeletion(), request.getAddToTotals()))
                         : Optional.empty());
         RawBody body = RawBody.of(request.getBody().asReadOnlyByteBuffer());
+        Client client = Client.operator("quorumgate push", Client.hashOfKey(request.getIdempotencyKey()));
         return reply(deadline.await(
-                request.getDryRun() ? service.dryRun(OPERATOR, push, body) : service.push(OPERATOR, push, body)));
+                request.getDryRun() ? service.dryRun(client, push, body) : service.push(client, push, body)));
     }
 
     private static PushReply reply(PushResult result) throws Exception {
@@ -51,12 +51,20 @@ final class PushCalls {
                     .setText(refused.text())
                     .build();
         }
-        Optional<Hint> hint = ((PushResult.Accepted) result).hint();
-        return reply.setStatus(OK)
-                .setPushedSince(hint.filter(Hint.PushedSince.class::isInstance).isPresent())
-                .setDeletedSince(
-                        hint.filter(Hint.DeletedSince.class::isInstance).isPresent())
-                .setUnchanged(hint.filter(Hint.Unchanged.class::isInstance).isPresent())
-                .build();
+        ((PushResult.Accepted) result).hint().ifPresent(hint -> describe(hint, reply));
+        return reply.setStatus(OK).build();
+    }
+
+    private static void describe(Hint hint, PushReply.Builder reply) {
+        reply.setPushedSince(hint instanceof Hint.PushedSince || hint == Hint.OwnTotals.KEPT || hint == Hint.OwnTotals.IMPORTED_BEFORE)
+                .setDeletedSince(hint instanceof Hint.DeletedSince)
+                .setUnchanged(hint instanceof Hint.Unchanged);
+        if (hint instanceof Hint.OwnTotals totals) {
+            reply.setOwnTotals(PushReply.OwnTotals.valueOf(totals.name()));
+        } else if (hint instanceof Hint.Treatment treatment) {
+            reply.setHint(treatment.sentence());
+        } else if (hint instanceof Hint.Repeated) {
+            reply.setHint(Hint.Repeated.SENTENCE);
+        }
     }
 }

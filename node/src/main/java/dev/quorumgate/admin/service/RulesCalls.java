@@ -1,5 +1,6 @@
 package dev.quorumgate.admin.service;
 
+import dev.quorumgate.gateway.rules.IdleSettings;
 import dev.quorumgate.admin.service.DiagnoseCalls.MemberLogins;
 import dev.quorumgate.admin.service.base.CallDeadline;
 import dev.quorumgate.admin.service.base.Operators;
@@ -54,6 +55,7 @@ final class RulesCalls {
         Groups view = deadline.await(groups.reader().linearizable());
         describe(RulesPreview.of(view, rules, Instant.now()), reply);
         review(view.rules().document(), rules, deadline, reply);
+        reply.addAllWarnings(IdleSettings.of(rules, view));
         boolean isRefused = request.getRefuseLockout() && reply.getNeedsConfirmation();
         boolean isChange =
                 !rules.equals(view.rules().document()) || view.backlog().rules().isPresent();

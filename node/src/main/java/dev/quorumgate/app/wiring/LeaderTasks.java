@@ -1,5 +1,6 @@
 package dev.quorumgate.app.wiring;
 
+import dev.quorumgate.gateway.rules.EmptyLabelMerger;
 import dev.quorumgate.cluster.log.BacklogWatch;
 import dev.quorumgate.cluster.log.CommandLog;
 import dev.quorumgate.cluster.model.RaftStatus;
@@ -19,7 +20,7 @@ import java.util.function.Function;
 public final class LeaderTasks {
     private LeaderTasks() {}
 
-    /** Runs the {@link Expirer}, and logs and counts the results of its steps. */
+    /** Runs the {@link Expirer} and the {@link EmptyLabelMerger}, and logs and counts the results of their steps. */
     public static OwnerThread startExpiry(RaftNode node, CommandLog log, RuleMetrics metrics) {
         Actor leader = new Actor("(leader)", node.id().name());
         Function<Command, CompletableFuture<Outcome>> appendStep =
@@ -28,13 +29,11 @@ public final class LeaderTasks {
                         metrics.countExpired(accepted.deletedGroups());
                     }
                 });
-        Expirer expirer = new Expirer(
-                node::latest,
-                command -> AuditLog.run(leader, command, appendStep, appendStep, ForkJoinPool.commonPool()),
-                () -> leads(node),
-                System::nanoTime);
+        Function<Command, CompletableFuture<Outcome>> append =
+                command -> AuditLog.run(leader, command, appendStep, appendStep, ForkJoinPool.commonPool());
         OwnerThread thread = new OwnerThread("expiry");
-        thread.every(Expirer.PAUSE_MILLIS, expirer::run);
+        thread.every(Expirer.PAUSE_MILLIS, new Expirer(node::latest, append, () -> leads(node), System::nanoTime)::run);
+        thread.every(Expirer.PAUSE_MILLIS, new EmptyLabelMerger(node::latest, append, () -> leads(node))::run);
         return thread;
     }
 

@@ -13,25 +13,25 @@ import java.util.function.Function;
 
 /**
  * Carries out a command that may take several log entries, and waits until it is complete. Pushes are applied between the steps. A command with
- * grouping keys is sent in parts. Any other command leaves its work in the {@link Backlog}, and is resumed. For one use.
+ * grouping keys or series is sent in parts, and a restore of series is repeated. Any other command leaves its work in the {@link Backlog}, and is resumed. For one use.
  */
 public final class CommandSteps {
-    private static final int KEYS_MAX = 500;
-    private static final int KEY_BYTES_MAX = 32 << 10;
+    private static final int ITEMS_MAX = 500;
+    private static final int PART_BYTES_MAX = 32 << 10;
 
     private final Command command;
-    private final List<GroupingKey> keys;
+    private final int itemCount;
     private final Function<Command, CompletableFuture<Outcome>> appendLater;
 
     // The steps follow each other, so one thread at a time uses these.
     private OptionalLong id = OptionalLong.empty();
-    private int keysDone;
-    private int keysSent;
+    private int itemsDone;
+    private int itemsSent;
     private Outcome soFar;
 
     private CommandSteps(Command command, Function<Command, CompletableFuture<Outcome>> appendLater) {
         this.command = command;
-        this.keys = command instanceof Command.ForKeys many ? many.keys() : List.of();
+        this.itemCount = command instanceof Command.InParts many ? many.itemCount() : 0;
         this.appendLater = appendLater;
         this.soFar = command instanceof Command.Restore ? Outcome.Restored.NOTHING : Outcome.ACCEPTED;
     }
@@ -54,33 +54,32 @@ public final class CommandSteps {
     }
 
     private Command nextPart() {
-        if (!(command instanceof Command.ForKeys many)) {
-            return id.isPresent() ? new Command.Resume(id.getAsLong()) : command;
+        if (!(command instanceof Command.InParts many)) {
+            return id.isPresent() && !(command instanceof Command.RestoreSeries) ? new Command.Resume(id.getAsLong()) : command;
         }
-        int end = keysDone;
-        for (int bytes = 0; end < keys.size() && end - keysDone < KEYS_MAX && bytes < KEY_BYTES_MAX; end++) {
-            bytes += keys.get(end).encoded().length;
+        int end = itemsDone;
+        for (long bytes = 0; end < itemCount && end - itemsDone < ITEMS_MAX && bytes < PART_BYTES_MAX; end++) {
+            bytes += many.bytesOf(end);
         }
-        keysSent = end - keysDone;
-        return many.part(keys.subList(keysDone, end), id, end < keys.size());
+        itemsSent = end - itemsDone;
+        return many.part(itemsDone, end, id);
     }
 
     private CompletableFuture<Outcome> continueAfter(Outcome outcome) {
         if (outcome instanceof Outcome.Unfinished unfinished) {
             id = OptionalLong.of(id.orElse(unfinished.id()));
-            keysDone += unfinished.keysDone();
+            itemsDone += unfinished.keysDone();
             soFar = sum(soFar, unfinished.soFar());
-        } else if (outcome instanceof Outcome.Accepted || outcome instanceof Outcome.Restored) {
-            keysDone += keysSent;
+        } else if (outcome instanceof Outcome.Accepted || outcome instanceof Outcome.Restored || outcome instanceof Outcome.SeriesChanged) {
+            itemsDone += itemsSent;
             soFar = sum(soFar, outcome);
-            if (keysDone == keys.size()) {
+            if (itemsDone == itemCount) {
                 return CompletableFuture.completedFuture(soFar);
             }
-        } else if (outcome instanceof Outcome.Rejected rejected && keysDone > 0) {
+        } else if (outcome instanceof Outcome.Rejected rejected && (itemsDone > 0 || soFar instanceof Outcome.SeriesChanged)) {
             return CompletableFuture.completedFuture(new Outcome.Rejected(
                     rejected.cause(),
-                    rejected.reason() + "; before that, it was carried out for " + keysDone + " of " + keys.size()
-                            + " groups",
+                    rejected.reason() + "; before that, it was carried out for " + progress(),
                     rejected.position()));
         } else {
             return CompletableFuture.completedFuture(outcome);
@@ -91,8 +90,15 @@ public final class CommandSteps {
                 .thenCompose(this::continueAfter);
     }
 
+    private String progress() {
+        return soFar instanceof Outcome.SeriesChanged changed ? changed.series() + " series" : itemsDone + " of " + itemCount + " groups";
+    }
+
     private static Outcome sum(Outcome earlier, Outcome later) {
         if (earlier instanceof Outcome.Restored first && later instanceof Outcome.Restored second) {
+            return first.plus(second);
+        }
+        if (earlier instanceof Outcome.SeriesChanged first && later instanceof Outcome.SeriesChanged second) {
             return first.plus(second);
         }
         if (earlier instanceof Outcome.Accepted first
@@ -112,10 +118,9 @@ public final class CommandSteps {
         if (command instanceof Command.Restore) {
             return cause;
         }
-        return new OutcomeUnknownException((keys.isEmpty()
+        return new OutcomeUnknownException((itemCount == 0 && !(command instanceof Command.RestoreSeries)
                         ? "it has begun, and the cluster completes it by itself as soon as it can: "
-                        : "it was carried out for at least " + keysDone + " of " + keys.size()
-                                + " groups; send it again for the others: ")
+                        : "it was carried out for at least " + progress() + "; send it again for the others: ")
                 + cause.getMessage());
     }
 }

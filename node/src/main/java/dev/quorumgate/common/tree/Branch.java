@@ -34,6 +34,10 @@ final class Branch<K, V> extends Node<K, V> {
         return counted(new Object[] {left.firstKey(), right.firstKey()}, new Object[] {left, right});
     }
 
+    static <K, V> Branch<K, V> of(List<Node<K, V>> children) {
+        return counted(children.stream().map(Node::firstKey).toArray(), children.toArray());
+    }
+
     int childCount() {
         return children.length;
     }
@@ -101,7 +105,7 @@ final class Branch<K, V> extends Node<K, V> {
         if (kept.isEmpty()) {
             return null;
         }
-        Branch<K, V> rest = counted(kept.stream().map(Node::firstKey).toArray(), kept.toArray());
+        Branch<K, V> rest = of(kept);
         return rest.size == size ? this : rest;
     }
 

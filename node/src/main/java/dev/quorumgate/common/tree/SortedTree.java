@@ -31,6 +31,23 @@ public final class SortedTree<K, V> implements Iterable<Leaf<K, V>> {
         return new SortedTree<>(order, null);
     }
 
+    /** Creates a tree in linear time. The keys must be ascending, and each has the value at its position. */
+    public static <K, V> SortedTree<K, V> ofSorted(Comparator<? super K> order, List<K> keys, List<V> values) {
+        List<Node<K, V>> level = new ArrayList<>();
+        for (int from = 0; from < keys.size(); from += Leaf.SIZE_MAX) {
+            int to = Math.min(keys.size(), from + Leaf.SIZE_MAX);
+            level.add(new Leaf<>(keys.subList(from, to).toArray(), values.subList(from, to).toArray()));
+        }
+        while (level.size() > 1) {
+            List<Node<K, V>> above = new ArrayList<>();
+            for (int from = 0; from < level.size(); from += Branch.CHILDREN_MAX) {
+                above.add(Branch.of(level.subList(from, Math.min(level.size(), from + Branch.CHILDREN_MAX))));
+            }
+            level = above;
+        }
+        return new SortedTree<>(order, level.isEmpty() ? null : level.get(0));
+    }
+
     public int size() {
         return root == null ? 0 : root.size();
     }

@@ -27,7 +27,7 @@ public final class AuditLog {
     /** The name of an action, and its object. */
     public record Action(String name, String detail) {}
 
-    /** Writes a line, with the number of groups, rules or members. */
+    /** Writes a line, with the number of groups, series, rules or members. */
     public static void write(Actor actor, Action action, String result, long count) {
         logger.atLevel(action.name.equals("wipe") || !result.equals(DONE) ? Level.WARN : Level.INFO)
                 .addKeyValue("action", action.name)
@@ -95,6 +95,8 @@ public final class AuditLog {
             write(actor, action, DONE, change.rules().selectors().count());
         } else if (outcome instanceof Outcome.Restored restored) {
             write(actor, action, DONE, restored.groups());
+        } else if (outcome instanceof Outcome.SeriesChanged changed && changed.series() > 0) {
+            write(actor, action, DONE, changed.series());
         } else if (outcome instanceof Outcome.Accepted accepted
                 && (accepted.deletedGroups() > 0 || command instanceof Command.Wipe)) {
             write(actor, action, DONE, accepted.deletedGroups());

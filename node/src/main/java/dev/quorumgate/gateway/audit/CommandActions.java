@@ -1,5 +1,7 @@
 package dev.quorumgate.gateway.audit;
 
+import dev.quorumgate.metrics.model.MetricFamily;
+import java.util.Locale;
 import dev.quorumgate.gateway.audit.AuditLog.Action;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Command;
@@ -54,6 +56,23 @@ enum CommandActions implements Command.Cases<Optional<Action>> {
     }
 
     @Override
+    public Optional<Action> changeSeries(Command.ChangeSeries change) {
+        List<String> names = change.series().stream().map(MetricFamily::name).distinct().toList();
+        String action = change.action().name().toLowerCase(Locale.ROOT) + "-series";
+        return Optional.of(new Action(action, named(names) + " in " + change.key()));
+    }
+
+    @Override
+    public Optional<Action> restoreSeries(Command.RestoreSeries restore) {
+        return Optional.of(new Action("restore-series", "deletion " + restore.deletion() + " in " + restore.key()));
+    }
+
+    @Override
+    public Optional<Action> keyedPush(Command.KeyedPush keyed) {
+        return Optional.empty();
+    }
+
+    @Override
     public Optional<Action> setRules(Command.SetRules change) {
         return Optional.of(new Action("rules", change.rules().text()));
     }
@@ -74,9 +93,10 @@ enum CommandActions implements Command.Cases<Optional<Action>> {
     }
 
     private static Optional<Action> action(String name, List<GroupingKey> keys) {
-        String named = keys.stream().limit(NAMED_MAX).map(GroupingKey::toString).collect(Collectors.joining(" "));
-        return keys.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new Action(name, named + (keys.size() > NAMED_MAX ? " and others" : "")));
+        return keys.isEmpty() ? Optional.empty() : Optional.of(new Action(name, named(keys)));
+    }
+
+    private static String named(List<?> all) {
+        return all.stream().limit(NAMED_MAX).map(Object::toString).collect(Collectors.joining(" ")) + (all.size() > NAMED_MAX ? " and others" : "");
     }
 }

@@ -1,5 +1,8 @@
 package dev.quorumgate.gateway.request;
 
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import dev.quorumgate.common.text.Sha256;
 import dev.quorumgate.gateway.audit.Actor;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.rules.Permissions;
@@ -29,7 +32,20 @@ public record Client(
         Executor executor) {
     /** A client of the admin port. Its own thread waits for the result, so little remains to be done after a wait. */
     public static Client operator(String source) {
-        return new Client(true, List.of(), source, Optional.empty(), () -> false, Runnable::run);
+        return operator(source, Optional.empty());
+    }
+
+    public static Client operator(String source, Optional<UUID> idempotencyKey) {
+        return new Client(true, List.of(), source, idempotencyKey, () -> false, Runnable::run);
+    }
+
+    /** Returns a hash, so that keys of any length take the same room. */
+    public static Optional<UUID> hashOfKey(String key) {
+        if (key.isEmpty()) {
+            return Optional.empty();
+        }
+        ByteBuffer hash = ByteBuffer.wrap(Sha256.of(key.getBytes(StandardCharsets.UTF_8)));
+        return Optional.of(new UUID(hash.getLong(), hash.getLong()));
     }
 
     /** The rights of this client under the rules of a view. */
@@ -39,7 +55,10 @@ public record Client(
 
     /** Adds what the state machine needs to check the rights, and to recognize a retry. */
     Command signed(Command command) {
-        return isOperator ? command : new Command.Request(command, userNames, idempotencyKey);
+        if (!isOperator) {
+            return new Command.Request(command, userNames, idempotencyKey);
+        }
+        return command instanceof Command.Push push && idempotencyKey.isPresent() ? new Command.KeyedPush(push, idempotencyKey.get()) : command;
     }
 
     public Actor actor() {

@@ -1,5 +1,8 @@
 package dev.quorumgate.gateway.rules;
 
+import java.util.Deque;
+import dev.quorumgate.state.command.SeriesChoice;
+import java.util.ArrayDeque;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
@@ -19,9 +22,11 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** On the leader: advances the {@link ExpiryClock}, and proposes the groups that are due. Without an expiry rule it writes nothing. For one thread. */
+/** On the leader: advances the {@link ExpiryClock}, and proposes the groups and series that are due. Without an expiry rule it writes nothing. For one thread. */
 public final class Expirer {
     public static final long PAUSE_MILLIS = 500;
+
+    private static final int COMMANDS_MAX = 32;
 
     private static final Logger logger = LoggerFactory.getLogger(Expirer.class);
 
@@ -78,5 +83,23 @@ public final class Expirer {
         });
         append.apply(new Command.Expire(view.rules().clock().nowNanos(), elapsedNanos, due))
                 .join();
+        if (later.document().expiresSeries()) {
+            expireSeries(latest.get());
+        }
+    }
+
+    /** Each group needs a command of its own. Several at a time share their log entries. */
+    private void expireSeries(Groups view) {
+        Deque<CompletableFuture<Outcome>> underWay = new ArrayDeque<>();
+        view.byKey().forEachEntry((key, group) -> {
+            SeriesChoice due = DueSeries.of(group, view.rules());
+            if (due.count() > 0) {
+                underWay.add(append.apply(due.command(Command.SeriesAction.EXPIRE)));
+            }
+            if (underWay.size() > COMMANDS_MAX) {
+                underWay.remove().join();
+            }
+        });
+        underWay.forEach(CompletableFuture::join);
     }
 }

@@ -34,6 +34,7 @@ public final class RuleWarnings {
                 .forEach(matcher -> checkMatcher(matcher, warnings));
         for (int i = 0; i < next.list().size(); i++) {
             checkOrder(next.list(), i, "expire_after", Rule::expiry, warnings);
+            checkOrder(next.list(), i, "expire_series_after", Rule::seriesExpiry, warnings);
             checkOrder(next.list(), i, "expected_every", Rule::expectedEvery, warnings);
             checkOrder(next.list(), i, "aggregate", Rule::aggregation, warnings);
         }

@@ -1,5 +1,6 @@
 package dev.quorumgate.gateway.rules;
 
+import java.util.Set;
 import dev.quorumgate.common.text.Problems;
 import dev.quorumgate.common.text.Utf8Length;
 import dev.quorumgate.common.yaml.Place;
@@ -34,19 +35,21 @@ public final class RulesParser {
     private static final String MATCH = "match";
     private static final String EXPIRE_AFTER = "expire_after";
     private static final String KEEP_PUSH_TIME = "keep_push_time";
+    private static final String EXPIRE_SERIES_AFTER = "expire_series_after";
     private static final String EXPECTED_EVERY = "expected_every";
     private static final String MAX_GROUPS = "max_groups";
     private static final String MAX_SERIES = "max_series";
     private static final String AGGREGATE = "aggregate";
     private static final String GAUGES = "gauges";
+    private static final String DROP_LABELS = "drop_labels";
     private static final String USER = "user";
     private static final String MAY = "may";
 
     private static final List<String> RULE_KEYS =
-            List.of(MATCH, EXPIRE_AFTER, KEEP_PUSH_TIME, EXPECTED_EVERY, MAX_GROUPS, MAX_SERIES, AGGREGATE, GAUGES);
+            List.of(MATCH, EXPIRE_AFTER, KEEP_PUSH_TIME, EXPIRE_SERIES_AFTER, EXPECTED_EVERY, MAX_GROUPS, MAX_SERIES, AGGREGATE, GAUGES, DROP_LABELS);
 
     /** Alerts on old pushes need time to fire and to be seen. */
-    private static final Duration KEEP_PUSH_TIME_DEFAULT_MIN = Duration.ofDays(1);
+    static final Duration KEEP_PUSH_TIME_DEFAULT_MIN = Duration.ofDays(1);
 
     private RulesParser() {}
 
@@ -101,6 +104,7 @@ public final class RulesParser {
         return new Rule(
                 selector(entry),
                 expiry(entry),
+                entry.text(EXPIRE_SERIES_AFTER).flatMap(RuleValues::durationOrNever),
                 entry.text(EXPECTED_EVERY).flatMap(RuleValues::interval),
                 new StoreLimits(limit(entry, MAX_GROUPS), limit(entry, MAX_SERIES)),
                 aggregation(entry));
@@ -131,8 +135,10 @@ public final class RulesParser {
 
     private static Optional<Aggregation> aggregation(Section entry) {
         boolean isOn = entry.bool(AGGREGATE, false);
-        if (entry.has(GAUGES) && !isOn) {
-            entry.refuse(GAUGES, "this key needs 'aggregate: true' in the same rule");
+        for (String key : List.of(GAUGES, DROP_LABELS)) {
+            if (entry.has(key) && !isOn) {
+                entry.refuse(key, "this key needs 'aggregate: true' in the same rule");
+            }
         }
         Map<String, Section.Text> written = entry.hasMapping(GAUGES)
                 ? entry.section(GAUGES).orElseThrow().texts()
@@ -142,12 +148,19 @@ public final class RulesParser {
         Map<String, GaugeMode> gauges = new TreeMap<>();
         written.forEach(
                 (name, text) -> RuleValues.choice(text, GaugeMode.class).ifPresent(mode -> gauges.put(name, mode)));
-        return entry.has(AGGREGATE) ? Optional.of(new Aggregation(isOn, gauges)) : Optional.empty();
+        Set<String> dropped = oneOrMore(entry, DROP_LABELS).stream()
+                .flatMap(text -> RuleValues.droppedLabel(text).stream())
+                .collect(Collectors.toSet());
+        return entry.has(AGGREGATE) ? Optional.of(new Aggregation(isOn, gauges, dropped)) : Optional.empty();
+    }
+
+    private static List<Section.Text> oneOrMore(Section entry, String key) {
+        return entry.hasList(key) ? entry.list(key) : entry.text(key).stream().toList();
     }
 
     private static Grant grant(Section entry) {
         List<Section.Text> rights =
-                entry.hasList(MAY) ? entry.list(MAY) : entry.text(MAY).stream().toList();
+                oneOrMore(entry, MAY);
         if (entry.allowOnly(List.of(USER, MATCH, MAY))) {
             if (!entry.has(USER)) {
                 entry.refuse(USER, "this key is required; '*' stands for all clients");

@@ -35,6 +35,8 @@ public record RulesPreview(List<Match> rules, Map<Effect, List<GroupingKey>> aff
         EXPIRES,
         /** It has expired before, and now loses its push time. */
         LOSES_PUSH_TIME,
+        /** Some of its series were not pushed for their time. */
+        LOSES_SERIES,
         /** No user may push to it. */
         DENIED,
         /** One of its rules has reached a limit, so new groups or series are refused. */
@@ -86,6 +88,7 @@ public record RulesPreview(List<Match> rules, Map<Effect, List<GroupingKey>> aff
         for (Effect effect : Effect.values()) {
             Predicate<Group> applies = switch (effect) {
                 case EXPIRES, LOSES_PUSH_TIME -> after::isDue;
+                case LOSES_SERIES -> group -> DueSeries.of(group, after).count() > 0;
                 case DENIED ->
                     group -> next.tooLong(group.key()).isPresent()
                             || !(next.access().isEmpty() || pushable.contains(group.key()));

@@ -77,7 +77,7 @@ final class Block {
     long protobufLength() {
         if (cached().protobufLength < 0) {
             long[] sum = {0};
-            forEach(family -> sum[0] += family.metrics().length);
+            forEach(family -> sum[0] += family.byteCount());
             cached().protobufLength = sum[0];
         }
         return cached().protobufLength;

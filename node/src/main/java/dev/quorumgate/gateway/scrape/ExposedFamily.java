@@ -61,7 +61,7 @@ record ExposedFamily(String name, Optional<MetricFamily> own, Optional<SharedFam
 
     /** Returns the size of the unescaped metrics in protobuf. */
     long protobufLength() {
-        long[] sum = {own.map(family -> family.metrics().length).orElse(0)};
+        long[] sum = {own.map(family -> family.byteCount()).orElse(0L)};
         forEachBlock(block -> sum[0] += block.protobufLength());
         return sum[0];
     }

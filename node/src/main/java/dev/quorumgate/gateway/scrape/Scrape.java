@@ -89,7 +89,7 @@ public final class Scrape {
         if (escaper.hasSeries()) {
             escaper.forEachEscaped(writer.begin(family, () -> {
                 long[] sum = {0};
-                escaper.forEachEscaped(series -> sum[0] += series.metrics().length);
+                escaper.forEachEscaped(series -> sum[0] += series.byteCount());
                 return sum[0];
             }));
             writer.endFamily();

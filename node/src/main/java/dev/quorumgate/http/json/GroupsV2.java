@@ -157,7 +157,7 @@ public final class GroupsV2 {
         json.writeStringProperty("help", family.metadata().help().orElse(""));
         json.writeStringProperty("unit", family.metadata().unit().orElse(""));
         json.writeNumberProperty("series_count", family.metricCount());
-        json.writeNumberProperty("bytes", family.metrics().length);
+        json.writeNumberProperty("bytes", family.byteCount());
         json.writeStringProperty("push_time", timestamps.format(held.pushedAtNanos()));
         if (values) {
             json.writeName("metrics");

@@ -28,7 +28,10 @@ final class HintHeader {
             return "the group cannot be restored, because the trash has no room for it";
         }
         if (hint instanceof Hint.Repeated) {
-            return "a push with this Idempotency-Key was added before, so this one changed nothing";
+            return Hint.Repeated.SENTENCE;
+        }
+        if (hint instanceof Hint.Treatment treatment) {
+            return shown(treatment.sentence());
         }
         // The other hints concern imports, which do not use HTTP.
         String other = ((Hint.AlternatingSources) hint).otherHost();

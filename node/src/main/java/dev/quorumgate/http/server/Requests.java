@@ -95,19 +95,11 @@ public final class Requests {
                 false,
                 userNames(ctx),
                 source(ctx),
-                idempotencyKey(header(ctx, "Idempotency-Key")),
+                Client.hashOfKey(header(ctx, "Idempotency-Key")),
                 PeekingEndPoint.hasClientGone(request),
                 request.getConnectionMetaData().getConnector().getExecutor());
     }
 
-    /** Returns a hash, so that keys of any length take the same room. */
-    private static Optional<UUID> idempotencyKey(String key) {
-        if (key.isEmpty()) {
-            return Optional.empty();
-        }
-        ByteBuffer hash = ByteBuffer.wrap(Sha256.of(key.getBytes(StandardCharsets.UTF_8)));
-        return Optional.of(new UUID(hash.getLong(), hash.getLong()));
-    }
 
     /** Runs what follows a future: the thread that completes it must not write to a slow client. */
     public static Executor pool(Context ctx) {

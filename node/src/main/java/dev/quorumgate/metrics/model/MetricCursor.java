@@ -1,5 +1,7 @@
 package dev.quorumgate.metrics.model;
 
+import java.util.Iterator;
+import org.jspecify.annotations.Nullable;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -13,6 +15,7 @@ public final class MetricCursor {
     private static final int LABEL = (1 << 3) | 2;
 
     private byte[] bytes;
+    private @Nullable Iterator<byte[]> laterParts;
     private int position;
     private int metricStart;
     private int labelsStart;
@@ -35,9 +38,19 @@ public final class MetricCursor {
 
     /** Moves before the first metric of another family. A cursor for each family would be half of the garbage of a scrape. */
     public MetricCursor restart(MetricFamily family) {
-        bytes = family.metrics();
+        return family.restart(this);
+    }
+
+    MetricCursor restart(byte[] metrics, @Nullable Iterator<byte[]> parts) {
+        bytes = metrics;
+        laterParts = parts;
         metricEnd = 0;
         return this;
+    }
+
+    /** Moves to the current metric of another cursor, before its first label. */
+    public void moveTo(MetricCursor other) {
+        restart(other.bytes, null).moveTo(other.metricStart);
     }
 
     /** Moves to the metric with this {@link #metricStart}, before its first label. */
@@ -65,8 +78,12 @@ public final class MetricCursor {
 
     /** Moves to the next metric, before its first label. Returns false if there is none. */
     public boolean nextMetric() {
-        if (metricEnd == bytes.length) {
-            return false;
+        while (metricEnd == bytes.length) {
+            if (laterParts == null || !laterParts.hasNext()) {
+                return false;
+            }
+            bytes = laterParts.next();
+            metricEnd = 0;
         }
         metricStart = metricEnd;
         position = metricStart + 1;
@@ -101,7 +118,7 @@ public final class MetricCursor {
         return true;
     }
 
-    /** Returns the array to which all positions refer. */
+    /** Returns the array to which all positions refer. The next metric may be in another one. */
     public byte[] bytes() {
         return bytes;
     }
@@ -124,6 +141,11 @@ public final class MetricCursor {
     /** Returns the start of the fields after the labels. They end with the metric. */
     public int valueStart() {
         return valueStart;
+    }
+
+    /** Returns a copy of the fields after the labels. */
+    public byte[] value() {
+        return Arrays.copyOfRange(bytes, valueStart, metricEnd);
     }
 
     public int labelNameStart() {

@@ -1,5 +1,7 @@
 package dev.quorumgate.metrics.model;
 
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -14,14 +16,34 @@ import java.util.Objects;
  * <p>{@link MetricCursor} reads the metrics, and {@link Builder} creates them.
  */
 public final class MetricFamily {
+    private static final byte[] NO_METRICS = {};
+
     private final FamilyMetadata metadata;
     private final byte[] metrics;
+    private final @Nullable Iterable<byte[]> parts;
     private final int metricCount;
+    private final long byteCount;
 
     private MetricFamily(FamilyMetadata metadata, byte[] metrics, int metricCount) {
+        this(metadata, metrics, null, metricCount, metrics.length);
+    }
+
+    private MetricFamily(
+            FamilyMetadata metadata, byte[] metrics, @Nullable Iterable<byte[]> parts, int metricCount, long byteCount) {
         this.metadata = metadata;
         this.metrics = metrics;
+        this.parts = parts;
         this.metricCount = metricCount;
+        this.byteCount = byteCount;
+    }
+
+    public static MetricFamily empty(FamilyMetadata metadata) {
+        return new MetricFamily(metadata, NO_METRICS, 0);
+    }
+
+    /** Creates a family that is too large for one array. Each part has whole metrics, and is needed only while a cursor is in it. */
+    public static MetricFamily ofParts(FamilyMetadata metadata, Iterable<byte[]> parts, int metricCount, long byteCount) {
+        return new MetricFamily(metadata, NO_METRICS, parts, metricCount, byteCount);
     }
 
     /** Creates a family that uses {@code metrics} directly. They must be in canonical form, and not change afterwards. */
@@ -55,7 +77,7 @@ public final class MetricFamily {
         if (type == type()) {
             return this;
         }
-        byte[] typed = metrics.clone();
+        byte[] typed = metrics().clone();
         for (MetricCursor metric = new MetricCursor(typed); metric.nextMetric(); ) {
             if (typed[metric.valueStart()] == type().valueTag()) {
                 typed[metric.valueStart()] = type.valueTag();
@@ -64,9 +86,33 @@ public final class MetricFamily {
         return ofCanonical(new FamilyMetadata(name(), type, metadata.help(), metadata.unit()), typed);
     }
 
-    /** Returns the metrics in canonical form. The caller must not change the array. */
+    /** Returns the metrics in canonical form. The caller must not change the array. Parts are copied, which {@link #cursor} avoids. */
     public byte[] metrics() {
-        return metrics;
+        if (parts == null) {
+            return metrics;
+        }
+        ByteBuffer joined = ByteBuffer.allocate(Math.toIntExact(byteCount));
+        parts.forEach(joined::put);
+        return joined.array();
+    }
+
+    /** Returns the metrics in canonical form, in one or more arrays. The caller must not change them. */
+    public Iterable<byte[]> parts() {
+        return parts == null ? List.of(metrics) : parts;
+    }
+
+    /** Returns the same family in one array, for readers that pass it several times. */
+    public MetricFamily joined() {
+        return parts == null ? this : new MetricFamily(metadata, metrics(), metricCount);
+    }
+
+    /** Returns the size of the metrics in canonical form. */
+    public long byteCount() {
+        return byteCount;
+    }
+
+    MetricCursor restart(MetricCursor cursor) {
+        return cursor.restart(metrics, parts == null ? null : parts.iterator());
     }
 
     public int metricCount() {
@@ -75,7 +121,7 @@ public final class MetricFamily {
 
     /** Returns a cursor before the first metric. */
     public MetricCursor cursor() {
-        return new MetricCursor(metrics);
+        return restart(new MetricCursor(metrics));
     }
 
     @Override
@@ -83,12 +129,13 @@ public final class MetricFamily {
         return this == other
                 || (other instanceof MetricFamily family
                         && metadata.equals(family.metadata)
-                        && Arrays.equals(metrics, family.metrics));
+                        && byteCount == family.byteCount
+&& Arrays.equals(metrics(), family.metrics()));
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(metadata, Arrays.hashCode(metrics));
+        return Objects.hash(metadata, byteCount);
     }
 
     @Override
@@ -165,6 +212,31 @@ public final class MetricFamily {
             length += size;
             metricCount++;
             return this;
+        }
+
+        /** Adds the labels of the current metric of a cursor, without a value. */
+        public Builder addLabels(MetricCursor metric) {
+            byte[] labels = withValue(metric, NO_METRICS);
+            reserve(labels.length);
+            length = write(labels, bytes, length);
+            metricCount++;
+            return this;
+        }
+
+        /** Returns one metric in canonical form, with the labels of the current metric of a cursor and another value. */
+        public static byte[] withValue(MetricCursor metric, byte[] value) {
+            int labelBytes = metric.valueStart() - metric.labelsStart();
+            int size = labelBytes + value.length;
+            byte[] out = new byte[1 + varintSize(size) + size];
+            out[0] = METRIC;
+            int at = writeVarint(size, out, 1);
+            System.arraycopy(metric.bytes(), metric.labelsStart(), out, at, labelBytes);
+            write(value, out, at + labelBytes);
+            return out;
+        }
+
+        public int byteCount() {
+            return length;
         }
 
         /** Returns the family, and begins a new one. */

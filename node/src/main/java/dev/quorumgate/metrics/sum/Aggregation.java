@@ -1,79 +1,104 @@
 package dev.quorumgate.metrics.sum;
 
-import dev.quorumgate.metrics.model.MetricFamily;
-import dev.quorumgate.metrics.model.MetricType;
 import java.util.ArrayList;
 import java.util.Collections;
+import dev.quorumgate.metrics.model.Label;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
+import java.nio.charset.StandardCharsets;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.MetricCursor;
+import java.util.TreeSet;
+import java.util.Optional;
+import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Function;
-import java.util.function.LongConsumer;
-import java.util.stream.Collectors;
 
 /**
  * How the pushes to a group are combined.
  *
  * @param isOn false if they replace each other
- * @param gauges by metric name, or by {@link #OTHER_GAUGES}
+ * @param gauges by metric name, or by a pattern in which {@code *} stands for any text
+ * @param droppedLabels the names of the labels that are removed before adding
  */
-public record Aggregation(boolean isOn, Map<String, GaugeMode> gauges) {
+public record Aggregation(boolean isOn, Map<String, GaugeMode> gauges, Set<String> droppedLabels) {
     public static final String OTHER_GAUGES = "*";
 
-    private static final String CREATED = "_created";
-    private static final String TOTAL = "_total";
+    /** Each series has this label, so that Prometheus adds none. It is the only one that may be empty. */
+    private static final Label NO_INSTANCE = new Label("instance", "");
 
     public Aggregation {
         gauges = Collections.unmodifiableMap(new TreeMap<>(gauges));
+        droppedLabels = Collections.unmodifiableSet(new TreeSet<>(droppedLabels));
     }
 
-    /**
-     * Returns the new totals of the pushed families.
-     *
-     * @param stored finds a family of the group by name
-     * @param timeNanos becomes the creation time of new series
-     * @param work is given the size of each piece of work before it is done, in steps of about a tenth of a microsecond; it may throw
-     */
-    public List<MetricFamily> add(
-            List<MetricFamily> pushed,
-            Function<String, Optional<MetricFamily>> stored,
-            long timeNanos,
-            LongConsumer work)
-            throws NotAddableException {
-        Set<String> creationTimes =
-                pushed.stream().anyMatch(family -> family.name().endsWith(CREATED)) ? creationTimes(pushed) : Set.of();
-        List<MetricFamily> totals = new ArrayList<>(pushed.size());
-        for (MetricFamily family : pushed) {
-            if (family.metricCount() > 0
-                    && !(family.type() == MetricType.GAUGE && creationTimes.contains(family.name()))) {
-                totals.add(FamilySum.of(stored.apply(family.name()), family, this, timeNanos, work));
+    /** Returns the key of {@link #gauges} for a metric: its name, or else the longest pattern that matches, except {@link #OTHER_GAUGES}. */
+    public Optional<String> gaugeKeyOf(String name) {
+        String best = gauges.containsKey(name) ? name : OTHER_GAUGES;
+        for (String key : gauges.keySet()) {
+            if (!best.equals(name) && key.length() > best.length() && isPattern(key) && matches(key, name)) {
+                best = key;
             }
         }
-        return totals;
+        return best.equals(OTHER_GAUGES) ? Optional.empty() : Optional.of(best);
     }
 
-    /** In the text format, clients send the start of their own counters as gauges with these names. It says nothing about a total. */
-    private static Set<String> creationTimes(List<MetricFamily> pushed) {
-        return pushed.stream()
-                .filter(family ->
-                        family.type() == MetricType.COUNTER || family.type().hasSumAndCount())
-                .map(MetricFamily::name)
-                .map(name ->
-                        (name.endsWith(TOTAL) ? name.substring(0, name.length() - TOTAL.length()) : name) + CREATED)
-                .collect(Collectors.toSet());
+    /** Returns whether a key of {@link #gauges} is a pattern other than {@link #OTHER_GAUGES}. */
+    public static boolean isPattern(String key) {
+        return key.length() > 1 && key.indexOf('*') >= 0;
     }
 
-    /** Without a stated type, the naming convention decides. */
-    boolean isCounter(MetricFamily family) {
-        return family.type() == MetricType.COUNTER
-                || (family.type() == MetricType.UNTYPED
-                        && family.name().endsWith(TOTAL)
-                        && !gauges.containsKey(family.name()));
+    private static boolean matches(String pattern, String name) {
+        String[] pieces = pattern.split("\\*", -1);
+        String last = pieces[pieces.length - 1];
+        int at = name.startsWith(pieces[0]) ? pieces[0].length() : -1;
+        for (int i = 1; i < pieces.length - 1 && at >= 0; i++) {
+            int found = name.indexOf(pieces[i], at);
+            at = found < 0 ? -1 : found + pieces[i].length();
+        }
+        return at >= 0 && name.endsWith(last) && name.length() - last.length() >= at;
     }
 
-    GaugeMode modeOf(String name) {
-        return gauges.getOrDefault(name, gauges.getOrDefault(OTHER_GAUGES, GaugeMode.LAST));
+    GaugeMode modeOf(Optional<String> gaugeKey) {
+        return gauges.getOrDefault(gaugeKey.orElse(OTHER_GAUGES), GaugeMode.LAST);
+    }
+
+    /** Returns the grouping key without empty and dropped labels. */
+    public GroupingKey keyOfTotals(GroupingKey pushed) {
+        List<Label> kept = pushed.labels().stream().filter(this::keeps).toList();
+        return kept.size() == pushed.labels().size() ? pushed : GroupingKey.of(kept);
+    }
+
+    /** Returns the labels of the total for a pushed series. Prometheus takes an empty label for an absent one. */
+    List<Label> labelsOfTotal(List<Label> pushed) {
+        List<Label> kept = new ArrayList<>(pushed.size());
+        for (Label label : pushed) {
+            if (keeps(label)) {
+                kept.add(label);
+            } else if (label.name().equals(NO_INSTANCE.name())) {
+                kept.add(NO_INSTANCE);
+            }
+        }
+        return kept;
+    }
+
+    private boolean keeps(Label label) {
+        return !label.value().isEmpty() && !droppedLabels.contains(label.name());
+    }
+
+    /** Returns the same settings without dropped labels. */
+    public Aggregation keepingLabels() {
+        return new Aggregation(isOn, gauges, Set.of());
+    }
+
+    /** Returns whether the current metric of a cursor has an empty label other than {@code instance}. It reads the labels. */
+    public static boolean hasEmptyLabel(MetricCursor metric) {
+        while (metric.nextLabel()) {
+            int nameLength = metric.labelNameEnd() - metric.labelNameStart();
+            if (metric.labelValueStart() == metric.labelValueEnd()
+                    && !NO_INSTANCE.name().equals(new String(metric.bytes(), metric.labelNameStart(), nameLength, StandardCharsets.UTF_8))) {
+                return true;
+            }
+        }
+        return false;
     }
 }

@@ -1,11 +1,18 @@
 package dev.quorumgate.metrics.sum;
 
+import dev.quorumgate.metrics.model.MetricType;
+
 /** How a pushed gauge is combined with the stored one. The log stores these names. */
 public enum GaugeMode {
     LAST,
     SUM,
     MAX,
     MIN;
+
+    /** Returns whether metrics of this type are added up, whatever their mode is. */
+    public static boolean isIgnoredFor(MetricType type) {
+        return type == MetricType.COUNTER || type == MetricType.HISTOGRAM || type == MetricType.SUMMARY;
+    }
 
     /** Like PromQL, the maximum and the minimum ignore NaN. */
     double combine(double stored, double pushed) {

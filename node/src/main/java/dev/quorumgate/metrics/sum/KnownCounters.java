@@ -26,16 +26,16 @@ final class KnownCounters {
 
     private KnownCounters() {}
 
-    /** Returns the new totals; null if the push has a new series, an exemplar or an invalid number. */
+    /** Returns the new totals; null if the push has a new series, an exemplar, or a number that needs a check. */
     static @Nullable MetricFamily add(MetricFamily stored, MetricFamily pushed) {
         byte[] totals = stored.metrics().clone();
-        MetricCursor old = stored.cursor();
+        MetricCursor old = new MetricCursor(totals);
         for (MetricCursor added = pushed.cursor(); added.nextMetric(); ) {
             if (!advanceTo(added, old) || !isSimple(old) || !isSimple(added)) {
                 return null;
             }
             double total = number(old) + number(added);
-            if (number(added) < 0 || !Double.isFinite(total)) {
+            if (number(added) < 0 || !(total < Amounts.COUNT_MAX)) {
                 return null;
             }
             DOUBLES.set(totals, old.valueStart() + HEAD_BYTES, total);
@@ -43,7 +43,8 @@ final class KnownCounters {
         return MetricFamily.ofCanonical(pushed.metadata(), totals);
     }
 
-    private static boolean advanceTo(MetricCursor wanted, MetricCursor stored) {
+    /** Moves {@code stored} on to the labels of {@code wanted}. Returns false if they do not follow. */
+    static boolean advanceTo(MetricCursor wanted, MetricCursor stored) {
         while (stored.nextMetric()) {
             if (stored.hasLabelsOf(wanted)) {
                 return true;

@@ -14,7 +14,7 @@ import java.util.Optional;
  *
  * @param timeNanos the creation time of new totals
  */
-record SeriesSum(MetricType type, GaugeMode mode, long timeNanos) {
+record SeriesSum(MetricType type, GaugeMode mode, Increment.Origin origin, long timeNanos) {
     Metric add(Optional<Metric> stored, Metric pushed) throws NotAddableException {
         Metric.Builder total = Metric.newBuilder();
         switch (type) {
@@ -24,7 +24,7 @@ record SeriesSum(MetricType type, GaugeMode mode, long timeNanos) {
             case GAUGE_HISTOGRAM ->
                 total.setHistogram(
                         mode == GaugeMode.SUM
-                                ? HistogramSum.of(stored.map(Metric::getHistogram), pushed.getHistogram())
+                                ? buckets(stored.map(Metric::getHistogram), pushed.getHistogram())
                                         .build()
                                 : pushed.getHistogram());
             case GAUGE ->
@@ -44,7 +44,7 @@ record SeriesSum(MetricType type, GaugeMode mode, long timeNanos) {
     private double gauge(Optional<Double> stored, double pushed) throws NotAddableException {
         double value = stored.isPresent() ? mode.combine(stored.get(), pushed) : pushed;
         if (mode == GaugeMode.SUM) {
-            return Amounts.finite(value);
+            return stored.isPresent() ? sum(stored.get(), pushed) : Amounts.finite(value);
         }
         return Double.isNaN(value) ? Double.NaN : value; // processors may change the bits of other NaNs
     }
@@ -54,34 +54,61 @@ record SeriesSum(MetricType type, GaugeMode mode, long timeNanos) {
             throw new NotAddableException("the value is negative, and a counter cannot go down");
         }
         Counter.Builder total = stored.map(Counter::toBuilder)
-                .orElseGet(() -> Counter.newBuilder().setCreatedTimestamp(now()));
+                .orElseGet(() -> Counter.newBuilder().setCreatedTimestamp(created(pushed.hasCreatedTimestamp(), pushed.getCreatedTimestamp())));
         if (pushed.hasExemplar()) {
             total.setExemplar(pushed.getExemplar());
         }
-        return total.setValue(Amounts.finite(total.getValue() + pushed.getValue()));
+        return total.setValue(sum(total.getValue(), pushed.getValue()));
     }
 
     /** Quantiles cannot be combined, so they are dropped. */
     private Summary.Builder summary(Optional<Summary> stored, Summary pushed) throws NotAddableException {
         Summary.Builder total = stored.map(Summary::toBuilder)
-                .orElseGet(() -> Summary.newBuilder().setCreatedTimestamp(now()));
+                .orElseGet(() -> Summary.newBuilder().setCreatedTimestamp(created(pushed.hasCreatedTimestamp(), pushed.getCreatedTimestamp())));
+        if (isChecked()) {
+            DistributionCheck.check(pushed, total.getSampleSum());
+        }
         return total.clearQuantile()
                 .setSampleCount(
                         (long) Amounts.addCounts((double) total.getSampleCount(), (double) pushed.getSampleCount()))
-                .setSampleSum(Amounts.finite(total.getSampleSum() + pushed.getSampleSum()));
+                .setSampleSum(sum(total.getSampleSum(), pushed.getSampleSum()));
     }
 
     private Histogram.Builder histogram(Optional<Histogram> stored, Histogram pushed) throws NotAddableException {
-        Histogram.Builder total = HistogramSum.of(stored, pushed);
+        Histogram.Builder total = buckets(stored, pushed);
         if (stored.isEmpty()) {
-            total.setCreatedTimestamp(now());
+            total.setCreatedTimestamp(created(pushed.hasCreatedTimestamp(), pushed.getCreatedTimestamp()));
         } else if (stored.get().hasCreatedTimestamp()) {
             total.setCreatedTimestamp(stored.get().getCreatedTimestamp());
         }
         return total;
     }
 
-    private Timestamp now() {
+    private Histogram.Builder buckets(Optional<Histogram> stored, Histogram pushed) throws NotAddableException {
+        if (!isChecked()) {
+            return HistogramSum.of(stored, pushed);
+        }
+        double storedSum = stored.map(Histogram::getSampleSum).orElse(0.0);
+        Amounts.requireEffect(storedSum, pushed.getSampleSum());
+        return HistogramSum.of(stored, DistributionCheck.completed(pushed, storedSum));
+    }
+
+    private double sum(double stored, double pushed) throws NotAddableException {
+        double total = Amounts.finite(stored + pushed);
+        if (isChecked()) {
+            Amounts.requireEffect(stored, pushed);
+        }
+        return total;
+    }
+
+    private boolean isChecked() {
+        return origin != Increment.Origin.LEGACY_PUSH;
+    }
+
+    private Timestamp created(boolean hasOwn, Timestamp own) {
+        if (hasOwn && origin == Increment.Origin.TOTALS) {
+            return own;
+        }
         Instant time = Instant.ofEpochSecond(0, timeNanos);
         return Timestamp.newBuilder()
                 .setSeconds(time.getEpochSecond())

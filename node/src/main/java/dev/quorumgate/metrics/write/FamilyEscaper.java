@@ -91,7 +91,7 @@ public final class FamilyEscaper {
                 if (!dropped.get(position[0]++)) {
                     escaped.add(
                             escaped(metric.labels()),
-                            Arrays.copyOfRange(metric.bytes(), metric.valueStart(), metric.metricEnd()));
+                            metric.value());
                     action.accept(escaped.build(family.metadata()));
                 }
             }

@@ -42,7 +42,7 @@ public final class ProtobufEncoder {
     /** Writes the metrics of {@link MetricFamily#as}, without a copy of the family. */
     public static void appendMetrics(ByteBuilder out, MetricFamily family, MetricType type) {
         if (family.type() == type) {
-            out.append(family.metrics());
+            family.parts().forEach(out::append);
             return;
         }
         for (MetricCursor metric = family.cursor(); metric.nextMetric(); ) {

@@ -56,6 +56,23 @@ record AccessCheck(Permissions client, EntryWork work) implements Command.Cases<
     }
 
     @Override
+    public Optional<String> changeSeries(Command.ChangeSeries change) {
+        return change.action() == Command.SeriesAction.DELETE
+                ? client.denial(Right.DELETE, change.key())
+                : Optional.of("only the leader expires and merges series");
+    }
+
+    @Override
+    public Optional<String> restoreSeries(Command.RestoreSeries restore) {
+        return client.denial(Right.DELETE, restore.key());
+    }
+
+    @Override
+    public Optional<String> keyedPush(Command.KeyedPush keyed) {
+        return push(keyed.push());
+    }
+
+    @Override
     public Optional<String> setRules(Command.SetRules change) {
         return Optional.of("only the admin port changes rules");
     }

@@ -63,8 +63,8 @@ final class CandidateLookUp {
         this.holders = holders;
         this.ownNames = key.names();
         this.name = held.name();
-        this.series = new MetricCursor(held.metrics());
-        this.previous = new MetricCursor(held.metrics());
+        this.series = held.family().cursor();
+        this.previous = new MetricCursor();
         this.hasSeries = series.nextMetric();
     }
 
@@ -104,7 +104,7 @@ final class CandidateLookUp {
                 work += candidate.finder.takeWork();
             }
         }
-        previous.moveTo(series.metricStart());
+        previous.moveTo(series);
         hasPrevious = true;
         hasSeries = series.nextMetric();
     }
@@ -114,24 +114,23 @@ final class CandidateLookUp {
         if (!hasPrevious) {
             return false;
         }
-        byte[] bytes = series.bytes();
         for (int i = 0; i < isChanged.length; i++) {
             if (!series.nextLabel()
                     || !previous.nextLabel()
                     || !Arrays.equals(
-                            bytes,
+                            series.bytes(),
                             series.labelNameStart(),
                             series.labelNameEnd(),
-                            bytes,
+                            previous.bytes(),
                             previous.labelNameStart(),
                             previous.labelNameEnd())) {
                 return false;
             }
             isChanged[i] = !Arrays.equals(
-                    bytes,
+                    series.bytes(),
                     series.labelValueStart(),
                     series.labelValueEnd(),
-                    bytes,
+                    previous.bytes(),
                     previous.labelValueStart(),
                     previous.labelValueEnd());
         }

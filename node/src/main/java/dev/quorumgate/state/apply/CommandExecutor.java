@@ -32,6 +32,7 @@ public final class CommandExecutor implements Command.Cases<Outcome> {
     private final DeletionExecutor deletions;
     private final RestoreExecutor restores;
     private final RulesExecutor rules;
+    private final long timeNanos;
     /** The number of applied commands, including earlier ones. Each push of a group of pushes counts. */
     private long sequence;
 
@@ -44,6 +45,7 @@ public final class CommandExecutor implements Command.Cases<Outcome> {
         this.delta = delta;
         this.history = history;
         this.sequence = sequence;
+        this.timeNanos = timeNanos;
         this.pushes = new PushExecutor(delta, history, timeNanos);
         this.deletions = new DeletionExecutor(delta, history);
         this.restores = new RestoreExecutor(delta, history);
@@ -153,6 +155,13 @@ public final class CommandExecutor implements Command.Cases<Outcome> {
         return denial.isPresent() ? Outcome.Rejected.denied(denial.get()) : execute(request.command());
     }
 
+    /** Nodes that do not read {@link LogFormat#BOUNDED_WORK} see only the push. */
+    @Override
+    public Outcome keyedPush(Command.KeyedPush keyed) {
+        idempotencyKey = delta.work().isBounded() ? Optional.of(keyed.idempotencyKey()) : Optional.empty();
+        return execute(keyed.push());
+    }
+
     @Override
     public Outcome push(Command.Push push) {
         return pushes.one(push, idempotencyKey, sequence);
@@ -204,6 +213,16 @@ public final class CommandExecutor implements Command.Cases<Outcome> {
         Outcome outcome = restores.apply(restore, client, sequence + 1);
         sequence += Outcome.Rejected.isDenial(outcome) ? 0 : restore.keys().size();
         return outcome;
+    }
+
+    @Override
+    public Outcome changeSeries(Command.ChangeSeries change) {
+        return new SeriesExecutor(delta, history, change.key(), sequence, timeNanos).apply(change);
+    }
+
+    @Override
+    public Outcome restoreSeries(Command.RestoreSeries restore) {
+        return new SeriesRestoreExecutor(delta, history, restore, sequence, timeNanos).apply();
     }
 
     @Override

@@ -57,7 +57,7 @@ final class DuplicateSeries extends DuplicateSearch {
 
     /** Returns the work to get a family from its group, in the bytes of {@link EntryWork}. Only a small one has to be unpacked. */
     static long workToRead(GroupFamily family) {
-        int bytes = family.metrics().length;
+        long bytes = family.byteCount();
         return READ_STEPS * EntryWork.STEP_BYTES + (bytes > PackedFamilies.METRIC_BYTES_MAX ? 0 : bytes);
     }
 
@@ -79,7 +79,7 @@ final class DuplicateSeries extends DuplicateSearch {
             this.held = held;
             this.isLimited = isLimited;
             // A removal has no limit to be excused from, and its group may be far larger than one push.
-            this.headStart = isLimited ? HEAD_START_PER_BYTE * held.metrics().length : 0;
+            this.headStart = isLimited ? HEAD_START_PER_BYTE * held.byteCount() : 0;
             this.isOnlyScanned = (long) holders.size() * held.metricCount() <= ONLY_SCANNED_MAX;
             this.lookUp = new CandidateLookUp(groups, holders, key, held);
         }
@@ -112,7 +112,7 @@ final class DuplicateSeries extends DuplicateSearch {
             scanned(workToRead(other));
             boolean isSmaller = other.metricCount() < held.metricCount();
             SeriesFinder larger = new SeriesFinder(isSmaller ? held : other);
-            MetricCursor smaller = new MetricCursor((isSmaller ? other : held).metrics());
+            MetricCursor smaller = (isSmaller ? other : held).family().cursor();
             boolean isShared = false;
             while (!isShared && !larger.isAtEnd() && smaller.nextMetric()) {
                 isShared = larger.has(smaller);

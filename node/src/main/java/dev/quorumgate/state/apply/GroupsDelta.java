@@ -140,16 +140,24 @@ final class GroupsDelta {
         return group.families().seriesCount();
     }
 
+    /** Returns the value of {@link GroupFamily#renewedNanos} for a family that is pushed now. Earlier formats do not store it. */
+    long renewal() {
+        return work.isBounded() ? rules.renewal() : 0;
+    }
+
+    /** Returns the family of a group; null if there is none. */
+    @Nullable
+    GroupFamily family(GroupingKey key, String name) {
+        Group group = group(key);
+        return group == null ? null : group.families().get(name);
+    }
+
     void advanceExpiryClock(long nanos) {
         rules = rules.later(nanos);
     }
 
     private static int count(@Nullable Group group) {
         return group == null || group.isExpired() ? 0 : 1;
-    }
-
-    Optional<MetricFamily> family(GroupingKey key, String name) {
-        return Optional.ofNullable(group(key)).map(group -> group.family(name)).map(GroupFamily::family);
     }
 
     /** Returns a family that the group must have. */

@@ -1,5 +1,6 @@
 package dev.quorumgate.state.apply;
 
+import dev.quorumgate.state.view.ImportedKeys;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
@@ -75,37 +76,43 @@ final class HistoryDelta {
         history = savepoint;
     }
 
-    /** Records a push that was accepted. An import says nothing about when the job runs. */
-    void pushed(Command.Push push) {
-        if (!isEnabled || push.imported().isPresent()) {
+    /** Records a push that was accepted. It must not be an import, which says nothing about when the job runs. */
+    void pushed(GroupingKey key) {
+        if (!isEnabled) {
             return;
         }
-        String job = push.key().job();
+        String job = key.job();
         long seconds = TimeUnit.NANOSECONDS.toSeconds(timeNanos);
         PushHistory old = history.jobs().get(job);
         if (old == null || old.last() < seconds) {
             work.spendExcused(JOB_STEPS, 0);
-            boolean isRepeat = before.byKey().get(push.key()) != null || deleted(push.key()) != null;
+            boolean isRepeat = before.byKey().get(key) != null || deleted(key) != null;
             history = history.withJob(job, old == null ? PushHistory.of(seconds) : old.with(seconds, isRepeat));
         }
     }
 
-    /** Records that an import has offered a group, so that its deletions are remembered from now on. */
-    void imported(GroupingKey key) {
-        imported(key, deletedAtNanos(key));
+    /**
+     * Records that an import has offered a group, so that its deletions are remembered from now on.
+     *
+     * @param sequence see {@link ImportedKeys.Entry#sequence}
+     */
+    void imported(GroupingKey key, long sequence) {
+        imported(key, new ImportedKeys.Entry(deletedAtNanos(key), sequence));
     }
 
-    private void imported(GroupingKey key, long deletedAtNanos) {
+    private void imported(GroupingKey key, ImportedKeys.Entry entry) {
         work.spendExcused(JOB_STEPS, 0);
-        history = history.with(history.imports().with(key.hash64(), deletedAtNanos));
+        history = history.with(history.imports().with(key.hash64(), entry));
+    }
+
+    ImportedKeys.Entry importOf(GroupingKey key) {
+        return Objects.requireNonNullElse(history.imports().byKeyHash().get(key.hash64()), ImportedKeys.Entry.NONE);
     }
 
     /** Returns when a group was last deleted or expired, as far as that is remembered; otherwise 0. */
     long deletedAtNanos(GroupingKey key) {
         DeletedGroup deleted = deleted(key);
-        return Math.max(
-                deleted == null ? 0 : deleted.deletedAtNanos(),
-                Objects.requireNonNullElse(history.imports().deletedAtNanos().get(key.hash64()), 0L));
+        return Math.max(deleted == null ? 0 : deleted.deletedAtNanos(), importOf(key).deletedAtNanos());
     }
 
     /**
@@ -115,8 +122,8 @@ final class HistoryDelta {
      * @return false if the deletion has filled the trash, so that the group does not fit
      */
     boolean deleting(Group group, long deletion) {
-        if (history.imports().deletedAtNanos().get(group.key().hash64()) != null) {
-            imported(group.key(), timeNanos);
+        if (history.imports().byKeyHash().get(group.key().hash64()) != null) {
+            imported(group.key(), new ImportedKeys.Entry(timeNanos, importOf(group.key()).sequence()));
         }
         DeletedGroup earlier = deleted(group.key());
         if (!isEnabled
@@ -172,9 +179,36 @@ final class HistoryDelta {
     void removeFromTrash(GroupingKey key) {
         DeletedGroup deleted = history.trash().byKey().get(key);
         if (deleted != null) {
-            spendOn(deleted.group());
-            history = history.with(history.trash().without(key));
+            removeFromTrash(deleted);
         }
+    }
+
+    void removeFromTrash(DeletedGroup deleted) {
+        spendOn(deleted.group());
+        history = history.with(history.trash().without(deleted));
+    }
+
+    /** Returns the series of a deletion that can be restored; null if there are none. */
+    @Nullable
+    DeletedGroup deletedSeries(GroupingKey key, long deletion) {
+        DeletedGroup deleted = history.trash().series().get(deletion);
+        return deleted == null || !deleted.key().equals(key) || deleted.isExpired(timeNanos) ? null : deleted;
+    }
+
+    /** Puts deleted series into the trash, in place of those of the same deletion. Returns false if they do not fit. */
+    boolean keepSeries(DeletedGroup series) {
+        spendOn(series.group());
+        boolean fits = series.bytes() <= roomFor(series.deletion()) + history.trash().bytesOf(series.deletion());
+        if (fits) {
+            history = history.with(history.trash().withSeries(series));
+        }
+        return fits;
+    }
+
+    /** Replaces the series of a deletion by some of them. */
+    void shrinkSeries(DeletedGroup rest) {
+        spendOn(rest.group());
+        history = history.with(history.trash().withSeries(rest));
     }
 
     /** Records that a group is gone, which may not be in the trash. */
@@ -218,7 +252,7 @@ final class HistoryDelta {
         while (oldest != null
                 && (oldest.isExpired(timeNanos) || history.trash().bytes() > bytesMax)
                 && work.steps() < pauseAt) {
-            removeFromTrash(oldest.key());
+            removeFromTrash(oldest);
             removed(oldest.key());
             oldest = history.trash().oldest();
         }

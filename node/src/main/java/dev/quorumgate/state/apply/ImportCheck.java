@@ -1,5 +1,7 @@
 package dev.quorumgate.state.apply;
 
+import dev.quorumgate.metrics.model.GroupingKey;
+import org.jspecify.annotations.Nullable;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Hint;
@@ -12,41 +14,70 @@ import java.util.Optional;
 final class ImportCheck {
     private final GroupsDelta delta;
     private final HistoryDelta history;
+    private final @Nullable Group group;
 
-    ImportCheck(GroupsDelta delta, HistoryDelta history) {
+    /** @param key of the group that the import would change */
+    ImportCheck(GroupsDelta delta, HistoryDelta history, GroupingKey key) {
         this.delta = delta;
         this.history = history;
+        this.group = delta.group(key);
     }
 
-    /** Returns why the import has no effect; empty if it is to be stored. */
-    Optional<Hint> reasonToSkip(Command.Push push, Command.Times times) {
-        Group group = delta.group(push.key());
-        if (group != null && group.pushTimeNanos() > times.pushedAtNanos()) {
-            return Optional.of(new Hint.PushedSince());
-        }
-        if (!delta.work().isBounded()) {
-            return Optional.empty(); // the earlier formats have no other reason
+    /** Returns why the import has no effect, or what it does to totals; empty if it is simply stored. */
+    Optional<Hint> effectOf(Command.Push push, Command.Times times) {
+        boolean isPushedSince = group != null && group.pushTimeNanos() > times.pushedAtNanos();
+        if (!delta.work().isBounded()) { // the earlier formats have no other reason
+            return isPushedSince ? Optional.of(new Hint.PushedSince()) : Optional.empty();
         }
         if (group != null && isSame(group, push, times)) {
             return Optional.of(new Hint.Unchanged());
         }
-        boolean isDeleted =
-                (group == null || !group.wasPushed()) && history.deletedAtNanos(push.key()) > times.pushedAtNanos();
-        return isDeleted && !times.undoesDeletion() ? Optional.of(new Hint.DeletedSince()) : Optional.empty();
+        boolean isDeleted = history.deletedAtNanos(push.key()) > times.pushedAtNanos() && !times.undoesDeletion();
+        if (hasOwnTotals(push.key())) {
+            return Optional.of(effectOnTotals(push.key(), times, isPushedSince, isDeleted));
+        }
+        if (isPushedSince) {
+            return Optional.of(new Hint.PushedSince());
+        }
+        return isDeleted && (group == null || !group.wasPushed()) ? Optional.of(new Hint.DeletedSince()) : Optional.empty();
+    }
+
+    /** Returns whether the group has counts that do not come from the last import. */
+    private boolean hasOwnTotals(GroupingKey key) {
+        long imported = history.importOf(key).sequence();
+        return group != null
+                && group.families().size() > 0
+                && (imported == 0 || group.pushSequence() != imported)
+                && delta.tooLong(key).isEmpty()
+                && delta.rules().document().aggregationOf(key, delta.matching()).isPresent();
+    }
+
+    private Hint effectOnTotals(GroupingKey key, Command.Times times, boolean isPushedSince, boolean isDeleted) {
+        if (isDeleted) {
+            return new Hint.DeletedSince();
+        }
+        boolean isImported = history.importOf(key).sequence() != 0;
+        if (isImported && (isPushedSince || times.addsToTotals())) {
+            return Hint.OwnTotals.IMPORTED_BEFORE;
+        }
+        if (times.addsToTotals()) {
+            return Hint.OwnTotals.ADDED_TO;
+        }
+        return isPushedSince ? Hint.OwnTotals.KEPT : Hint.OwnTotals.REPLACED;
     }
 
     /** The times alone are not enough, because an earlier import may have lacked a part of the metrics. */
-    private boolean isSame(Group group, Command.Push push, Command.Times times) {
+    private boolean isSame(Group stored, Command.Push push, Command.Times times) {
         List<MetricFamily> pushed =
                 push.families().stream().filter(each -> each.metricCount() > 0).toList();
-        if (group.isExpired()
-                || group.pushTimeNanos() != times.pushedAtNanos()
-                || group.failure().timeNanos() < times.failedAtNanos()
-                || group.families().size() != pushed.size()) {
+        if (stored.isExpired()
+                || stored.pushTimeNanos() != times.pushedAtNanos()
+                || stored.failure().timeNanos() < times.failedAtNanos()
+                || stored.families().size() != pushed.size()) {
             return false;
         }
-        delta.work().spendExcused(pushed.size(), group.families().workToUnpack());
-        pushed.forEach(family -> delta.work().spendExcused(0, family.metrics().length));
-        return group.families().all().stream().map(GroupFamily::family).toList().equals(pushed);
+        delta.work().spendExcused(pushed.size(), stored.families().workToUnpack());
+        pushed.forEach(family -> delta.work().spendExcused(0, family.byteCount()));
+        return stored.families().all().stream().map(GroupFamily::family).toList().equals(pushed);
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorumgate.state.apply;
 
+import dev.quorumgate.state.series.SeriesTree;
 import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.common.tree.TreePath;
 import dev.quorumgate.metrics.model.FamilyMetadata;
@@ -133,15 +134,15 @@ final class NameIndexDelta {
 
     /** Replaces {@code old} by {@code next}, and records whether it is not exposed. */
     void put(GroupingKey key, @Nullable GroupFamily old, GroupFamily next, long sequence) {
-        boolean isSameSeries = old != null && old.hasSeriesOf(next);
-        if (isSameSeries && exposes(key, next.metadata())) {
+        GroupFamily claims = claimsOf(old, next);
+        if (claims == null && exposes(key, next.metadata())) {
             return; // the usual push only has new values
         }
         SharedFamily before = named(next.name());
         SharedFamily after = before;
-        if (!isSameSeries) {
+        if (claims != null) {
             after = claimed(
-                    old == null ? before : relinquished(before, key, old, next), key, next, untypedFits, sequence);
+                    old == null ? before : relinquished(before, key, old, next), key, claims, untypedFits, sequence);
         }
         SharedFamily put = putNamed(before, after.described(next.metadata()));
         if (put.earlierDuplicates(key) > 0
@@ -150,6 +151,22 @@ final class NameIndexDelta {
                 || (untypedFits && put.isTornApartSince(before))) {
             unexposed.add(next.family());
         }
+    }
+
+    /** Returns the series that have to be compared with other groups; null if there are none. */
+    private @Nullable GroupFamily claimsOf(@Nullable GroupFamily old, GroupFamily next) {
+        SeriesTree before = old == null ? null : old.tree();
+        SeriesTree after = next.tree();
+        // Without duplicates, the series that the group had before cannot add to the result.
+        if (old != null
+                && before != null
+                && after != null
+                && old.metadata().type() == next.metadata().type()
+                && !named(next.name()).hasDuplicateSeries()) {
+            SeriesTree added = after.addedSince(before);
+            return added.size() == 0 ? null : next.with(added);
+        }
+        return old != null && old.hasSeriesOf(next) ? null : next;
     }
 
     /** Removes a family that the group had. */

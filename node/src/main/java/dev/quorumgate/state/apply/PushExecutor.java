@@ -1,5 +1,13 @@
 package dev.quorumgate.state.apply;
 
+import java.util.ArrayList;
+import dev.quorumgate.state.view.GroupFamily;
+import dev.quorumgate.metrics.sum.Increments;
+import dev.quorumgate.state.view.ImportedKeys;
+import java.util.function.Function;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.sum.LegacySums;
+import dev.quorumgate.metrics.sum.Increment;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.metrics.sum.NotAddableException;
@@ -32,11 +40,16 @@ final class PushExecutor {
 
     private final GroupsDelta delta;
     private final HistoryDelta history;
+    private final Totals totals;
     private final long timeNanos;
+
+    /** The first one for the pushes of the current command. */
+    private Optional<Hint> hint = Optional.empty();
 
     PushExecutor(GroupsDelta delta, HistoryDelta history, long timeNanos) {
         this.delta = delta;
         this.history = history;
+        this.totals = new Totals(delta, timeNanos);
         this.timeNanos = timeNanos;
     }
 
@@ -47,13 +60,25 @@ final class PushExecutor {
     }
 
     private Outcome imported(Command.Push push, Command.Times times, Optional<UUID> idempotencyKey, long sequence) {
-        Optional<Hint> skipped = new ImportCheck(delta, history).reasonToSkip(push, times);
-        Outcome outcome =
-                skipped.isPresent() ? new Outcome.Accepted(0, skipped) : pushed(push, idempotencyKey, sequence);
-        if (delta.work().isBounded() && outcome instanceof Outcome.Accepted) {
-            history.imported(push.key());
+        GroupingKey key = times.addsToTotals() ? keyOfTotals(push.key()) : push.key();
+        Optional<Hint> effect = new ImportCheck(delta, history, key).effectOf(push, times);
+        long stored = history.importOf(push.key()).sequence();
+        Outcome outcome = Outcome.ACCEPTED;
+        if (effect.equals(Optional.of(Hint.OwnTotals.ADDED_TO))) {
+            Refusal refusal = store(push, any -> ruleOf(push.key()), false, sequence);
+            outcome = refusal == null ? outcome : refuse(push, refusal, 0, sequence);
+            stored = ImportedKeys.Entry.ADDED;
+        } else if (effect.isEmpty() || effect.get() == Hint.OwnTotals.REPLACED) {
+            outcome = pushed(push, idempotencyKey, sequence);
+            stored = sequence;
         }
-        return outcome;
+        if (!(outcome instanceof Outcome.Accepted)) {
+            return outcome;
+        }
+        if (delta.work().isBounded()) {
+            history.imported(push.key(), stored);
+        }
+        return effect.isPresent() ? new Outcome.Accepted(0, effect) : outcome;
     }
 
     private Outcome pushed(Command.Push push, Optional<UUID> idempotencyKey, long sequence) {
@@ -61,9 +86,8 @@ final class PushExecutor {
         if (!outcome.equals(Outcome.ACCEPTED) || push.scope() != Command.Scope.GROUP) {
             return outcome;
         }
-        return Objects.requireNonNull(delta.group(push.key()))
-                .sources()
-                .otherHost()
+        return Optional.ofNullable(delta.group(push.key()))
+                .flatMap(group -> group.sources().otherHost())
                 .filter(any -> aggregationOf(push).isEmpty())
                 .<Outcome>map(host -> new Outcome.Accepted(0, Optional.of(new Hint.AlternatingSources(host))))
                 .orElse(outcome);
@@ -72,44 +96,46 @@ final class PushExecutor {
     /** Applies all pushes or none. They get consecutive sequence numbers. */
     Outcome all(List<Command.Push> pushes, Optional<UUID> idempotencyKey, long firstSequence) {
         Optional<UUID> id = idempotencyKey.map(key -> IdempotencyKeys.idOf(key, pushes));
-        Optional<IdempotencyKeys.Use> earlier = id.flatMap(history::use);
+        // Once its rule is removed, a push replaces the group, whatever was added before. Format 6 overlooks that.
+        Optional<IdempotencyKeys.Use> earlier = id.flatMap(history::use).filter(use -> !delta.work().isBounded() || addUp(pushes));
         if (earlier.isPresent()) {
             return earlier.get().fingerprint() == IdempotencyKeys.fingerprint(pushes) ? REPEATED : KEY_REUSED;
         }
+        hint = Optional.empty();
         GroupsDelta.Savepoint before = delta.savepoint();
         for (int i = 0; i < pushes.size(); i++) {
-            Refusal refusal = store(pushes.get(i), i > 0, firstSequence + i);
+            Refusal refusal = store(pushes.get(i), this::aggregationOf, i > 0, firstSequence + i);
             if (refusal != null) {
                 delta.restore(before);
                 return refuse(pushes.get(i), refusal, i, firstSequence + i);
             }
         }
-        pushes.forEach(history::pushed);
-        if (id.isPresent()
-                && pushes.stream().anyMatch(push -> aggregationOf(push).isPresent())) {
+        pushes.stream().filter(push -> push.imported().isEmpty()).forEach(push -> history.pushed(keyOfTotals(push.key())));
+        if (id.isPresent() && addUp(pushes)) {
             history.used(
                     new IdempotencyKeys.Use(id.get(), IdempotencyKeys.fingerprint(pushes), firstSequence, timeNanos));
         }
-        return Outcome.ACCEPTED;
+        return hint.isEmpty() ? Outcome.ACCEPTED : new Outcome.Accepted(0, hint);
     }
 
-    private @Nullable Refusal store(Command.Push push, boolean isFurther, long sequence) {
+    private boolean addUp(List<Command.Push> pushes) {
+        return pushes.stream().anyMatch(push -> aggregationOf(push).isPresent());
+    }
+
+    private @Nullable Refusal store(Command.Push push, Function<Command.Push, Optional<Aggregation>> rule, boolean isFurther, long sequence) {
         Optional<String> tooLong = delta.tooLong(push.key());
         if (tooLong.isPresent()) {
             return new Refusal(Outcome.Cause.TOO_LARGE, tooLong.get());
         }
         try {
-            Optional<Aggregation> aggregation = aggregationOf(push);
+            Optional<Aggregation> aggregation = rule.apply(push);
             push.families().forEach(family -> delta.work().allowFor(family, aggregation.isPresent()));
             if (isFurther) {
                 delta.work().beginFurtherGroup();
             }
-            return new PushTransaction(
-                            delta,
-                            aggregation.isPresent() ? totals(push, aggregation.get()) : push,
-                            sequence,
-                            timeNanos)
-                    .apply();
+            return aggregation.isPresent()
+                    ? add(push, aggregation.get(), sequence)
+                    : new PushTransaction(delta, push, sequence, timeNanos).apply();
         } catch (NotAddableException e) {
             return new Refusal(
                     e.isTooLarge() ? Outcome.Cause.TOO_LARGE : Outcome.Cause.NOT_ADDABLE,
@@ -121,26 +147,38 @@ final class PushExecutor {
 
     /** An import has totals already, and may be repeated. */
     private Optional<Aggregation> aggregationOf(Command.Push push) {
-        return push.imported().isPresent()
-                ? Optional.empty()
-                : delta.rules().document().aggregationOf(push.key(), delta.matching());
+        return push.imported().isPresent() ? Optional.empty() : ruleOf(push.key());
     }
 
-    /** Returns a push of the new totals. Client libraries use PUT by default, which must not remove the metrics of other senders. */
-    private Command.Push totals(Command.Push push, Aggregation aggregation) throws NotAddableException {
-        List<MetricFamily> totals = aggregation.add(
-                push.families(),
-                name -> delta.family(push.key(), name),
-                timeNanos,
-                steps -> delta.work().spend(steps, 0));
-        return new Command.Push(
-                push.key(),
-                totals,
-                Command.Scope.NAMED_FAMILIES,
-                push.checked(),
-                push.limits(),
-                push.source(),
-                push.imported());
+    private Optional<Aggregation> ruleOf(GroupingKey key) {
+        return delta.rules().document().aggregationOf(key, delta.matching());
+    }
+
+    /** Returns the key of the group that pushes with this key change. */
+    private GroupingKey keyOfTotals(GroupingKey key) {
+        return delta.work().isBounded() ? ruleOf(key).map(rule -> totals.keyFor(key, rule)).orElse(key) : key;
+    }
+
+    private @Nullable Refusal add(Command.Push push, Aggregation aggregation, long sequence) throws NotAddableException {
+        if (!delta.work().isBounded()) {
+            Function<String, Optional<MetricFamily>> stored = name -> Optional.ofNullable(delta.family(push.key(), name)).map(GroupFamily::family);
+            return ofTotals(push, push.key(), LegacySums.add(aggregation, push.families(), stored, timeNanos), sequence).apply();
+        }
+        GroupingKey key = totals.keyFor(push.key(), aggregation);
+        Increments increments = totals.incrementsOf(push.families(), aggregation);
+        List<GroupFamily> written = new ArrayList<>();
+        for (Increment increment : increments.all()) {
+            written.add(totals.add(delta.family(key, increment.family().name()), increment, Increment.Origin.PUSH));
+        }
+        hint = hint.or(() -> increments.hint().map(Hint.Treatment::new));
+        return ofTotals(push, key, written.stream().map(GroupFamily::family).toList(), sequence).apply(written);
+    }
+
+    /** Client libraries use PUT by default, which must not remove the metrics of other senders. */
+    private PushTransaction ofTotals(Command.Push push, GroupingKey key, List<MetricFamily> families, long sequence) {
+        Command.Push post = new Command.Push(
+                key, families, Command.Scope.NAMED_FAMILIES, push.checked(), push.limits(), push.source(), Optional.empty());
+        return new PushTransaction(delta, post, sequence, timeNanos);
     }
 
     private Outcome refuse(Command.Push push, Refusal refusal, int position, long sequence) {
@@ -159,19 +197,20 @@ final class PushExecutor {
      * pushes all fail must not take the room of others.
      */
     void fail(Command.RecordFailure command, long sequence) {
+        GroupingKey key = delta.tooLong(command.key()).isPresent() ? command.key() : keyOfTotals(command.key());
         Group.Failure failure = new Group.Failure(timeNanos, command.reason(), command.source());
-        if (delta.group(command.key()) != null) {
-            delta.fail(command.key(), failure, sequence);
+        if (delta.group(key) != null) {
+            delta.fail(key, failure, sequence);
             return;
         }
         Rules rules = delta.rules().document();
         if (!command.limits().equals(StoreLimits.UNLIMITED)
-                || delta.tooLong(command.key()).isPresent()
-                || rules.limits(command.key(), delta.matching())) {
+                || delta.tooLong(key).isPresent()
+                || rules.limits(key, delta.matching())) {
             return;
         }
         GroupsDelta.Savepoint before = delta.savepoint();
-        delta.fail(command.key(), failure, sequence);
+        delta.fail(key, failure, sequence);
         // A twin of this key ({job="a"} and {job="a",instance=""}) may have the same two time series already.
         if (!delta.names().unexposed().isEmpty()) {
             delta.restore(before);

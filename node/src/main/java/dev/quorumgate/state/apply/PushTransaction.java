@@ -41,6 +41,19 @@ final class PushTransaction {
     /** Applies the push. If it is refused, the delta is the same as before. */
     @Nullable
     Refusal apply() {
+        List<GroupFamily> written = new ArrayList<>(push.families().size());
+        for (MetricFamily family : push.families()) {
+            if (family.metricCount() > 0) {
+                delta.work().spendExcused(0, family.byteCount());
+                written.add(new GroupFamily(family, sequence, pushedAtNanos(), delta.renewal()));
+            }
+        }
+        return apply(written);
+    }
+
+    /** Like {@link #apply()}, if the families of the push are already in the form in which they are stored. */
+    @Nullable
+    Refusal apply(List<GroupFamily> written) {
         Group old = delta.group(push.key());
         int stored = old == null ? 0 : old.families().size();
         if (delta.work().isBounded() && stored + push.families().size() > FAMILIES_MAX) {
@@ -52,7 +65,7 @@ final class PushTransaction {
                                 + "; use labels instead of names, or spread the metrics over several groups");
             }
         }
-        return new PushCheck(delta, push.checked(), push.limits()).change(push.key(), () -> replaceGroup(old));
+        return new PushCheck(delta, push.checked(), push.limits()).change(push.key(), () -> replaceGroup(old, written));
     }
 
     private long familiesAfter(GroupFamilies stored) {
@@ -84,13 +97,13 @@ final class PushTransaction {
                 delta.rules().renewal(),
                 old.isExpired());
         delta.work().spendExcused(old.families().size(), 0);
-        List<GroupFamily> families = old.families().all();
+        List<GroupFamily> families = old.families().all().stream().map(held -> held.renewed(delta.renewal())).toList();
         families.forEach(held -> delta.work().allowFor(held.family(), false));
         return new PushCheck(delta, command.checked(), command.limits())
                 .change(old.key(), () -> delta.write(restored, families, List.of(), sequence));
     }
 
-    private void replaceGroup(@Nullable Group old) {
+    private void replaceGroup(@Nullable Group old, List<GroupFamily> written) {
         GroupingKey key = old == null ? push.key() : old.key(); // so that equal keys are stored once
         long since = old == null ? sequence : old.since();
         Group.Failure failure = failure(old);
@@ -100,13 +113,6 @@ final class PushTransaction {
         RecentPushers sourcesNow = push.scope() == Command.Scope.GROUP ? sources.with(push.source()) : sources;
         GroupFamilies families = old == null ? GroupFamilies.none() : old.families();
         delta.work().spendExcused(push.scope() == Command.Scope.GROUP ? families.size() / 2 : 0, 0);
-        List<GroupFamily> written = new ArrayList<>(push.families().size());
-        for (MetricFamily family : push.families()) {
-            if (family.metricCount() > 0) {
-                delta.work().spendExcused(0, family.metrics().length);
-                written.add(new GroupFamily(family, sequence, pushedAtNanos));
-            }
-        }
         delta.write(
                 new Group(
                         key,

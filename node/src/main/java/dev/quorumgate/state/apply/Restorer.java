@@ -1,5 +1,6 @@
 package dev.quorumgate.state.apply;
 
+import dev.quorumgate.state.view.ImportedKeys;
 import dev.quorumgate.common.tree.Leaf;
 import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.state.rules.Rules;
@@ -61,6 +62,10 @@ public final class Restorer {
         history = history.with(history.trash().with(group));
     }
 
+    public void deletedSeries(DeletedGroup series) {
+        history = history.with(history.trash().withSeries(series));
+    }
+
     /**
      * Must follow all groups.
      *
@@ -87,8 +92,8 @@ public final class Restorer {
         history = history.with(history.keys().with(use));
     }
 
-    public void imported(long keyHash, long deletedAtNanos) {
-        history = history.with(history.imports().with(keyHash, deletedAtNanos));
+    public void imported(long keyHash, ImportedKeys.Entry entry) {
+        history = history.with(history.imports().with(keyHash, entry));
     }
 
     public void sender(AppliedBatches.Sender sender) {

@@ -38,6 +38,10 @@ public sealed interface Command {
 
         R restore(Restore restore);
 
+        R changeSeries(ChangeSeries change);
+
+        R restoreSeries(RestoreSeries restore);
+
         R setRules(SetRules change);
 
         R expire(Expire expire);
@@ -45,19 +49,37 @@ public sealed interface Command {
         R resume(Resume resume);
 
         R request(Request request);
+
+        R keyedPush(KeyedPush keyed);
     }
 
-    /** A command for any number of groups, which {@code CommandSteps} sends in parts. */
-    sealed interface ForKeys extends Command {
-        List<GroupingKey> keys();
+    /** A command for any number of items, which {@code CommandSteps} sends in parts. */
+    sealed interface InParts extends Command {
+        int itemCount();
+
+        long bytesOf(int item);
 
         /**
-         * Returns the same command for some of the keys.
+         * Returns the same command for some of the items. Further parts follow unless {@code to} is the number of items.
          *
          * @param id from the outcome of an earlier part
-         * @param hasMore whether further parts follow
          */
-        Command part(List<GroupingKey> keys, OptionalLong id, boolean hasMore);
+        Command part(int from, int to, OptionalLong id);
+    }
+
+    /** A command whose items are groups. */
+    sealed interface ForKeys extends InParts {
+        List<GroupingKey> keys();
+
+        @Override
+        default int itemCount() {
+            return keys().size();
+        }
+
+        @Override
+        default long bytesOf(int item) {
+            return keys().get(item).encoded().length;
+        }
     }
 
     /**
@@ -66,17 +88,18 @@ public sealed interface Command {
      *
      * @param failedAtNanos 0 for never
      * @param undoesDeletion whether a group that was deleted here later is stored nevertheless
+     * @param addsToTotals whether the values are added to totals that were pushed here, once
      */
-    record Times(long pushedAtNanos, long failedAtNanos, boolean undoesDeletion) {
+    record Times(long pushedAtNanos, long failedAtNanos, boolean undoesDeletion, boolean addsToTotals) {
         public Times(long pushedAtNanos, long failedAtNanos) {
-            this(pushedAtNanos, failedAtNanos, false);
+            this(pushedAtNanos, failedAtNanos, false, false);
         }
 
         public Times notAfter(long nanos) {
             return new Times(
                     Math.max(0, Math.min(pushedAtNanos, nanos)),
                     Math.max(0, Math.min(failedAtNanos, nanos)),
-                    undoesDeletion);
+                    undoesDeletion, addsToTotals);
         }
     }
 
@@ -208,8 +231,8 @@ public sealed interface Command {
         }
 
         @Override
-        public Command part(List<GroupingKey> some, OptionalLong id, boolean isFollowed) {
-            return new DeleteGroups(some, id, isFollowed);
+        public Command part(int from, int to, OptionalLong id) {
+            return new DeleteGroups(keys.subList(from, to), id, to < keys.size());
         }
 
         @Override
@@ -238,13 +261,65 @@ public sealed interface Command {
         }
 
         @Override
-        public Command part(List<GroupingKey> some, OptionalLong id, boolean hasMore) {
-            return new Restore(some, checked, limits);
+        public Command part(int from, int to, OptionalLong id) {
+            return new Restore(keys.subList(from, to), checked, limits);
         }
 
         @Override
         public <R> R match(Cases<R> cases) {
             return cases.restore(this);
+        }
+    }
+
+    /** What becomes of the series of a {@link ChangeSeries}. */
+    enum SeriesAction {
+        /** They go to the trash. */
+        DELETE,
+        /** Those that are due are removed. */
+        EXPIRE,
+        /** They are added to the totals that have their labels without the empty ones. */
+        MERGE
+    }
+
+    /**
+     * Changes those of these series that a group has. The proposer has chosen them in a view, with {@code SeriesChoice}.
+     *
+     * @param series each has a name, and labels without values; one without metrics stands for the whole family
+     * @param deletion the deletion that this continues
+     * @param hasMore whether another command will continue it
+     */
+    record ChangeSeries(GroupingKey key, SeriesAction action, List<MetricFamily> series, OptionalLong deletion, boolean hasMore)
+            implements InParts {
+        public ChangeSeries {
+            series = List.copyOf(series);
+        }
+
+        @Override
+        public int itemCount() {
+            return series.size();
+        }
+
+        @Override
+        public long bytesOf(int item) {
+            return series.get(item).name().length() + series.get(item).byteCount();
+        }
+
+        @Override
+        public Command part(int from, int to, OptionalLong id) {
+            return new ChangeSeries(key, action, series.subList(from, to), id, to < series.size());
+        }
+
+        @Override
+        public <R> R match(Cases<R> cases) {
+            return cases.changeSeries(this);
+        }
+    }
+
+    /** Brings series of one deletion back from the {@code Trash}. It is repeated until none is left, and checked like a {@link Push}. */
+    record RestoreSeries(GroupingKey key, long deletion, boolean checked, StoreLimits limits) implements Command {
+        @Override
+        public <R> R match(Cases<R> cases) {
+            return cases.restoreSeries(this);
         }
     }
 
@@ -267,8 +342,8 @@ public sealed interface Command {
         }
 
         @Override
-        public Command part(List<GroupingKey> some, OptionalLong id, boolean hasMore) {
-            return new Expire(clockNanos, elapsedNanos, some);
+        public Command part(int from, int to, OptionalLong id) {
+            return new Expire(clockNanos, elapsedNanos, keys.subList(from, to));
         }
 
         @Override
@@ -306,6 +381,14 @@ public sealed interface Command {
         @Override
         public <R> R match(Cases<R> cases) {
             return cases.request(this);
+        }
+    }
+
+    /** A push to the admin port, which has all rights, with the hash of its idempotency key. */
+    record KeyedPush(Push push, UUID idempotencyKey) implements Command {
+        @Override
+        public <R> R match(Cases<R> cases) {
+            return cases.keyedPush(this);
         }
     }
 }

@@ -29,7 +29,23 @@ public sealed interface Hint {
     }
 
     /** A push had no effect, because one with the same idempotency key was added before. */
-    record Repeated() implements Hint {}
+    record Repeated() implements Hint {
+        public static final String SENTENCE = "a push with this Idempotency-Key was added before, so this one changed nothing";
+    }
+
+    /** A metric of a push was dropped, or was combined in another way than its sender may expect. */
+    record Treatment(String sentence) implements Hint {}
+
+    /** An import has met totals with counts that were pushed here. */
+    enum OwnTotals implements Hint {
+        /** They were pushed later, so the imported counts are missing. */
+        KEPT,
+        /** They were pushed earlier, and their counts are lost. */
+        REPLACED,
+        ADDED_TO,
+        /** They stay as they are, because they have the counts of an earlier import. */
+        IMPORTED_BEFORE
+    }
 
     /** An import did not change a group, because the group was pushed here later. */
     record PushedSince() implements Hint {}

@@ -78,6 +78,18 @@ public sealed interface Outcome {
         }
     }
 
+    /**
+     * The result of a {@link Command.ChangeSeries} or a {@link Command.RestoreSeries}.
+     *
+     * @param deletion the id under which the trash has deleted series
+     * @param lost the number of deleted series for which the trash had no room, or of those that were not restored because of a newer push
+     */
+    record SeriesChanged(long deletion, long series, long lost) implements Outcome {
+        public SeriesChanged plus(SeriesChanged later) {
+            return new SeriesChanged(deletion, series + later.series, lost + later.lost);
+        }
+    }
+
     /** The batch was sent again so late that it is unknown whether it was applied before. It was not applied now. */
     record Forgotten() implements Outcome {}
 
@@ -88,8 +100,8 @@ public sealed interface Outcome {
      * The command has begun, and needs further entries. {@code CommandSteps} appends them.
      *
      * @param id identifies the command in these
-     * @param keysDone number of its grouping keys that it is done with, if it has any
-     * @param soFar the outcome for these keys
+     * @param keysDone number of its {@linkplain Command.InParts items} that it is done with, if it has any
+     * @param soFar the outcome for these items
      */
     record Unfinished(long id, int keysDone, Outcome soFar) implements Outcome {
         /** Returns the effect of a command so far, whether it is finished or not. */

@@ -52,7 +52,7 @@ public final class TimeFamilies {
     }
 
     /** Returns the sorted labels of the two series of a group. */
-    static List<Label> labels(GroupingKey key) {
+    public static List<Label> labels(GroupingKey key) {
         return withInstance(key.labels());
     }
 

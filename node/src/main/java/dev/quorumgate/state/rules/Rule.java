@@ -8,12 +8,14 @@ import java.util.Optional;
 /**
  * Settings for the groups that a selector matches. An empty setting is left to later rules.
  *
+ * @param seriesExpiry time without a push until a single series is removed; zero for never
  * @param expectedEvery replaces the learned interval of their jobs
  * @param limits for all matching groups together; expired groups and the two times of a group do not count
  */
 public record Rule(
         GroupSelector selector,
         Optional<Expiry> expiry,
+        Optional<Duration> seriesExpiry,
         Optional<Duration> expectedEvery,
         StoreLimits limits,
         Optional<Aggregation> aggregation) {

@@ -29,6 +29,7 @@ public final class Rules {
     private final long hash;
     private final int programSize;
     private final Optional<Duration> shortestExpiry;
+    private final boolean expiresSeries;
     private final boolean aggregates;
     private final boolean hasLimits;
 
@@ -43,10 +44,10 @@ public final class Rules {
         this.hash = Hash64.of(text);
         this.programSize = selectors().mapToInt(GroupSelector::programSize).sum();
         this.shortestExpiry = rules.stream()
-                .flatMap(rule -> rule.expiry().stream())
-                .map(Rule.Expiry::after)
+                .flatMap(rule -> Stream.concat(rule.expiry().map(Rule.Expiry::after).stream(), rule.seriesExpiry().stream()))
                 .filter(after -> !after.isZero())
                 .min(Comparator.naturalOrder());
+        this.expiresSeries = rules.stream().flatMap(rule -> rule.seriesExpiry().stream()).anyMatch(after -> !after.isZero());
         this.aggregates =
                 rules.stream().flatMap(rule -> rule.aggregation().stream()).anyMatch(Aggregation::isOn);
         this.hasLimits = rules.stream().anyMatch(Rule::hasLimits);
@@ -73,9 +74,14 @@ public final class Rules {
         return programSize;
     }
 
-    /** Returns the shortest time after which a group expires; empty if none does. */
+    /** Returns the shortest time after which a group or a series expires; empty if none does. */
     public Optional<Duration> shortestExpiry() {
         return shortestExpiry;
+    }
+
+    /** Returns whether any rule removes single series. */
+    public boolean expiresSeries() {
+        return expiresSeries;
     }
 
     /** Returns whether any rule adds pushes up. */
@@ -94,6 +100,10 @@ public final class Rules {
     public Optional<Rule.Expiry> expiryOf(GroupingKey key, Matching matching) {
         return first(key, Rule::expiry, matching)
                 .filter(expiry -> !expiry.after().isZero());
+    }
+
+    public Optional<Duration> seriesExpiryOf(GroupingKey key, Matching matching) {
+        return expiresSeries ? first(key, Rule::seriesExpiry, matching).filter(after -> !after.isZero()) : Optional.empty();
     }
 
     public Optional<Aggregation> aggregationOf(GroupingKey key) {

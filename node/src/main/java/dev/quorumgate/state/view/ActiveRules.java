@@ -1,5 +1,6 @@
 package dev.quorumgate.state.view;
 
+import java.util.function.LongPredicate;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.state.command.Outcome;
@@ -69,6 +70,14 @@ public record ActiveRules(Rules document, long version, ExpiryClock clock, List<
         return document.expiryOf(group.key(), matching)
                 .filter(expiry -> age >= (group.isExpired() ? expiry.keepPushTime() : expiry.after()).toNanos())
                 .isPresent();
+    }
+
+    /** Returns the test whether a series of a family is due, by its own reading of the clock. */
+    public LongPredicate isDue(GroupFamily family, Duration after) {
+        // The push may have come at the very end of the step after its reading.
+        long latestDue = clock.nowNanos() - ExpiryClock.stepNanos(document) - after.toNanos();
+        long ofFamily = clock.readingOf(family);
+        return renewedNanos -> Math.max(ofFamily, renewedNanos) <= latestDue;
     }
 
     /** Returns the state after a change in the size of a group. */

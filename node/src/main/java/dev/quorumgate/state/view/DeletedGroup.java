@@ -6,7 +6,7 @@ import dev.quorumgate.metrics.model.Hash64;
 import java.util.List;
 
 /**
- * A group in the {@link Trash}.
+ * A group in the {@link Trash}, or some series of a group.
  *
  * @param deletion sequence number of the command that deleted it
  * @param deletedAtNanos Unix nanoseconds
@@ -14,6 +14,7 @@ import java.util.List;
 public record DeletedGroup(Group group, long deletion, long deletedAtNanos) {
     private static final long GROUP_BYTES = 400;
     private static final long FAMILY_BYTES = 100;
+    private static final long SERIES_BYTES = 60;
 
     /** Returns the families, sorted by name. */
     public List<GroupFamily> families() {
@@ -38,7 +39,8 @@ public record DeletedGroup(Group group, long deletion, long deletedAtNanos) {
         for (GroupFamily held : families()) {
             FamilyMetadata metadata = held.family().metadata();
             bytes += FAMILY_BYTES
-                    + held.family().metrics().length
+                    + held.byteCount()
+                    + (held.tree() == null ? 0 : SERIES_BYTES * held.metricCount())
                     + metadata.name().length()
                     + metadata.help().orElse("").length()
                     + metadata.unit().orElse("").length();

@@ -93,7 +93,7 @@ public final class EntryWork {
      * @param isAdded whether the family is added to a total, for which each value is decoded
      */
     public void allowFor(MetricFamily family, boolean isAdded) {
-        long steps = ALLOWED_FAMILY_STEPS + family.metrics().length / (isAdded ? 1 : BYTES_PER_ALLOWED_STEP);
+        long steps = ALLOWED_FAMILY_STEPS + family.byteCount() / (isAdded ? 1 : BYTES_PER_ALLOWED_STEP);
         if (isBounded && !isLight) {
             limit = Math.min(limit + steps * STEP_BYTES, (COMMAND_STEPS + ALLOWED_STEPS_MAX) * STEP_BYTES);
         }

@@ -32,6 +32,17 @@ public record ExpiryClock(long startNanos, long nowNanos) {
         return new ExpiryClock(startNanos, nowNanos + nanos);
     }
 
+    /**
+     * Returns the reading from which the series of a family age, unless they have a later one. A family without a valid reading counts from the start of
+     * the clock, or from its push if an entry of format 6 has stored it since.
+     */
+    public long readingOf(GroupFamily family) {
+        if (family.renewedNanos() >= startNanos) {
+            return family.renewedNanos();
+        }
+        return family.tree() != null ? startNanos : Math.max(startNanos, Math.min(nowNanos, family.pushedAtNanos()));
+    }
+
     /** Returns the time for which a group has certainly been in its state. */
     long ageNanos(Group group, Rules rules) {
         if (group.renewedNanos()

@@ -69,7 +69,7 @@ final class FamilyTree extends GroupFamilies {
 
     @Override
     public long metricBytes() {
-        return all().stream().mapToLong(family -> family.metrics().length).sum();
+        return all().stream().mapToLong(family -> family.byteCount()).sum();
     }
 
     @Override

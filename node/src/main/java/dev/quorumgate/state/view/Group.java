@@ -56,7 +56,7 @@ public record Group(
 
     /** Returns the family with this name, which may be one of {@link TimeFamilies}; null if the group has none. */
     public @Nullable GroupFamily family(String name) {
-        return TimeFamilies.reserves(name) ? new GroupFamily(metrics(name), since, 0) : families.get(name);
+        return TimeFamilies.reserves(name) ? new GroupFamily(metrics(name), since, 0, 0) : families.get(name);
     }
 
     /** Returns the metrics of a family that the group must have. */

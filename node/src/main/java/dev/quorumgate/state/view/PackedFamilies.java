@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * leaves out the prefix that it has in common with the first family. This layout is never written to disk.
  */
 public final class PackedFamilies extends GroupFamilies {
-    static final PackedFamilies EMPTY = new PackedFamilies(new FamilyMetadata[0], new byte[0], 0);
+    static final PackedFamilies EMPTY = new PackedFamilies(new FamilyMetadata[0], new byte[0], null, 0);
 
     /** These limits keep a push of a single family cheap, which copies all others. Positions then fit into two bytes. */
     static final int FAMILIES_MAX = 64;
@@ -50,18 +50,26 @@ public final class PackedFamilies extends GroupFamilies {
 
     private final FamilyMetadata[] metadata;
     private final byte[] packed;
+
+    /** For each family; null if all are 0, as they are without expiry. */
+    private final long @Nullable [] renewedNanos;
+
     private final long fingerprint;
 
-    private PackedFamilies(FamilyMetadata[] metadata, byte[] packed, long fingerprint) {
+    private PackedFamilies(FamilyMetadata[] metadata, byte[] packed, long @Nullable [] renewedNanos, long fingerprint) {
         this.metadata = metadata;
         this.packed = packed;
+        this.renewedNanos = renewedNanos;
         this.fingerprint = fingerprint;
     }
 
     static boolean canHold(List<GroupFamily> families) {
         long bytes = 0;
         for (GroupFamily family : families) {
-            bytes += family.metrics().length;
+            if (family.tree() != null) {
+                return false;
+            }
+            bytes += family.byteCount();
         }
         return families.size() <= FAMILIES_MAX && bytes <= METRIC_BYTES_MAX;
     }
@@ -170,6 +178,7 @@ public final class PackedFamilies extends GroupFamilies {
         }
         ByteBuffer out = ByteBuffer.allocate(length).position(families.size() * HEADER_BYTES);
         long hash = 0;
+        long[] renewed = null;
         for (int i = 0; i < families.size(); i++) {
             GroupFamily family = families.get(i);
             int header = i * HEADER_BYTES;
@@ -180,8 +189,12 @@ public final class PackedFamilies extends GroupFamilies {
                     .putChar(header + PREFIX_LENGTH, (char) prefixes[i])
                     .putChar(header + END, (char) out.position());
             hash = Hash64.mix(hash, family.fingerprint());
+            if (family.renewedNanos() != 0) {
+                renewed = renewed == null ? new long[families.size()] : renewed;
+                renewed[i] = family.renewedNanos();
+            }
         }
-        return new PackedFamilies(Arrays.equals(described, metadata) ? metadata : shared(described), out.array(), hash);
+        return new PackedFamilies(Arrays.equals(described, metadata) ? metadata : shared(described), out.array(), renewed, hash);
     }
 
     /** Returns an equal array that other groups use already, if one is known. A scrape then has one cache miss less for each family. */
@@ -204,11 +217,10 @@ public final class PackedFamilies extends GroupFamilies {
     private GroupFamily unpack(int position) {
         int header = position * HEADER_BYTES;
         return new GroupFamily(
-                metadata[position],
-                metricsAt(position),
-                countAt(position),
+                MetricFamily.ofCanonical(metadata[position], metricsAt(position), countAt(position)),
                 (long) LONGS.get(packed, header + HELD_SINCE),
-                (long) LONGS.get(packed, header + PUSHED_AT));
+                (long) LONGS.get(packed, header + PUSHED_AT),
+ renewedNanos == null ? 0 : renewedNanos[position]);
     }
 
     private byte[] metricsAt(int position) {

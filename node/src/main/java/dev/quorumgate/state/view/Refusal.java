@@ -7,7 +7,7 @@ public record Refusal(Outcome.Cause cause, String reason) {
     public static final Refusal TOO_MUCH_WORK = new Refusal(
             Outcome.Cause.TOO_LARGE,
             "the request needs so much work that it would delay all other pushes; send fewer groups or metrics at a time. The work grows"
-                    + " with the number of metric names, the size of the totals that are added to, the regular expressions in the"
+                    + " with the number of metric names, the number of series that are added up, the regular expressions in the"
                     + " rules, and the other groups of the job that could have the same series");
 
     /** Returns the refusal for too much work. A light command is not refused, but deferred as a whole, so its exception is thrown again. */

@@ -1,5 +1,7 @@
 package dev.quorumgate.state.view;
 
+import org.jspecify.annotations.Nullable;
+import dev.quorumgate.state.series.SeriesTree;
 import dev.quorumgate.metrics.model.MetricCursor;
 import java.util.stream.IntStream;
 
@@ -12,6 +14,7 @@ public final class SeriesFinder {
 
     private static final int SERIES_PER_LANDMARK = 16;
 
+    private final @Nullable SeriesTree tree;
     private final int[] landmarks;
     private final MetricCursor current;
     private final MetricCursor probe;
@@ -23,6 +26,7 @@ public final class SeriesFinder {
     private long work;
 
     public SeriesFinder(GroupFamily family) {
+        this.tree = family.tree();
         this.landmarks = family.landmarks();
         this.current = new MetricCursor(family.metrics());
         this.probe = new MetricCursor(family.metrics());
@@ -46,6 +50,10 @@ public final class SeriesFinder {
 
     /** Returns whether the family has the labels of {@code wanted}, which must not come before those of the previous call. */
     public boolean has(MetricCursor wanted) {
+        if (tree != null) {
+            work += EntryWork.STEP_BYTES * SeriesTree.stepsToSearch(1, wanted.valueStart() - wanted.labelsStart());
+            return tree.has(wanted);
+        }
         skipTowards(wanted);
         while (hasCurrent) {
             int order = compare(current, wanted);
@@ -62,7 +70,7 @@ public final class SeriesFinder {
 
     /** Returns whether all series come before the one that was wanted last. */
     public boolean isAtEnd() {
-        return !hasCurrent;
+        return tree == null && !hasCurrent;
     }
 
     /** Returns the work since the previous call, in the bytes of {@link EntryWork}. */

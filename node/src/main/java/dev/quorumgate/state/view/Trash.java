@@ -8,12 +8,13 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The groups that were deleted recently, with the latest version for each grouping key. Immutable. */
+/** The groups that were deleted recently, with the latest version for each grouping key, and the series that were deleted from groups. Immutable. */
 public final class Trash {
     /** How long a deleted group is kept. This belongs to the format of the log. */
     public static final Duration RETENTION = Duration.ofDays(1);
 
     static final Trash EMPTY = new Trash(
+            SortedTree.empty(Comparator.naturalOrder()),
             SortedTree.empty(Comparator.naturalOrder()),
             SortedTree.empty(Comparator.comparingLong(DeletedGroup::deletion).thenComparing(DeletedGroup::key)),
             SortedTree.empty(Comparator.naturalOrder()),
@@ -21,6 +22,7 @@ public final class Trash {
             0);
 
     private final SortedTree<GroupingKey, DeletedGroup> byKey;
+    private final SortedTree<Long, DeletedGroup> series;
     private final SortedTree<DeletedGroup, Boolean> oldestFirst;
     private final SortedTree<Long, Long> bytesByDeletion;
     private final long bytes;
@@ -28,11 +30,13 @@ public final class Trash {
 
     private Trash(
             SortedTree<GroupingKey, DeletedGroup> byKey,
+            SortedTree<Long, DeletedGroup> series,
             SortedTree<DeletedGroup, Boolean> oldestFirst,
             SortedTree<Long, Long> bytesByDeletion,
             long bytes,
             long hash) {
         this.byKey = byKey;
+        this.series = series;
         this.oldestFirst = oldestFirst;
         this.bytesByDeletion = bytesByDeletion;
         this.bytes = bytes;
@@ -41,6 +45,11 @@ public final class Trash {
 
     public SortedTree<GroupingKey, DeletedGroup> byKey() {
         return byKey;
+    }
+
+    /** Returns the deletions of series by their ids, each as a group that has only these series. */
+    public SortedTree<Long, DeletedGroup> series() {
+        return series;
     }
 
     /** Returns the estimated size. */
@@ -73,28 +82,35 @@ public final class Trash {
 
     /** Returns a part for readers, with the size of the whole. */
     Trash filter(Predicate<GroupingKey> isKept) {
-        return new Trash(byKey.filter(isKept), oldestFirst, bytesByDeletion, bytes, hash);
+        return new Trash(byKey.filter(isKept), series.filter(id -> isKept.test(Objects.requireNonNull(series.get(id)).key())), oldestFirst, bytesByDeletion, bytes, hash);
     }
 
+    /** Adds a group, in place of the one with its key. */
     public Trash with(DeletedGroup group) {
-        Trash rest = without(group.key());
-        long more = group.bytes();
-        return new Trash(
-                rest.byKey.with(group.key(), group),
-                rest.oldestFirst.with(group, true),
-                rest.resized(group.deletion(), more),
-                rest.bytes + more,
-                rest.hash + group.hash());
+        DeletedGroup old = byKey.get(group.key());
+        Trash rest = old == null ? this : without(old);
+        return rest.adding(group, rest.byKey.with(group.key(), group), series);
     }
 
-    public Trash without(GroupingKey key) {
-        DeletedGroup old = byKey.get(key);
-        if (old == null) {
-            return this;
-        }
+    /** Adds deleted series, in place of those of the same deletion. */
+    public Trash withSeries(DeletedGroup part) {
+        DeletedGroup old = series.get(part.deletion());
+        Trash rest = old == null ? this : without(old);
+        return rest.adding(part, byKey, rest.series.with(part.deletion(), part));
+    }
+
+    private Trash adding(DeletedGroup added, SortedTree<GroupingKey, DeletedGroup> groups, SortedTree<Long, DeletedGroup> parts) {
+        long more = added.bytes();
+        return new Trash(groups, parts, oldestFirst.with(added, true), resized(added.deletion(), more), bytes + more, hash + added.hash());
+    }
+
+    /** Removes a group or a deletion of series, which must be in the trash. */
+    public Trash without(DeletedGroup old) {
+        boolean isPart = series.get(old.deletion()) != null;
         long less = old.bytes();
         return new Trash(
-                byKey.without(key),
+                isPart ? byKey : byKey.without(old.key()),
+                isPart ? series.without(old.deletion()) : series,
                 oldestFirst.without(old),
                 resized(old.deletion(), -less),
                 bytes - less,

@@ -119,10 +119,10 @@ public final class CommandCodec {
 
     private static boolean stores(dev.quorumgate.proto.log.Command command) {
         return switch (command.getKindCase()) {
-            case PUSH, PUSH_GROUPS, RECORD_FAILURE, RESTORE -> true;
+            case PUSH, PUSH_GROUPS, RECORD_FAILURE, RESTORE, RESTORE_SERIES -> true;
             case EXPIRE -> true; // groups must not age while their pushes are refused
 
-            case DELETE, DELETE_MATCHING, DELETE_GROUPS, WIPE, SET_RULES, RESUME, KIND_NOT_SET -> false;
+            case DELETE, DELETE_MATCHING, DELETE_GROUPS, WIPE, CHANGE_SERIES, SET_RULES, RESUME, KIND_NOT_SET -> false;
         };
     }
 
@@ -140,13 +140,17 @@ public final class CommandCodec {
             case DELETE_MATCHING ->
                 command.getDeleteMatching().hasStepsMax() ? LogFormat.MATCHING_LIMIT : LogFormat.LIMITS;
             case DELETE_GROUPS, RESTORE -> LogFormat.HISTORY;
-            case SET_RULES, EXPIRE -> LogFormat.RULES;
-            case RESUME -> LogFormat.BOUNDED_WORK;
+            case SET_RULES -> RulesCodec.formatOf(command.getSetRules());
+            case EXPIRE -> LogFormat.RULES;
+            case RESUME, CHANGE_SERIES, RESTORE_SERIES -> LogFormat.BOUNDED_WORK;
             case KIND_NOT_SET -> LogFormat.NEWEST;
         };
     }
 
     private static int formatOf(Push push) {
+        if (push.getImported().getAddsToTotals()) {
+            return LogFormat.BOUNDED_WORK;
+        }
         return push.hasImported() ? LogFormat.IMPORTS : push.hasLimits() ? LogFormat.LIMITS : LogFormat.FIRST;
     }
 

@@ -1,5 +1,8 @@
 package dev.quorumgate.storage.codec;
 
+import com.google.protobuf.ByteString;
+import dev.quorumgate.proto.log.RestoreSeries;
+import dev.quorumgate.proto.log.ChangeSeries;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricFamily;
@@ -35,6 +38,10 @@ final class CommandDecoder {
      * @throws IOException if a newer version wrote it, or if it contains values that no node writes
      */
     Command decode(dev.quorumgate.proto.log.Command command) throws IOException {
+        if (command.hasOperator() && command.hasPush()) {
+            Client operator = command.getOperator();
+            return new Command.KeyedPush(decode(command.getPush()), new UUID(operator.getKeyHigh(), operator.getKeyLow()));
+        }
         if (!command.hasClient()) {
             return action(command);
         }
@@ -79,6 +86,11 @@ final class CommandDecoder {
                         keys(command.getRestore().getKeysList()),
                         command.getRestore().getChecked(),
                         decode(command.getRestore().getLimits()));
+            case CHANGE_SERIES -> decode(command.getChangeSeries());
+            case RESTORE_SERIES -> {
+                RestoreSeries restore = command.getRestoreSeries();
+                yield new Command.RestoreSeries(decode(restore.getKey()), restore.getDeletion(), restore.getChecked(), decode(restore.getLimits()));
+            }
             case WIPE -> new Command.Wipe();
             case SET_RULES -> new Command.SetRules(RulesCodec.decode(command.getSetRules()));
             case EXPIRE ->
@@ -91,15 +103,34 @@ final class CommandDecoder {
         };
     }
 
-    private Command.Push decode(Push push) throws IOException {
-        List<MetricFamily> families = new ArrayList<>(push.getFamiliesCount());
-        for (int i = 0; i < push.getFamiliesCount(); i++) {
+    private Command decode(ChangeSeries change) throws IOException {
+        Command.SeriesAction action = switch (change.getAction()) {
+            case DELETE -> Command.SeriesAction.DELETE;
+            case EXPIRE -> Command.SeriesAction.EXPIRE;
+            case MERGE -> Command.SeriesAction.MERGE;
+            default -> throw unknown("a change of series");
+        };
+        return new Command.ChangeSeries(
+                decode(change.getKey()),
+                action,
+                families(change.getSeriesList()),
+                change.hasDeletion() ? OptionalLong.of(change.getDeletion()) : OptionalLong.empty(),
+                change.getHasMore());
+    }
+
+    private List<MetricFamily> families(List<ByteString> encoded) throws IOException {
+        List<MetricFamily> families = new ArrayList<>(encoded.size());
+        for (ByteString family : encoded) {
             try {
-                families.add(FamilyCodec.decode(push.getFamilies(i)));
+                families.add(FamilyCodec.decode(family));
             } catch (IOException e) {
                 throw unknown("a family (" + e.getMessage() + ")");
             }
         }
+        return families;
+    }
+
+    private Command.Push decode(Push push) throws IOException {
         Command.Scope scope = switch (push.getScope()) {
             case GROUP -> Command.Scope.GROUP;
             case NAMED_FAMILIES -> Command.Scope.NAMED_FAMILIES;
@@ -107,7 +138,7 @@ final class CommandDecoder {
         };
         return new Command.Push(
                 decode(push.getKey()),
-                families,
+                families(push.getFamiliesList()),
                 scope,
                 push.getChecked(),
                 decode(push.getLimits()),
@@ -116,7 +147,7 @@ final class CommandDecoder {
                         ? Optional.of(new Command.Times(
                                 push.getImported().getPushedAtNanos(),
                                 push.getImported().getFailedAtNanos(),
-                                push.getImported().getUndoesDeletion()))
+                                push.getImported().getUndoesDeletion(), push.getImported().getAddsToTotals()))
                         : Optional.empty());
     }
 

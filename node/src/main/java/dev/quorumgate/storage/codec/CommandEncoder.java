@@ -1,5 +1,8 @@
 package dev.quorumgate.storage.codec;
 
+import java.util.UUID;
+import dev.quorumgate.proto.log.RestoreSeries;
+import dev.quorumgate.proto.log.ChangeSeries;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricFamily;
@@ -88,6 +91,37 @@ final class CommandEncoder implements Command.Cases<dev.quorumgate.proto.log.Com
     }
 
     @Override
+    public dev.quorumgate.proto.log.Command changeSeries(Command.ChangeSeries change) {
+        ChangeSeries.Builder encoded = ChangeSeries.newBuilder()
+                .setKey(encode(change.key()))
+                .setAction(ChangeSeries.Action.valueOf(change.action().name()))
+                .setHasMore(change.hasMore());
+        change.series().forEach(family -> encoded.addSeries(FamilyCodec.encode(family)));
+        change.deletion().ifPresent(encoded::setDeletion);
+        return command().setChangeSeries(encoded).build();
+    }
+
+    @Override
+    public dev.quorumgate.proto.log.Command restoreSeries(Command.RestoreSeries restore) {
+        return command()
+                .setRestoreSeries(RestoreSeries.newBuilder()
+                        .setKey(encode(restore.key()))
+                        .setDeletion(restore.deletion())
+                        .setChecked(restore.checked())
+                        .setLimits(encode(restore.limits())))
+                .build();
+    }
+
+    @Override
+    public dev.quorumgate.proto.log.Command keyedPush(Command.KeyedPush keyed) {
+        UUID key = keyed.idempotencyKey();
+        return command()
+                .setPush(encode(keyed.push()))
+                .setOperator(Client.newBuilder().setKeyHigh(key.getMostSignificantBits()).setKeyLow(key.getLeastSignificantBits()))
+                .build();
+    }
+
+    @Override
     public dev.quorumgate.proto.log.Command setRules(Command.SetRules change) {
         return command().setSetRules(RulesCodec.encode(change.rules())).build();
     }
@@ -128,7 +162,7 @@ final class CommandEncoder implements Command.Cases<dev.quorumgate.proto.log.Com
                 .ifPresent(times -> encoded.getImportedBuilder()
                         .setPushedAtNanos(times.pushedAtNanos())
                         .setFailedAtNanos(times.failedAtNanos())
-                        .setUndoesDeletion(times.undoesDeletion()));
+                        .setUndoesDeletion(times.undoesDeletion()).setAddsToTotals(times.addsToTotals()));
         if (!push.limits().equals(StoreLimits.UNLIMITED)) {
             encoded.setLimits(encode(push.limits()));
         }

@@ -53,6 +53,8 @@ public final class OutcomeCodec {
                     .setGroups(restored.groups())
                     .setSkipped(restored.skipped())
                     .setReason(restored.reason());
+        } else if (outcome instanceof Outcome.SeriesChanged changed) {
+            encoded.getSeriesChangedBuilder().setDeletion(changed.deletion()).setSeries(changed.series()).setLost(changed.lost());
         } else if (outcome instanceof Outcome.Forgotten) {
             encoded.setForgotten(true);
         } else if (outcome instanceof Outcome.Deferred) {
@@ -85,6 +87,10 @@ public final class OutcomeCodec {
             encoded.setDeletedSince(true);
         } else if (hint instanceof Hint.Unchanged) {
             encoded.setUnchanged(true);
+        } else if (hint instanceof Hint.Treatment treatment) {
+            encoded.setTreatment(treatment.sentence());
+        } else if (hint instanceof Hint.OwnTotals totals) {
+            encoded.setOwnTotals(totals.name());
         }
     }
 
@@ -110,6 +116,10 @@ public final class OutcomeCodec {
             Restored restored = one.getRestored();
             return new Outcome.Restored(restored.getGroups(), restored.getSkipped(), restored.getReason());
         }
+        if (one.hasSeriesChanged()) {
+            var changed = one.getSeriesChanged();
+            return new Outcome.SeriesChanged(changed.getDeletion(), changed.getSeries(), changed.getLost());
+        }
         if (one.hasUnexpectedCount()) {
             return new Outcome.UnexpectedCount(one.getUnexpectedCount());
         }
@@ -123,6 +133,8 @@ public final class OutcomeCodec {
                     case UNCHANGED -> Optional.of(new Hint.Unchanged());
                     case NOT_RESTORABLE -> Optional.of(new Hint.NotRestorable(one.getNotRestorable()));
                     case REPEATED_KEY -> Optional.of(new Hint.Repeated());
+                    case TREATMENT -> Optional.of(new Hint.Treatment(one.getTreatment()));
+                    case OWN_TOTALS -> Optional.of(Hint.OwnTotals.valueOf(one.getOwnTotals()));
                     case HINT_NOT_SET -> Optional.empty();
                 });
     }

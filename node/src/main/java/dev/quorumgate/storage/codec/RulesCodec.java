@@ -1,5 +1,7 @@
 package dev.quorumgate.storage.codec;
 
+import java.util.Set;
+import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.metrics.sum.GaugeMode;
 import dev.quorumgate.state.rules.Grant;
@@ -36,13 +38,14 @@ public final class RulesCodec {
         rule.expiry()
                 .ifPresent(expiry -> encoded.setExpireAfterNanos(expiry.after().toNanos())
                         .setKeepPushTimeNanos(expiry.keepPushTime().toNanos()));
+        rule.seriesExpiry().map(Duration::toNanos).ifPresent(encoded::setExpireSeriesAfterNanos);
         rule.expectedEvery().map(Duration::toNanos).ifPresent(encoded::setExpectedEveryNanos);
         if (rule.hasLimits()) {
             encoded.setMaxGroups(rule.limits().groups())
                     .setMaxSeries(rule.limits().series());
         }
         rule.aggregation().ifPresent(aggregation -> {
-            encoded.setAggregate(aggregation.isOn());
+            encoded.setAggregate(aggregation.isOn()).addAllDropLabels(aggregation.droppedLabels());
             aggregation.gauges().forEach((name, mode) -> encoded.putGauges(name, mode.name()));
         });
     }
@@ -71,6 +74,15 @@ public final class RulesCodec {
         }
     }
 
+    /** Returns the lowest format in which all settings have their effect. */
+    static int formatOf(dev.quorumgate.proto.log.Rules encoded) {
+        boolean isBeyondRules = encoded.getRulesList().stream()
+                .anyMatch(rule -> rule.hasExpireSeriesAfterNanos()
+                        || rule.getDropLabelsCount() > 0
+                        || rule.getGaugesMap().keySet().stream().anyMatch(Aggregation::isPattern));
+        return isBeyondRules ? LogFormat.BOUNDED_WORK : LogFormat.RULES;
+    }
+
     private static Rule decode(dev.quorumgate.proto.log.Rules.Rule rule) throws InvalidSelectorException {
         Map<String, GaugeMode> gauges = new TreeMap<>();
         rule.getGaugesMap().forEach((name, mode) -> gauges.put(name, GaugeMode.valueOf(mode)));
@@ -81,12 +93,13 @@ public final class RulesCodec {
                                 Duration.ofNanos(rule.getExpireAfterNanos()),
                                 Duration.ofNanos(rule.getKeepPushTimeNanos())))
                         : Optional.empty(),
+                rule.hasExpireSeriesAfterNanos() ? Optional.of(Duration.ofNanos(rule.getExpireSeriesAfterNanos())) : Optional.empty(),
                 rule.hasExpectedEveryNanos()
                         ? Optional.of(Duration.ofNanos(rule.getExpectedEveryNanos()))
                         : Optional.empty(),
                 new StoreLimits(
                         rule.hasMaxGroups() ? rule.getMaxGroups() : StoreLimits.NONE,
                         rule.hasMaxSeries() ? rule.getMaxSeries() : StoreLimits.NONE),
-                rule.hasAggregate() ? Optional.of(new Aggregation(rule.getAggregate(), gauges)) : Optional.empty());
+                rule.hasAggregate() ? Optional.of(new Aggregation(rule.getAggregate(), gauges, Set.copyOf(rule.getDropLabelsList()))) : Optional.empty());
     }
 }

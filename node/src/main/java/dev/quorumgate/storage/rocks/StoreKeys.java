@@ -1,5 +1,7 @@
 package dev.quorumgate.storage.rocks;
 
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 import dev.quorumgate.metrics.model.GroupingKey;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -7,10 +9,10 @@ import java.util.UUID;
 
 /**
  * Keys of the records. The first byte is the kind, in the order in which a start needs them: meta, names, groups, deleted groups, jobs,
- * rules, idempotency keys, senders, backlog, imported keys.
+ * rules, idempotency keys, senders, backlog, imported keys, deleted series.
  *
  * <p>The families of a group follow its record: {@code 03 <grouping key> 00 00} and {@code 03 <grouping key> 00 00 <name>}. {@code 00 00} sorts
- * before anything that can follow in a longer grouping key.
+ * before anything that can follow in a longer grouping key. A single series has the key of its family, {@code FF}, and its labels.
  */
 final class StoreKeys {
     static final byte META = 1;
@@ -23,6 +25,10 @@ final class StoreKeys {
     static final byte SENDER = 8;
     static final byte BACKLOG = 9;
     static final byte IMPORTED = 10;
+    static final byte DELETED_SERIES = 11;
+
+    /** Ends the name of a family, in which UTF-8 never has it. */
+    private static final byte LABELS = (byte) 0xFF;
 
     private StoreKeys() {}
 
@@ -88,6 +94,11 @@ final class StoreKeys {
         return keyed(DELETED, group);
     }
 
+    static byte[] deletedSeries(long deletion, GroupingKey group) {
+        byte[] encoded = group.encoded();
+        return ByteBuffer.allocate(1 + Long.BYTES + encoded.length + 2).put(DELETED_SERIES).putLong(deletion).put(encoded).array();
+    }
+
     private static byte[] keyed(byte kind, GroupingKey group) {
         byte[] encoded = group.encoded();
         byte[] key = new byte[1 + encoded.length + 2];
@@ -104,12 +115,36 @@ final class StoreKeys {
         return key;
     }
 
+    static byte[] series(byte[] familyKey, byte[] labels) {
+        return ByteBuffer.allocate(familyKey.length + 1 + labels.length).put(familyKey).put(LABELS).put(labels).array();
+    }
+
+    /** Returns the labels in the key of a series; null for the key of a family. */
+    static byte @Nullable [] labelsOf(byte[] groupKey, byte[] key) {
+        int end = endOfName(groupKey, key);
+        return end == key.length ? null : Arrays.copyOfRange(key, end + 1, key.length);
+    }
+
+    private static int endOfName(byte[] groupKey, byte[] key) {
+        int end = groupKey.length;
+        while (end < key.length && key[end] != LABELS) {
+            end++;
+        }
+        return end;
+    }
+
     static String nameOf(byte[] key) {
         return new String(key, 1, key.length - 1, StandardCharsets.UTF_8);
     }
 
+    /** Returns whether a key is of a kind whose records are groups with their families. */
+    static boolean hasFamilies(byte[] key) {
+        return key[0] == GROUP || key[0] == DELETED || key[0] == DELETED_SERIES;
+    }
+
     static GroupingKey groupOf(byte[] groupKey) {
-        return GroupingKey.decode(Arrays.copyOfRange(groupKey, 1, groupKey.length - 2));
+        int start = groupKey[0] == DELETED_SERIES ? 1 + Long.BYTES : 1;
+        return GroupingKey.decode(Arrays.copyOfRange(groupKey, start, groupKey.length - 2));
     }
 
     /** Returns whether {@code key} belongs to a family of the group with the key {@code groupKey}. */
@@ -118,6 +153,6 @@ final class StoreKeys {
     }
 
     static String familyNameOf(byte[] groupKey, byte[] key) {
-        return new String(key, groupKey.length, key.length - groupKey.length, StandardCharsets.UTF_8);
+        return new String(key, groupKey.length, endOfName(groupKey, key) - groupKey.length, StandardCharsets.UTF_8);
     }
 }

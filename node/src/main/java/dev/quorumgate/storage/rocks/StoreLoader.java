@@ -56,8 +56,10 @@ public final class StoreLoader {
         advance();
         Restorer restorer = new Restorer();
         restoreNames(restorer);
-        restoreGroups(restorer);
-        restoreOthers(restorer);
+        while (atRecord) {
+            restoreGroups(restorer);
+            restoreOthers(restorer);
+        }
         return new GroupStore.Content(restorer.finish(StoreRecords.position(meta)), meta.getAppliedTerm());
     }
 
@@ -88,26 +90,29 @@ public final class StoreLoader {
     }
 
     private void restoreGroups(Restorer restorer) throws IOException {
-        while (atRecord && records.key()[0] < StoreKeys.JOB) {
+        while (atRecord && StoreKeys.hasFamilies(records.key())) {
             byte[] groupKey = records.key();
             GroupRecord record = GroupRecord.parseFrom(records.value());
-            List<GroupFamily> families = new ArrayList<>();
+            FamilyRecords families = new FamilyRecords(groupKey);
             for (advance(); atRecord && StoreKeys.isFamilyOf(groupKey, records.key()); advance()) {
-                families.add(StoreRecords.familyOf(
-                        StoreKeys.familyNameOf(groupKey, records.key()), FamilyRecord.parseFrom(records.value())));
+                families.read(records.key(), records.value());
             }
             GroupingKey key = StoreKeys.groupOf(groupKey);
-            if (groupKey[0] == StoreKeys.DELETED) {
-                Group group = StoreRecords.groupOf(key, record, GroupFamilies.of(families));
-                restorer.deleted(new DeletedGroup(group, record.getDeletion(), record.getDeletedAtNanos()));
-            } else {
-                restorer.group(StoreRecords.groupOf(key, record, GroupFamilies.none()), families);
+            switch (groupKey[0]) {
+                case StoreKeys.DELETED -> restorer.deleted(deleted(key, record, families));
+                case StoreKeys.DELETED_SERIES -> restorer.deletedSeries(deleted(key, record, families));
+                default -> restorer.group(StoreRecords.groupOf(key, record, GroupFamilies.none()), families.finish());
             }
         }
     }
 
+    private static DeletedGroup deleted(GroupingKey key, GroupRecord record, FamilyRecords families) {
+        Group group = StoreRecords.groupOf(key, record, GroupFamilies.of(families.finish()));
+        return new DeletedGroup(group, record.getDeletion(), record.getDeletedAtNanos());
+    }
+
     private void restoreOthers(Restorer restorer) throws IOException {
-        for (; atRecord; advance()) {
+        for (; atRecord && !StoreKeys.hasFamilies(records.key()); advance()) {
             String id = StoreKeys.nameOf(records.key());
             switch (records.key()[0]) {
                 case StoreKeys.JOB -> restorer.job(id, StoreRecords.jobOf(records.value()));

@@ -1,5 +1,6 @@
 package dev.quorumgate.storage.rocks;
 
+import dev.quorumgate.state.view.ImportedKeys;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.quorumgate.metrics.model.FamilyMetadata;
@@ -165,44 +166,17 @@ final class StoreRecords {
                 record.getExpired());
     }
 
-    static byte[] family(GroupFamily held) {
-        MetricFamily family = held.family();
-        FamilyMetadata metadata = family.metadata();
-        FamilyRecord.Builder record = FamilyRecord.newBuilder()
-                .setType(metadata.type().number())
-                .setMetrics(UnsafeByteOperations.unsafeWrap(family.metrics()))
-                .setHeldSince(held.heldSince())
-                .setPushedAtNanos(held.pushedAtNanos());
-        metadata.help().ifPresent(record::setHelp);
-        metadata.unit().ifPresent(record::setUnit);
-        return record.build().toByteArray();
-    }
-
-    static GroupFamily familyOf(String name, FamilyRecord record) {
-        FamilyMetadata metadata = new FamilyMetadata(
-                name,
-                type(record.getType(), name),
-                record.hasHelp() ? Optional.of(record.getHelp()) : Optional.empty(),
-                record.hasUnit() ? Optional.of(record.getUnit()) : Optional.empty());
-        return new GroupFamily(
-                MetricFamily.ofCanonical(metadata, record.getMetrics().toByteArray()),
-                record.getHeldSince(),
-                record.getPushedAtNanos());
-    }
-
-    private static MetricType type(int number, String name) {
+    static MetricType type(int number, String name) {
         return MetricType.ofNumber(number)
                 .orElseThrow(() -> new IllegalStateException("'" + name + "' has the unknown type " + number));
     }
 
-    static byte[] imported(long deletedAtNanos) {
-        return ImportedRecord.newBuilder()
-                .setDeletedAtNanos(deletedAtNanos)
-                .build()
-                .toByteArray();
+    static byte[] imported(ImportedKeys.Entry entry) {
+        return ImportedRecord.newBuilder().setDeletedAtNanos(entry.deletedAtNanos()).setSequence(entry.sequence()).build().toByteArray();
     }
 
-    static long importedOf(byte[] value) throws InvalidProtocolBufferException {
-        return ImportedRecord.parseFrom(value).getDeletedAtNanos();
+    static ImportedKeys.Entry importedOf(byte[] value) throws InvalidProtocolBufferException {
+        ImportedRecord record = ImportedRecord.parseFrom(value);
+        return new ImportedKeys.Entry(record.getDeletedAtNanos(), record.getSequence());
     }
 }

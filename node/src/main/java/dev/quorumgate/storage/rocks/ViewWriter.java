@@ -1,5 +1,8 @@
 package dev.quorumgate.storage.rocks;
 
+import java.util.Objects;
+import dev.quorumgate.state.view.DeletedGroup;
+import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamilies;
 import dev.quorumgate.state.view.Groups;
@@ -85,16 +88,21 @@ final class ViewWriter {
                         before.batches().senders(),
                         (id, old, now) -> put(StoreKeys.sender(id), now == null ? null : RuleRecords.sender(now)));
         after.imports()
-                .deletedAtNanos()
+                .byKeyHash()
                 .visitDifferences(
-                        before.imports().deletedAtNanos(),
+                        before.imports().byKeyHash(),
                         (hash, old, now) ->
                                 put(StoreKeys.imported(hash), now == null ? null : StoreRecords.imported(now)));
-        after.trash().byKey().visitDifferences(before.trash().byKey(), (group, old, now) -> {
-            byte[] key = StoreKeys.deleted(group);
-            put(key, now == null ? null : StoreRecords.deleted(now));
-            writeFamilies(key, old == null ? null : old.group(), now == null ? null : now.group());
+        after.trash().byKey().visitDifferences(before.trash().byKey(), (group, old, now) -> writeDeleted(StoreKeys.deleted(group), old, now));
+        after.trash().series().visitDifferences(before.trash().series(), (id, old, now) -> {
+            GroupingKey group = Objects.requireNonNull(now == null ? old : now).key();
+            writeDeleted(StoreKeys.deletedSeries(id, group), old, now);
         });
+    }
+
+    private void writeDeleted(byte[] key, @Nullable DeletedGroup old, @Nullable DeletedGroup now) {
+        put(key, now == null ? null : StoreRecords.deleted(now));
+        writeFamilies(key, old == null ? null : old.group(), now == null ? null : now.group());
     }
 
     /** @param groupKey key of the record of a group or of a deleted group */
@@ -103,7 +111,7 @@ final class ViewWriter {
                 .visitDifferences(
                         familiesOf(before),
                         (name, old, now) ->
-                                put(StoreKeys.family(groupKey, name), now == null ? null : StoreRecords.family(now)));
+                                FamilyRecords.write(StoreKeys.family(groupKey, name), old, now, this::put));
     }
 
     private static GroupFamilies familiesOf(@Nullable Group group) {

@@ -67,10 +67,10 @@ class HistogramSumTest {
                 .setHistogram(parse("created_timestamp {seconds: 1}"))
                 .build();
         Metric first =
-                new SeriesSum(MetricType.HISTOGRAM, GaugeMode.LAST, 5_000_000_000L).add(Optional.empty(), pushed);
+                new SeriesSum(MetricType.HISTOGRAM, GaugeMode.LAST, Increment.Origin.PUSH, 5_000_000_000L).add(Optional.empty(), pushed);
 
         Metric second =
-                new SeriesSum(MetricType.HISTOGRAM, GaugeMode.LAST, 9_000_000_000L).add(Optional.of(first), pushed);
+                new SeriesSum(MetricType.HISTOGRAM, GaugeMode.LAST, Increment.Origin.PUSH, 9_000_000_000L).add(Optional.of(first), pushed);
 
         assertThat(second.getHistogram().getCreatedTimestamp().getSeconds()).isEqualTo(5);
     }

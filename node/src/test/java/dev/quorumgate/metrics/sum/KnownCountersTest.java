@@ -29,7 +29,7 @@ class KnownCountersTest {
         assertThat(KnownCounters.add(family(stored), family(pushed)))
                 .isEqualTo(
                         isShortcut
-                                ? family(new SeriesSum(MetricType.COUNTER, GaugeMode.LAST, 0)
+                                ? family(new SeriesSum(MetricType.COUNTER, GaugeMode.LAST, Increment.Origin.PUSH, 0)
                                         .add(Optional.of(stored), pushed))
                                 : null);
     }

@@ -94,7 +94,7 @@ class ImportedPushTest {
         apply(20, new Command.Delete(KEY));
 
         assertThat(apply(NOW, imported(5, 0))).isEqualTo(skipped(new Hint.DeletedSince()));
-        assertThat(apply(NOW, imported(new Command.Times(5, 0, true), 1))).isEqualTo(Outcome.ACCEPTED);
+        assertThat(apply(NOW, imported(new Command.Times(5, 0, true, false), 1))).isEqualTo(Outcome.ACCEPTED);
         assertThat(group().familyNames()).containsExactly("there");
     }
 
@@ -107,7 +107,7 @@ class ImportedPushTest {
         }
 
         assertThat(apply(3 * NOW, imported(5, 0))).isEqualTo(skipped(new Hint.DeletedSince()));
-        assertThat(apply(3 * NOW, imported(new Command.Times(5, 0, true), 1))).isEqualTo(Outcome.ACCEPTED);
+        assertThat(apply(3 * NOW, imported(new Command.Times(5, 0, true, false), 1))).isEqualTo(Outcome.ACCEPTED);
         assertThat(group().familyNames()).containsExactly("there");
     }
 
@@ -134,7 +134,7 @@ class ImportedPushTest {
                 .next();
 
         assertThat(group().failure().timeNanos()).isZero();
-        assertThat(groups.history().imports().deletedAtNanos().isEmpty()).isTrue();
+        assertThat(groups.history().imports().byKeyHash().isEmpty()).isTrue();
     }
 
     private static Outcome skipped(Hint why) {

@@ -272,6 +272,21 @@ final class NaiveGateway implements Command.Cases<String> {
     }
 
     @Override
+    public String changeSeries(Command.ChangeSeries change) {
+        throw new UnsupportedOperationException("TotalsModelTest has the model for series");
+    }
+
+    @Override
+    public String restoreSeries(Command.RestoreSeries restore) {
+        throw new UnsupportedOperationException("TotalsModelTest has the model for series");
+    }
+
+    @Override
+    public String keyedPush(Command.KeyedPush keyed) {
+        return push(keyed.push());
+    }
+
+    @Override
     public String expire(Command.Expire command) {
         throw new UnsupportedOperationException("RulesModelTest checks this command");
     }

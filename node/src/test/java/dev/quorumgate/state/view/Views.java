@@ -33,14 +33,14 @@ public final class Views {
         });
         groups.history().jobs().forEachEntry((job, pushes) -> lines.add("job " + job + " " + pushes));
         groups.history().trash().byKey().forEachEntry((key, group) -> lines.add(group + " " + group.bytes()));
+        groups.history().trash().series().forEachEntry((id, series) -> lines.add(series + " " + series.hash()));
         lines.add(groups.rules().toString());
         lines.add(groups.backlog().toString());
         groups.history().keys().byId().forEachEntry((id, use) -> lines.add(use.toString()));
         groups.history().batches().senders().forEachEntry((id, sender) -> lines.add(sender.toString()));
         groups.history()
                 .imports()
-                .deletedAtNanos()
-                .forEachEntry((key, nanos) -> lines.add("imported " + key + " " + nanos));
+.byKeyHash().forEachEntry((key, entry) -> lines.add("imported " + key + " " + entry));
         return lines;
     }
 
@@ -84,12 +84,13 @@ public final class Views {
                         (key, group) -> restorer.group(group, group.families().all()));
         view.history().jobs().forEachEntry(restorer::job);
         view.history().trash().byKey().forEachEntry((key, group) -> restorer.deleted(group));
+        view.history().trash().series().forEachEntry((id, series) -> restorer.deletedSeries(series));
         restorer.rules(
                 view.rules().document(), view.rules().version(), view.rules().clock(), List.of()); // counted again
         restorer.backlog(view.backlog());
         view.history().keys().byId().forEachEntry((id, use) -> restorer.key(use));
         view.history().batches().senders().forEachEntry((id, sender) -> restorer.sender(sender));
-        view.history().imports().deletedAtNanos().forEachEntry(restorer::imported);
+        view.history().imports().byKeyHash().forEachEntry(restorer::imported);
         return restorer.finish(view.position());
     }
 }

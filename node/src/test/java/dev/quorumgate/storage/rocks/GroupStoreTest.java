@@ -96,8 +96,8 @@ class GroupStoreTest {
 
         try (GroupStore store = GroupStore.open(folder.resolve("checkpoint"), CLUSTER)) {
             ImportedKeys imports = store.load().groups().history().imports();
-            assertThat(imports.deletedAtNanos().size()).isEqualTo(2);
-            assertThat(imports.deletedAtNanos().get(key.hash64())).isEqualTo(100);
+            assertThat(imports.byKeyHash().size()).isEqualTo(2);
+            assertThat(imports.byKeyHash().get(key.hash64()).deletedAtNanos()).isEqualTo(100);
         }
     }
 

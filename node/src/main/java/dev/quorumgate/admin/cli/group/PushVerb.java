@@ -1,5 +1,6 @@
 package dev.quorumgate.admin.cli.group;
 
+import java.util.UUID;
 import com.google.protobuf.ByteString;
 import dev.quorumgate.admin.cli.base.CliException;
 import dev.quorumgate.admin.cli.base.Endpoints;
@@ -46,6 +47,12 @@ public final class PushVerb extends OnlineVerb {
             description = "Content type of the file. Default: text.")
     private String contentType = "";
 
+    @Option(
+            names = "--idempotency-key",
+            paramLabel = "KEY",
+            description = "An aggregated group adds a push with this key only once, so the command can be repeated. Default: a random key.")
+    private String idempotencyKey = UUID.randomUUID().toString();
+
     @Option(names = "--dry-run", description = "Check the push, but store nothing.")
     private boolean isDryRun;
 
@@ -61,7 +68,7 @@ public final class PushVerb extends OnlineVerb {
                         .setContentType(contentType)
                         .setBody(body())
                         .setReplaceGroup(isReplacing)
-                        .setDryRun(isDryRun)
+                        .setDryRun(isDryRun).setIdempotencyKey(idempotencyKey)
                         .build());
         boolean isTaken = reply.getStatus() < 400;
         show(new Report()
@@ -71,6 +78,9 @@ public final class PushVerb extends OnlineVerb {
                 .fact("text", Cell.of(reply.getText()))
                 .fact("families", Cell.of(reply.getFamilies()))
                 .fact("series", Cell.of(reply.getSeries())));
+        if (!reply.getHint().isEmpty()) {
+            say("hint: " + reply.getHint());
+        }
         return isTaken ? ExitCode.DONE : ExitCode.FAILED;
     }
 
@@ -79,7 +89,7 @@ public final class PushVerb extends OnlineVerb {
             return endpoints.stub().push(request);
         } catch (StatusRuntimeException e) {
             if (!isDryRun && isOutcomeUnknown(e)) {
-                say("warning: a repeated push to an aggregated group can count twice");
+                say("to repeat this push without counting it twice, add --idempotency-key=" + idempotencyKey);
             }
             throw e;
         }

@@ -1,5 +1,6 @@
 package dev.quorumgate.admin.cli.importing;
 
+import dev.quorumgate.proto.admin.PushReply;
 import dev.quorumgate.admin.cli.base.Texts;
 import dev.quorumgate.admin.cli.importing.Transfer.Pushed;
 import dev.quorumgate.admin.cli.importing.Transfer.Result;
@@ -71,7 +72,37 @@ final class ImportReport {
         return report;
     }
 
+    /** Returns a sentence for each way in which counts are missing from totals. */
+    List<String> warnings() {
+        List<String> warnings = new ArrayList<>();
+        long kept = count(PushReply.OwnTotals.KEPT);
+        long replaced = count(PushReply.OwnTotals.REPLACED);
+        if (kept > 0) {
+            warnings.add("warning: the totals of " + kept + " groups lack the imported counts, because they were pushed here since;"
+                    + " --add-to-totals adds those counts");
+        }
+        if (replaced > 0) {
+            warnings.add("warning: the totals of " + replaced + " groups " + (isDryRun ? "would be" : "were")
+                    + " replaced, with the counts that were pushed here" + (isDryRun ? "; --add-to-totals keeps those" : ""));
+        }
+        return warnings;
+    }
+
+    private long count(PushReply.OwnTotals effect) {
+        return groups.stream().filter(group -> group.totals() == effect).count();
+    }
+
     private Cell result(Pushed group) {
+        return switch (group.totals()) {
+            case KEPT -> Cell.of("has totals of its own, not changed; --add-to-totals adds to them");
+            case REPLACED -> Cell.of(stored() + ", in place of totals that were pushed here");
+            case ADDED_TO -> Cell.of(isDryRun ? "would be added to the totals" : "added to the totals");
+            case IMPORTED_BEFORE -> Cell.of("the totals have an earlier import, not changed");
+            default -> usualResult(group);
+        };
+    }
+
+    private Cell usualResult(Pushed group) {
         return switch (group.result()) {
             case STORED -> Cell.of(stored());
             case UNCHANGED -> Cell.of("unchanged");

@@ -1,5 +1,6 @@
 package dev.quorumgate.admin.cli.importing;
 
+import dev.quorumgate.proto.admin.PushRequest;
 import dev.quorumgate.admin.cli.base.CliException;
 import dev.quorumgate.admin.cli.base.DurationConverter;
 import dev.quorumgate.admin.cli.base.Endpoints;
@@ -56,6 +57,11 @@ public final class ImportVerb extends OnlineVerb {
             description = "Also copy groups that were deleted here after their last push, or have expired.")
     private boolean undoesDeletions;
 
+    @Option(
+            names = "--add-to-totals",
+            description = "Add the values to aggregated groups that have counts of their own. Each group gets them only once.")
+    private boolean addsToTotals;
+
     @Option(names = "--user", paramLabel = "NAME", description = "User name for the Pushgateway.")
     private @Nullable String user;
 
@@ -95,8 +101,7 @@ public final class ImportVerb extends OnlineVerb {
         try (Transfer transfer = new Transfer(
                 request -> cluster.withDeadlineAfter(timeout().toNanos(), TimeUnit.NANOSECONDS)
                         .push(request),
-                isDryRun,
-                undoesDeletions)) {
+PushRequest.newBuilder().setDryRun(isDryRun).setUndoDeletion(undoesDeletions).setAddToTotals(addsToTotals).build())) {
             try {
                 source.read(selector, losses, group -> {
                     transfer.push(group);
@@ -111,6 +116,7 @@ public final class ImportVerb extends OnlineVerb {
             }
             ImportReport report = new ImportReport(transfer.pushed(), isDryRun, format() == OutputFormat.TABLE);
             show(report.of(source, losses));
+            report.warnings().forEach(this::say);
             if (report.unlisted() > 0) {
                 say(report.unlisted() + " more groups are not listed; -o json lists all");
             }

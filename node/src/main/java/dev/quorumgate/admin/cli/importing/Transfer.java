@@ -37,8 +37,7 @@ public final class Transfer implements AutoCloseable {
     private static final long PAUSE_MILLIS = 1000;
 
     private final Function<PushRequest, PushReply> cluster;
-    private final boolean isDryRun;
-    private final boolean undoesDeletions;
+    private final PushRequest options;
     private final ExecutorService threads = Executors.newFixedThreadPool(AT_A_TIME, task -> {
         Thread thread = new Thread(task, "import");
         thread.setDaemon(true);
@@ -63,20 +62,19 @@ public final class Transfer implements AutoCloseable {
      * The result for a group.
      *
      * @param refusal why it was refused; empty if it was not
+     * @param totals the effect on counts that were pushed to the cluster
      */
-    public record Pushed(GroupingKey key, int families, int series, Result result, String refusal) {}
+    public record Pushed(GroupingKey key, int families, int series, Result result, String refusal, PushReply.OwnTotals totals) {}
 
     /**
      * A transfer to a cluster.
      *
      * @param cluster pushes a group; called by several threads
-     * @param isDryRun whether the cluster only checks the groups
-     * @param undoesDeletions whether groups that were deleted later are stored nevertheless
+     * @param options the fields that all requests share
      */
-    public Transfer(Function<PushRequest, PushReply> cluster, boolean isDryRun, boolean undoesDeletions) {
+    public Transfer(Function<PushRequest, PushReply> cluster, PushRequest options) {
         this.cluster = cluster;
-        this.isDryRun = isDryRun;
-        this.undoesDeletions = undoesDeletions;
+        this.options = options;
     }
 
     /**
@@ -123,7 +121,7 @@ public final class Transfer implements AutoCloseable {
     }
 
     private Pushed send(PushgatewayGroup group) throws InterruptedException {
-        PushRequest.Builder request = PushRequest.newBuilder()
+        PushRequest.Builder request = options.toBuilder()
                 .addAllLabels(labels(group.key()))
                 .setContentType(PushgatewayGroup.CONTENT_TYPE)
                 .setBody(group.body())
@@ -131,11 +129,9 @@ public final class Transfer implements AutoCloseable {
                 // left in the cluster.
                 .setReplaceGroup(true)
                 .setPushedAtNanos(group.pushedAtNanos())
-                .setFailedAtNanos(group.failedAtNanos())
-                .setUndoDeletion(undoesDeletions)
-                .setDryRun(isDryRun);
+                .setFailedAtNanos(group.failedAtNanos());
         PushReply reply = reply(request.build());
-        return new Pushed(group.key(), group.families().size(), group.series(), resultOf(reply), reply.getText());
+        return new Pushed(group.key(), group.families().size(), group.series(), resultOf(reply), reply.getText(), reply.getOwnTotals());
     }
 
     static List<Label> labels(GroupingKey key) {

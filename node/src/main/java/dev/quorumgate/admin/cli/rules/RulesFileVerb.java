@@ -104,6 +104,7 @@ abstract class RulesFileVerb extends OnlineVerb {
             case "at_limit" -> "the group stays, but its rule refuses more groups or series";
             case "starts_adding" -> "pushes are added to the stored values";
             case "stops_adding" -> "the next push replaces the totals";
+            case "loses_series" -> "some series expire at once";
             default -> "";
         };
     }

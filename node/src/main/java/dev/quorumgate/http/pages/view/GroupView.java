@@ -80,7 +80,7 @@ public record GroupView(
             MetricFamily family = held.family();
             FamilyMetadata metadata = family.metadata();
             int before = text.length();
-            if ((long) before + family.metrics().length > bytesMax) {
+            if (before + family.byteCount() > bytesMax) {
                 return false; // decided without rendering: the stored form is shorter than its text
             }
             TextDialect.PROMETHEUS.appendHeader(

@@ -1,0 +1,30 @@
+package dev.quorumgate.gateway.rules;
+
+import dev.quorumgate.state.view.GroupFamily;
+import java.util.function.LongPredicate;
+import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.command.SeriesChoice;
+import dev.quorumgate.state.select.Matching;
+import dev.quorumgate.state.view.ActiveRules;
+import dev.quorumgate.state.series.SeriesTree;
+
+/** Finds the series that {@code expire_series_after} removes. */
+final class DueSeries {
+    private DueSeries() {}
+
+    static SeriesChoice of(Group group, ActiveRules rules) {
+        SeriesChoice due = new SeriesChoice(group.key());
+        rules.document().seriesExpiryOf(group.key(), Matching.DIRECT).ifPresent(after -> {
+            for (GroupFamily family : group.families().all()) {
+                LongPredicate isDue = rules.isDue(family, after);
+                SeriesTree tree = family.tree();
+                if (tree != null) {
+                    due.add(tree.withTime(isDue).family(family.metadata()), metric -> true);
+                } else if (isDue.test(0)) {
+                    due.addAll(family.family());
+                }
+            }
+        });
+        return due;
+    }
+}

@@ -1,0 +1,70 @@
+package dev.quorumgate.gateway.rules;
+
+import dev.quorumgate.metrics.sum.Aggregation;
+import dev.quorumgate.state.rules.Rule;
+import java.util.List;
+import java.util.Set;
+import dev.quorumgate.metrics.sum.GaugeMode;
+import dev.quorumgate.state.view.SharedFamily;
+import java.util.HashSet;
+import java.util.ArrayList;
+import java.util.regex.Pattern;
+import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.rules.Rules;
+import java.util.Map;
+
+/** Finds settings of a valid document that have no effect, or not the one that they seem to have. */
+public final class IdleSettings {
+    private static final Pattern REGULAR_EXPRESSION = Pattern.compile("[|?+(\\[{^$,\\s]|\\.\\*");
+
+    private final Groups view;
+    private final List<String> warnings = new ArrayList<>();
+
+    private IdleSettings(Groups view) {
+        this.view = view;
+    }
+
+    /** Returns a sentence for each. The view has the types of the stored metrics. */
+    public static List<String> of(Rules next, Groups view) {
+        IdleSettings idle = new IdleSettings(view);
+        for (int i = 0; i < next.list().size(); i++) {
+            idle.check(next.list().get(i), " of rule " + (i + 1) + " ");
+        }
+        return idle.warnings;
+    }
+
+    private void check(Rule rule, String ofRule) {
+        rule.expiry()
+                .filter(expiry -> expiry.after().isZero() && !expiry.keepPushTime().equals(RulesParser.KEEP_PUSH_TIME_DEFAULT_MIN))
+                .ifPresent(any -> warnings.add("keep_push_time" + ofRule + "has no effect, because its groups never expire"));
+        rule.aggregation().ifPresent(aggregation -> {
+            aggregation.gauges().keySet().forEach(key -> checkGauge(key, "'" + key + "' in gauges" + ofRule));
+            rule.selector().matchers().stream()
+                    .filter(matcher -> aggregation.droppedLabels().contains(matcher.name()) && !matcher.matches(""))
+                    .forEach(matcher -> warnings.add("drop_labels" + ofRule + "removes " + matcher.name()
+                            + ", so the totals are in a group that the rule does not match; its expiry and limits do not apply there"));
+        });
+    }
+
+    private void checkGauge(String key, String subject) {
+        SharedFamily stored = view.byName().get(key);
+        if (stored == null && REGULAR_EXPRESSION.matcher(key).find()) {
+            warnings.add(subject + "is no regular expression; write one name, with * for any part of it");
+        } else if (stored != null && GaugeMode.isIgnoredFor(stored.type())) {
+            warnings.add(subject + "has no effect, because a " + stored.type().word() + " is always added up");
+        } else if (Aggregation.isPattern(key) && matchesOnlyOthers(key)) {
+            warnings.add(subject + "matches no stored gauge, but only metrics that are always added up");
+        }
+    }
+
+    private boolean matchesOnlyOthers(String pattern) {
+        Aggregation alone = new Aggregation(true, Map.of(pattern, GaugeMode.LAST), Set.of());
+        Set<Boolean> areIgnored = new HashSet<>();
+        view.byName().forEachEntry((name, stored) -> {
+            if (alone.gaugeKeyOf(name).isPresent()) {
+                areIgnored.add(GaugeMode.isIgnoredFor(stored.type()));
+            }
+        });
+        return areIgnored.equals(Set.of(true));
+    }
+}

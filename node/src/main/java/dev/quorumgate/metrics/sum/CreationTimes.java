@@ -1,0 +1,46 @@
+package dev.quorumgate.metrics.sum;
+
+import java.util.HashMap;
+import java.util.List;
+import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.metrics.model.MetricType;
+import dev.quorumgate.metrics.model.MetricCursor;
+import java.util.Map;
+
+/** In the text format, clients send the start of their own counters as gauges whose names end with {@code _created}. That says nothing about a total. */
+final class CreationTimes {
+    private static final String CREATED = "_created";
+    private static final String TOTAL = "_total";
+
+    // The Unix times of the years 2001 to 2286.
+    private static final double TIME_MIN = 1e9;
+    private static final double TIME_MAX = 1e10;
+
+    private CreationTimes() {}
+
+    /** Returns the families that can have creation times, by the name that these would have. */
+    static Map<String, MetricFamily> ownersIn(List<MetricFamily> pushed) {
+        Map<String, MetricFamily> owners = new HashMap<>();
+        if (pushed.stream().anyMatch(family -> family.name().endsWith(CREATED))) {
+            for (MetricFamily family : pushed) {
+                String name = family.name();
+                if (family.type() == MetricType.COUNTER || family.type().hasSumAndCount()) {
+                    owners.put((name.endsWith(TOTAL) ? name.substring(0, name.length() - TOTAL.length()) : name) + CREATED, family);
+                }
+            }
+        }
+        return owners;
+    }
+
+    /** Returns whether each series of a gauge has a Unix time, and the labels of a series of the owner. */
+    static boolean areOf(MetricFamily owner, MetricFamily gauge) throws NotAddableException {
+        MetricCursor owned = owner.cursor();
+        for (MetricCursor metric = gauge.cursor(); metric.nextMetric(); ) {
+            double value = Amounts.number(metric);
+            if (!(value >= TIME_MIN && value < TIME_MAX) || !KnownCounters.advanceTo(metric, owned)) {
+                return false;
+            }
+        }
+        return true;
+    }
+}

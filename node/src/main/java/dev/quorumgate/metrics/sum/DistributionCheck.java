@@ -1,0 +1,79 @@
+package dev.quorumgate.metrics.sum;
+
+import dev.quorumgate.proto.client.Summary;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import dev.quorumgate.proto.client.Bucket;
+import dev.quorumgate.proto.client.Histogram;
+
+/** Checks that a pushed histogram or summary agrees with itself. A total would keep a contradiction for ever. */
+final class DistributionCheck {
+    private DistributionCheck() {}
+
+    /** Returns the histogram with its count, which the bucket +Inf can stand in for. */
+    static Histogram completed(Histogram pushed, double storedSum) throws NotAddableException {
+        List<Bucket> buckets = new ArrayList<>(pushed.getBucketList());
+        buckets.sort(Comparator.comparingDouble(Bucket::getUpperBound));
+        Bucket last = Bucket.getDefaultInstance();
+        for (Bucket bucket : buckets) {
+            if (Double.isNaN(bucket.getUpperBound()) || (last.hasUpperBound() && last.getUpperBound() == bucket.getUpperBound())) {
+                throw new NotAddableException("the bound " + Amounts.shown(bucket.getUpperBound()) + " is no number, or occurs twice");
+            }
+            if (count(bucket) < count(last)) {
+                throw new NotAddableException("the buckets are not cumulative: " + shown(last) + ", but " + shown(bucket)
+                        + "; each bucket must include the lower ones");
+            }
+            last = bucket;
+        }
+        Histogram complete = withCount(pushed, last);
+        double count = Amounts.count(complete.getSampleCountFloat(), complete.getSampleCount());
+        if (isInfinite(last) ? count != count(last) : count < count(last)) {
+            throw new NotAddableException("_count is " + Amounts.shown(count) + ", but " + shown(last));
+        }
+        requireSum(pushed.hasSampleSum(), count, storedSum);
+        return complete;
+    }
+
+    static void check(Summary pushed, double storedSum) throws NotAddableException {
+        if (!pushed.hasSampleCount() && pushed.getSampleSum() != 0) {
+            throw new NotAddableException("it has _sum, but no _count");
+        }
+        requireSum(pushed.hasSampleSum(), (double) pushed.getSampleCount(), storedSum);
+    }
+
+    /** The text parser gives a histogram with fractional buckets the count 0 if it has none. */
+    private static Histogram withCount(Histogram pushed, Bucket last) throws NotAddableException {
+        if (pushed.hasSampleCount() || pushed.getSampleCountFloat() > 0) {
+            return pushed;
+        }
+        if (isInfinite(last)) {
+            return last.getCumulativeCountFloat() > 0
+                    ? pushed.toBuilder().setSampleCountFloat(last.getCumulativeCountFloat()).build()
+                    : pushed.toBuilder().setSampleCount(last.getCumulativeCount()).build();
+        }
+        if (count(last) > 0 || pushed.getSampleSum() != 0) {
+            throw new NotAddableException("it has neither _count nor the bucket le=\"+Inf\", so the number of observations is unknown");
+        }
+        return pushed;
+    }
+
+    /** A histogram may lack its sum, but only in all pushes. */
+    private static void requireSum(boolean hasSum, double count, double storedSum) throws NotAddableException {
+        if (!hasSum && count > 0 && storedSum != 0) {
+            throw new NotAddableException("it has no _sum, unlike earlier pushes, so the average would be wrong");
+        }
+    }
+
+    private static boolean isInfinite(Bucket bucket) {
+        return bucket.getUpperBound() == Double.POSITIVE_INFINITY;
+    }
+
+    private static double count(Bucket bucket) {
+        return Amounts.count(bucket.getCumulativeCountFloat(), bucket.getCumulativeCount());
+    }
+
+    private static String shown(Bucket bucket) {
+        return "le=\"" + Amounts.shown(bucket.getUpperBound()) + "\" is " + Amounts.shown(count(bucket));
+    }
+}

@@ -1,0 +1,114 @@
+package dev.quorumgate.metrics.sum;
+
+import dev.quorumgate.proto.client.Metric;
+import dev.quorumgate.metrics.model.Label;
+import java.util.List;
+import java.util.function.LongConsumer;
+import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.metrics.model.MetricType;
+import dev.quorumgate.metrics.model.MetricCursor;
+import java.util.Optional;
+
+/**
+ * One family that is to be added to its totals.
+ *
+ * @param family neighbouring series may have equal labels, and are then added to the same total
+ * @param isGaugeByRule whether the rule names it among the gauges
+ */
+public record Increment(MetricFamily family, GaugeMode mode, boolean isGaugeByRule) {
+    // The work of a sum. It decides which pushes are refused, so it belongs to the format of the log.
+    private static final int FAMILY_STEPS = 10;
+    private static final int COPIED_BYTES_PER_STEP = 64;
+    private static final int SERIES_STEPS = 10;
+    private static final int DECODED_BYTES_PER_STEP = 2;
+
+    /** Where the values come from. */
+    public enum Origin {
+        PUSH,
+        /** See {@link LegacySums}. */
+        LEGACY_PUSH,
+        /** Totals that were stored elsewhere. They keep their creation times. */
+        TOTALS
+    }
+
+    /** Returns the increment for a family, with its labels as they are. */
+    public static Increment of(MetricFamily family, Aggregation aggregation) {
+        Optional<String> key = aggregation.gaugeKeyOf(family.name());
+        return new Increment(family, aggregation.modeOf(key), key.isPresent());
+    }
+
+    /**
+     * Returns the stored series with this added. Those that it lacks are copied without decoding.
+     *
+     * @param timeNanos becomes the creation time of new series
+     * @param work is given the size of each piece of work before it is done, in steps of about a tenth of a microsecond; it may throw
+     */
+    public MetricFamily addTo(MetricFamily stored, Origin origin, long timeNanos, LongConsumer work)
+            throws NotAddableException {
+        work.accept(FAMILY_STEPS + stored.metricCount() + stored.byteCount() / COPIED_BYTES_PER_STEP);
+        MetricType storedType = isCounter(stored) ? MetricType.COUNTER : stored.type();
+        if (!storedType.fits(family.type())) {
+            throw new NotAddableException(NotAddableException.subject(family.name()) + "it is pushed as "
+                    + family.type().word() + " and stored as " + storedType.word()
+                    + "; use another name, or delete the metric to start again");
+        }
+        MetricType type = family.type() == MetricType.UNTYPED ? storedType : family.type();
+        MetricFamily added = family.as(type);
+        MetricFamily total = type == MetricType.COUNTER ? KnownCounters.add(stored, added) : null;
+        return total != null ? total : merge(stored.as(type), added, new SeriesSum(type, mode, origin, timeNanos), work);
+    }
+
+    /** Without a stated type, the naming convention decides. */
+    private boolean isCounter(MetricFamily stored) {
+        return stored.type() == MetricType.COUNTER
+                || (stored.type() == MetricType.UNTYPED && stored.name().endsWith("_total") && !isGaugeByRule);
+    }
+
+    private static MetricFamily merge(MetricFamily stored, MetricFamily pushed, SeriesSum sum, LongConsumer work)
+            throws NotAddableException {
+        MetricFamily.Builder totals = new MetricFamily.Builder();
+        MetricCursor old = stored.cursor();
+        MetricCursor added = pushed.cursor();
+        MetricCursor first = new MetricCursor();
+        boolean hasOld = old.nextMetric();
+        boolean hasAdded = added.nextMetric();
+        while (hasAdded) {
+            while (hasOld && !old.hasLabelsOf(added) && old.compareLabels(added) < 0) {
+                totals.add(old);
+                hasOld = old.nextMetric();
+            }
+            first.moveTo(added);
+            List<Label> labels = added.labels();
+            try {
+                requireNoClearMode(labels);
+                Optional<Metric> total = Optional.empty();
+                if (hasOld && old.hasLabelsOf(added)) {
+                    total = Optional.of(Amounts.value(old));
+                    hasOld = old.nextMetric();
+                }
+                for (; hasAdded && added.hasLabelsOf(first); hasAdded = added.nextMetric()) {
+                    int bytes = added.metricEnd() - added.valueStart() + total.map(Metric::getSerializedSize).orElse(0);
+                    work.accept(SERIES_STEPS + bytes / DECODED_BYTES_PER_STEP);
+                    total = Optional.of(sum.add(total, Amounts.value(added)));
+                }
+                totals.add(labels, total.orElseThrow().toByteArray());
+            } catch (NotAddableException e) {
+                throw new NotAddableException(NotAddableException.subject(pushed.name() + Label.format(labels)) + e.getMessage());
+            }
+        }
+        for (; hasOld; hasOld = old.nextMetric()) {
+            totals.add(old);
+        }
+        return totals.build(pushed.metadata());
+    }
+
+    /** Clients of Gravel Gateway choose the aggregation with this label. Ignoring it would give them wrong totals. */
+    private static void requireNoClearMode(List<Label> labels) throws NotAddableException {
+        for (Label label : labels) {
+            if (label.name().equals("clearmode")) {
+                throw new NotAddableException(
+                        "the label clearmode is not supported; remove it, and set 'gauges' in the rule, as docs/aggregation.md shows");
+            }
+        }
+    }
+}

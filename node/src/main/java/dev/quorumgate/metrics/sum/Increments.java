@@ -1,0 +1,150 @@
+package dev.quorumgate.metrics.sum;
+
+import dev.quorumgate.metrics.model.PushedMetric;
+import java.util.Collection;
+import java.util.List;
+import dev.quorumgate.common.text.CodePointOrder;
+import java.util.Objects;
+import java.util.function.LongConsumer;
+import java.util.ArrayList;
+import java.util.SortedMap;
+import dev.quorumgate.metrics.model.MetricType;
+import dev.quorumgate.metrics.model.MetricFamily;
+import java.util.function.Function;
+import dev.quorumgate.common.text.Utf16;
+import dev.quorumgate.metrics.model.MetricCursor;
+import java.util.Optional;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Decides what a push adds to which totals. It depends on the stored data only through the types of their names. For one use. */
+public final class Increments {
+    private static final int SHOWN_MAX = 80;
+
+    // The work to decode a series and to sort it anew. This belongs to the format of the log.
+    private static final int SERIES_STEPS = 15;
+    private static final int BYTES_PER_STEP = 8;
+
+    private final Aggregation aggregation;
+    private final LongConsumer work;
+    private final SortedMap<String, Increment> byName = new TreeMap<>(CodePointOrder.INSTANCE);
+    private Optional<String> hint = Optional.empty();
+
+    private Increments(Aggregation aggregation, LongConsumer work) {
+        this.aggregation = aggregation;
+        this.work = work;
+    }
+
+    /**
+     * @param storedTypes finds the type with which any group has a name
+     * @param work see {@link Increment#addTo}
+     */
+    public static Increments of(
+            List<MetricFamily> pushed,
+            Aggregation aggregation,
+            Function<String, Optional<MetricType>> storedTypes,
+            LongConsumer work)
+            throws NotAddableException {
+        Increments increments = new Increments(aggregation, work);
+        List<MetricFamily> families = pushed.stream().filter(family -> family.metricCount() > 0).toList();
+        Map<String, MetricFamily> owners = CreationTimes.ownersIn(families);
+        for (MetricFamily family : families) {
+            increments.add(family, owners.get(family.name()));
+        }
+        for (UntypedParts parts : UntypedParts.in(families)) {
+            increments.join(parts, storedTypes);
+        }
+        increments.byName.replaceAll((name, increment) -> relabelled(increment, aggregation, work));
+        return increments;
+    }
+
+    /** Returns them in the order of their names. */
+    public Collection<Increment> all() {
+        return byName.values();
+    }
+
+    /** Returns a sentence about the first metric that is not treated as its sender or the rule may expect. */
+    public Optional<String> hint() {
+        return hint;
+    }
+
+    private void add(MetricFamily family, @Nullable MetricFamily owner) throws NotAddableException {
+        String name = family.name();
+        work.accept(aggregation.gauges().size() * (1L + name.length() / BYTES_PER_STEP));
+        boolean isNamed = aggregation.gauges().containsKey(name);
+        if (owner != null && family.type() == MetricType.GAUGE && !isNamed && areCreationTimes(owner, family)) {
+            // Client libraries give both the same HELP text.
+            if (family.metadata().help().isEmpty() || !family.metadata().help().equals(owner.metadata().help())) {
+                note(name, "was taken for the creation time of a counter, and dropped; name it in 'gauges' of the rule to keep it");
+            }
+            return;
+        }
+        if (isNamed && GaugeMode.isIgnoredFor(family.type())) {
+            note(name, "is a " + family.type().word() + ", so it is added up although 'gauges' of the rule names it");
+        }
+        byName.put(name, Increment.of(family, aggregation));
+    }
+
+    private boolean areCreationTimes(MetricFamily owner, MetricFamily gauge) throws NotAddableException {
+        work.accept(owner.metricCount() + 2L * gauge.metricCount());
+        return CreationTimes.areOf(owner, gauge);
+    }
+
+    private void join(UntypedParts parts, Function<String, Optional<MetricType>> storedTypes) throws NotAddableException {
+        List<Increment> each = parts.families().stream().map(family -> Objects.requireNonNull(byName.get(family.name()))).toList();
+        if (each.stream().anyMatch(part -> part.isGaugeByRule() || part.mode() != GaugeMode.LAST)) {
+            return; // the rule has decided
+        }
+        if (!parts.areDistribution()) {
+            String name = each.get(0).family().name();
+            if (storedTypes.apply(name).orElse(MetricType.UNTYPED) == MetricType.UNTYPED) {
+                note(name, "has no type, so it keeps its last value; declare it as a counter to add it up, or as a gauge");
+            }
+        } else if (byName.containsKey(parts.name()) || parts.collideWith(storedTypes)) {
+            each.forEach(part -> byName.put(part.family().name(), new Increment(part.family(), GaugeMode.SUM, false)));
+        } else {
+            for (MetricFamily family : parts.families()) {
+                work.accept(stepsToDecode(family));
+                byName.remove(family.name());
+            }
+            byName.put(parts.name(), new Increment(parts.joined(), GaugeMode.LAST, false));
+        }
+    }
+
+    /** Returns the increment with the labels of its totals. */
+    public static Increment relabelled(Increment increment, Aggregation aggregation, LongConsumer work) {
+        MetricFamily family = increment.family();
+        if (aggregation.droppedLabels().isEmpty() && !hasEmptyLabel(family)) {
+            return increment;
+        }
+        work.accept(stepsToDecode(family));
+        List<PushedMetric> metrics = new ArrayList<>(family.metricCount());
+        for (MetricCursor metric = family.cursor(); metric.nextMetric(); ) {
+            metrics.add(new PushedMetric(aggregation.labelsOfTotal(metric.labels()), metric.value(), Optional.empty(), true));
+        }
+        metrics.sort(PushedMetric.EXPOSITION_ORDER);
+        MetricFamily.Builder sorted = new MetricFamily.Builder();
+        metrics.forEach(metric -> sorted.add(metric.labels(), metric.value()));
+        return new Increment(sorted.build(family.metadata()), increment.mode(), increment.isGaugeByRule());
+    }
+
+    private static boolean hasEmptyLabel(MetricFamily family) {
+        for (MetricCursor metric = family.cursor(); metric.nextMetric(); ) {
+            if (Aggregation.hasEmptyLabel(metric)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static long stepsToDecode(MetricFamily family) {
+        return (long) SERIES_STEPS * family.metricCount() + family.byteCount() / BYTES_PER_STEP;
+    }
+
+    private void note(String name, String rest) {
+        if (hint.isEmpty()) {
+            hint = Optional.of(Utf16.cut(name, SHOWN_MAX) + " " + rest);
+        }
+    }
+}

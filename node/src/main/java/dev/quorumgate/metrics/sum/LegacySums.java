@@ -1,0 +1,53 @@
+package dev.quorumgate.metrics.sum;
+
+import java.util.ArrayList;
+import dev.quorumgate.metrics.model.MetricType;
+import java.util.List;
+import dev.quorumgate.metrics.model.MetricFamily;
+import java.util.function.Function;
+import java.util.Optional;
+import java.util.Map;
+
+/** Adds pushes up as log entries of format 6 do. They must give the same state at each replay, also where that state is wrong. */
+public final class LegacySums {
+    /** Above this size, a family gets no new series; the existing ones may grow to twice as much. */
+    private static final int BYTES_MAX = 1 << 20;
+
+    private LegacySums() {}
+
+    /**
+     * Returns the new totals of the pushed families.
+     *
+     * @param stored finds a family of the group by name
+     */
+    public static List<MetricFamily> add(
+            Aggregation aggregation,
+            List<MetricFamily> pushed,
+            Function<String, Optional<MetricFamily>> stored,
+            long timeNanos)
+            throws NotAddableException {
+        Map<String, MetricFamily> creationTimes = CreationTimes.ownersIn(pushed);
+        List<MetricFamily> totals = new ArrayList<>(pushed.size());
+        for (MetricFamily family : pushed) {
+            String name = family.name();
+            if (family.metricCount() > 0 && !(family.type() == MetricType.GAUGE && creationTimes.containsKey(name))) {
+                Optional<String> key = Optional.of(name).filter(aggregation.gauges()::containsKey);
+                MetricFamily before = stored.apply(name).orElseGet(() -> MetricFamily.empty(family.metadata()));
+                MetricFamily total = new Increment(family, aggregation.modeOf(key), key.isPresent())
+                        .addTo(before, Increment.Origin.LEGACY_PUSH, timeNanos, steps -> {});
+                requireSize(total, total.metricCount() > before.metricCount() ? BYTES_MAX : 2 * BYTES_MAX);
+                totals.add(total);
+            }
+        }
+        return totals;
+    }
+
+    private static void requireSize(MetricFamily total, int limit) throws NotAddableException {
+        if (total.byteCount() > limit) {
+            throw new NotAddableException(
+                    NotAddableException.subject(total.name()) + "its " + total.metricCount() + " series would take "
+                            + total.byteCount() + " bytes, and the limit is " + limit + " until all members are upgraded",
+                    true);
+        }
+    }
+}

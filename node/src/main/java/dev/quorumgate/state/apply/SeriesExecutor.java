@@ -1,0 +1,176 @@
+package dev.quorumgate.state.apply;
+
+import dev.quorumgate.metrics.sum.Increments;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.LongPredicate;
+import dev.quorumgate.metrics.model.GroupingKey;
+import java.util.SortedMap;
+import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.state.view.DeletedGroup;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.view.GroupFamily;
+import dev.quorumgate.metrics.sum.Aggregation;
+import dev.quorumgate.common.text.CodePointOrder;
+import dev.quorumgate.state.rules.StoreLimits;
+import dev.quorumgate.state.view.GroupFamilies;
+import dev.quorumgate.state.view.RecentPushers;
+import dev.quorumgate.metrics.sum.Increment;
+import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.Refusal;
+import java.time.Duration;
+import dev.quorumgate.metrics.sum.NotAddableException;
+import java.util.Optional;
+import dev.quorumgate.state.series.SeriesTree;
+import dev.quorumgate.state.view.EntryWork;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Deletes, expires and merges single series of a group, until the command has to pause. The times of the group stay as they are. For one use. */
+final class SeriesExecutor {
+    private final GroupsDelta delta;
+    private final HistoryDelta history;
+    private final Totals totals;
+    private final GroupingKey key;
+    private final long sequence;
+    private final long timeNanos;
+
+    /** The series that this command has deleted, by the names of their families. */
+    private final SortedMap<String, GroupFamily> deleted = new TreeMap<>(CodePointOrder.INSTANCE);
+
+    private long changed;
+
+    SeriesExecutor(GroupsDelta delta, HistoryDelta history, GroupingKey key, long sequence, long timeNanos) {
+        this.delta = delta;
+        this.history = history;
+        this.totals = new Totals(delta, timeNanos);
+        this.key = key;
+        this.sequence = sequence;
+        this.timeNanos = timeNanos;
+    }
+
+    Outcome apply(Command.ChangeSeries command) {
+        long id = command.deletion().orElse(sequence);
+        GroupsDelta.Savepoint before = delta.savepoint();
+        int done = 0;
+        for (; done < command.series().size() && !delta.work().hasUsed(EntryWork.SLICE_STEPS); done++) {
+            MetricFamily chosen = command.series().get(done);
+            GroupFamily stored = delta.family(key, chosen.name());
+            Refusal refusal = stored == null ? null : change(command.action(), stored, chosen);
+            if (refusal != null) {
+                delta.restore(before);
+                return new Outcome.Rejected(refusal.cause(), refusal.reason(), 0);
+            }
+        }
+        Outcome outcome = new Outcome.SeriesChanged(id, changed, deleted.isEmpty() || moveToTrash(id) ? 0 : changed);
+        return command.hasMore() || done < command.series().size() ? new Outcome.Unfinished(id, done, outcome) : outcome;
+    }
+
+    private @Nullable Refusal change(Command.SeriesAction action, GroupFamily stored, MetricFamily chosen) {
+        return switch (action) {
+            case DELETE -> {
+                GroupFamily removed = chosen.metricCount() == 0 ? removeAll(stored) : remove(stored, chosen, time -> true);
+                if (removed.metricCount() > 0) {
+                    deleted.merge(removed.name(), removed, this::union);
+                }
+                yield null;
+            }
+            case EXPIRE -> {
+                delta.rules().document().seriesExpiryOf(key, delta.matching()).ifPresent(after -> expire(stored, chosen, after));
+                yield null;
+            }
+            case MERGE ->
+                delta.rules().document().aggregationOf(key, delta.matching())
+                        .map(aggregation -> merge(stored, chosen, aggregation.keepingLabels()))
+                        .orElse(null);
+        };
+    }
+
+    /** A push may have come since the leader chose the series. */
+    private void expire(GroupFamily stored, MetricFamily chosen, Duration after) {
+        LongPredicate isDue = delta.rules().isDue(stored, after);
+        if (chosen.metricCount() > 0) {
+            remove(stored, chosen, isDue);
+        } else if (stored.tree() == null && isDue.test(0)) {
+            removeAll(stored);
+        }
+    }
+
+    private @Nullable Refusal merge(GroupFamily stored, MetricFamily chosen, Aggregation aggregation) {
+        GroupingKey target = totals.keyFor(key, aggregation);
+        MetricFamily moved = remove(stored, chosen, time -> true).family();
+        if (moved.metricCount() == 0) {
+            return null;
+        }
+        try {
+            Increment increment = Increments.relabelled(Increment.of(moved, aggregation), aggregation, totals::spend);
+            GroupFamily sum = totals.add(delta.family(target, stored.name()), increment, Increment.Origin.TOTALS);
+            return new PushCheck(delta, true, StoreLimits.UNLIMITED).change(target, () -> moveTo(target, sum));
+        } catch (NotAddableException e) {
+            return new Refusal(Outcome.Cause.NOT_ADDABLE, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** A group with an empty grouping label ends with its last series. */
+    private void moveTo(GroupingKey target, GroupFamily sum) {
+        Group source = group();
+        if (!target.equals(key) && source.families().size() == 0) {
+            delta.remove(source);
+        }
+        Group present = delta.group(target);
+        Group next = present != null && present.wasPushed()
+                ? present
+                : new Group(
+                        target,
+                        present == null ? sequence : present.since(),
+                        sequence,
+                        source.pushTimeNanos(),
+                        present == null ? source.failure() : present.failure(),
+                        RecentPushers.NONE,
+                        GroupFamilies.none(),
+                        source.renewedNanos(),
+                        false);
+        delta.write(next, List.of(sum), List.of(), sequence);
+    }
+
+    private GroupFamily removeAll(GroupFamily stored) {
+        changed += stored.metricCount();
+        delta.write(group(), List.of(), List.of(stored.name()), sequence);
+        return stored;
+    }
+
+    /** Removes the chosen series whose time passes the test, and returns them. */
+    private GroupFamily remove(GroupFamily stored, MetricFamily chosen, LongPredicate isRemoved) {
+        SeriesTree series = totals.seriesOf(stored);
+        SeriesTree removed = series.among(chosen, totals::spend).withTime(isRemoved);
+        if (removed.size() == series.size()) {
+            return removeAll(stored);
+        }
+        changed += removed.size();
+        delta.write(group(), List.of(totals.compact(stored.with(series.without(removed, totals::spend)))), List.of(), sequence);
+        return stored.with(removed);
+    }
+
+    /** Adds the deleted series to those of the earlier parts of the deletion. Returns false if the trash has no room for them. */
+    private boolean moveToTrash(long id) {
+        DeletedGroup earlier = history.deletedSeries(key, id);
+        GroupFamilies families = earlier == null ? GroupFamilies.none() : earlier.group().families();
+        deleted.replaceAll((name, family) -> Optional.ofNullable(families.get(name)).map(old -> union(old, family)).orElse(family));
+        Group part = group().with(Group.Failure.NEVER).with(families.with(List.copyOf(deleted.values()), List.of()));
+        boolean fits = history.keepSeries(new DeletedGroup(part, id, timeNanos));
+        history.limitTrash();
+        return fits;
+    }
+
+    /** The type changes only if a push has replaced the family during the deletion. */
+    private GroupFamily union(GroupFamily earlier, GroupFamily later) {
+        return earlier.metadata().type() == later.metadata().type()
+                ? later.with(totals.seriesOf(earlier).with(totals.seriesOf(later), totals::spend))
+                : later;
+    }
+
+    private Group group() {
+        return Objects.requireNonNull(delta.group(key));
+    }
+}

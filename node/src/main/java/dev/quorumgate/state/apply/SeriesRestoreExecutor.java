@@ -1,0 +1,127 @@
+package dev.quorumgate.state.apply;
+
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.view.GroupFamily;
+import dev.quorumgate.metrics.sum.Aggregation;
+import java.util.List;
+import java.util.Objects;
+import java.util.ArrayDeque;
+import dev.quorumgate.state.view.GroupFamilies;
+import dev.quorumgate.metrics.sum.Increment;
+import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.state.view.DeletedGroup;
+import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.Refusal;
+import java.util.Deque;
+import dev.quorumgate.metrics.sum.NotAddableException;
+import java.util.Optional;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.view.EntryWork;
+import dev.quorumgate.state.series.SeriesTree;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes deleted series out of the trash, until the command has to pause. The result is as if they had not been deleted: totals that were
+ * pushed meanwhile are added to them, and any other push replaces them. For one use.
+ */
+final class SeriesRestoreExecutor {
+    // What is restored at a time, if the group has the family.
+    private static final int SERIES_MAX = 256;
+    private static final int BYTES_MAX = 64 << 10;
+
+    private final GroupsDelta delta;
+    private final HistoryDelta history;
+    private final Totals totals;
+    private final Command.RestoreSeries command;
+    private final long sequence;
+    private final long timeNanos;
+    private long restored;
+    private long skipped;
+
+    SeriesRestoreExecutor(GroupsDelta delta, HistoryDelta history, Command.RestoreSeries command, long sequence, long timeNanos) {
+        this.delta = delta;
+        this.history = history;
+        this.totals = new Totals(delta, timeNanos);
+        this.command = command;
+        this.sequence = sequence;
+        this.timeNanos = timeNanos;
+    }
+
+    Outcome apply() {
+        DeletedGroup deleted = history.deletedSeries(command.key(), command.deletion());
+        Group group = delta.group(command.key());
+        if (deleted == null) {
+            return outcome();
+        }
+        if (group == null || !group.wasPushed()) {
+            return new Outcome.Rejected(Outcome.Cause.INCONSISTENT, "the group was deleted or has expired since; restore it first", 0);
+        }
+        GroupsDelta.Savepoint before = delta.savepoint();
+        GroupFamilies left = deleted.group().families();
+        Deque<String> names = new ArrayDeque<>(left.names());
+        while (!names.isEmpty() && !delta.work().hasUsed(EntryWork.SLICE_STEPS)) {
+            GroupFamily family = Objects.requireNonNull(left.get(names.element()));
+            GroupFamily present = delta.family(command.key(), family.name());
+            SeriesTree series = totals.seriesOf(family);
+            SeriesTree some = present == null || isReplaced(family, present) ? series : series.first(SERIES_MAX, BYTES_MAX);
+            Refusal refusal = restore(family.with(some), present);
+            if (refusal != null) {
+                delta.restore(before);
+                return new Outcome.Rejected(refusal.cause(), refusal.reason(), 0);
+            }
+            delta.work().spendExcused(0, left.workToUnpack());
+            left = some.size() == series.size()
+                    ? left.with(List.of(), List.of(names.remove()))
+                    : left.with(List.of(family.with(series.without(some, totals::spend))), List.of());
+        }
+        if (names.isEmpty()) {
+            history.removeFromTrash(deleted);
+            return outcome();
+        }
+        history.shrinkSeries(new DeletedGroup(deleted.group().with(left), deleted.deletion(), deleted.deletedAtNanos()));
+        return new Outcome.Unfinished(command.deletion(), 0, outcome());
+    }
+
+    private Outcome outcome() {
+        return new Outcome.SeriesChanged(command.deletion(), restored, skipped);
+    }
+
+    private Optional<Aggregation> aggregation() {
+        return delta.rules().document().aggregationOf(command.key(), delta.matching());
+    }
+
+    private boolean isReplaced(GroupFamily deleted, GroupFamily present) {
+        return aggregation().isEmpty()
+                && (present.pushedAtNanos() != deleted.pushedAtNanos() || present.metadata().type() != deleted.metadata().type());
+    }
+
+    private @Nullable Refusal restore(GroupFamily deleted, @Nullable GroupFamily present) {
+        if (present != null && isReplaced(deleted, present)) {
+            skipped += deleted.metricCount();
+            return null;
+        }
+        GroupFamily next;
+        try {
+            next = totals.compact(present == null ? deleted.renewed(delta.renewal()) : combined(deleted, present));
+        } catch (NotAddableException e) {
+            return new Refusal(Outcome.Cause.NOT_ADDABLE, String.valueOf(e.getMessage()));
+        }
+        restored += deleted.metricCount();
+        Group group = Objects.requireNonNull(delta.group(command.key()));
+        return new PushCheck(delta, command.checked(), command.limits())
+                .change(command.key(), () -> delta.write(group, List.of(next), List.of(), sequence));
+    }
+
+    /** The present series are the later ones, so they take the part of the push. */
+    private GroupFamily combined(GroupFamily deleted, GroupFamily present) throws NotAddableException {
+        MetricFamily old = deleted.family().joined();
+        SeriesTree series = totals.seriesOf(present);
+        MetricFamily since = series.among(old, totals::spend).family(present.metadata()).joined();
+        Optional<Aggregation> aggregation = aggregation();
+        MetricFamily sum = aggregation.isPresent()
+                ? Increment.of(since, aggregation.get()).addTo(old, Increment.Origin.TOTALS, timeNanos, totals::spend)
+                : old;
+        return new GroupFamily(
+                sum.metadata(), series.with(totals.renewed(sum), totals::spend), 0, present.pushedAtNanos(), present.renewedNanos());
+    }
+}

@@ -1,0 +1,89 @@
+package dev.quorumgate.state.apply;
+
+import dev.quorumgate.state.view.GroupFamily;
+import dev.quorumgate.metrics.sum.Increments;
+import dev.quorumgate.metrics.sum.Aggregation;
+import java.util.List;
+import java.util.Objects;
+import dev.quorumgate.state.view.SharedFamily;
+import dev.quorumgate.state.command.TimeFamilies;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.sum.Increment;
+import dev.quorumgate.metrics.model.MetricFamily;
+import java.util.Optional;
+import dev.quorumgate.metrics.sum.NotAddableException;
+import dev.quorumgate.state.view.EntryWork;
+import dev.quorumgate.state.series.SeriesTree;
+import org.jspecify.annotations.Nullable;
+
+/** Computes families from single series. It reads only the series that change, so its work does not grow with the family. */
+final class Totals {
+    private final GroupsDelta delta;
+    private final EntryWork work;
+    private final long timeNanos;
+
+    Totals(GroupsDelta delta, long timeNanos) {
+        this.delta = delta;
+        this.work = delta.work();
+        this.timeNanos = timeNanos;
+    }
+
+    /**
+     * Returns the key of the group that has the totals for pushes with this key. A group with {@code instance=""} and its twin without that
+     * label would have the same series, so the one that exists is taken.
+     */
+    GroupingKey keyFor(GroupingKey pushed, Aggregation aggregation) {
+        GroupingKey key = aggregation.keyOfTotals(pushed);
+        if (key.has("instance") || delta.group(key) != null) {
+            return key;
+        }
+        GroupingKey twin = GroupingKey.of(TimeFamilies.labels(key));
+        return delta.group(twin) == null ? key : twin;
+    }
+
+    Increments incrementsOf(List<MetricFamily> pushed, Aggregation aggregation) throws NotAddableException {
+        return Increments.of(
+                pushed,
+                aggregation,
+                name -> Optional.ofNullable(delta.names().byName().get(name)).map(SharedFamily::type),
+                this::spend);
+    }
+
+    /** Returns a family after an increment was added to it. Its changed series count as pushed now. */
+    GroupFamily add(@Nullable GroupFamily stored, Increment increment, Increment.Origin origin) throws NotAddableException {
+        MetricFamily pushed = increment.family();
+        SeriesTree series = seriesOf(stored);
+        MetricFamily before = series.among(pushed, this::spend).family(stored == null ? pushed.metadata() : stored.metadata());
+        MetricFamily after = increment.addTo(before.joined(), origin, timeNanos, this::spend);
+        boolean isPush = stored == null || origin == Increment.Origin.PUSH;
+        return compact(new GroupFamily(
+                after.metadata(),
+                series.with(renewed(after), this::spend),
+                0,
+                isPush ? timeNanos : Objects.requireNonNull(stored).pushedAtNanos(),
+                stored == null || stored.tree() == null ? 0 : stored.renewedNanos()));
+    }
+
+    /** Returns series that count as pushed now. */
+    SeriesTree renewed(MetricFamily family) {
+        return SeriesTree.of(family, delta.renewal(), this::spend);
+    }
+
+    /** Returns the series of a family. An array is converted, which the limit on the size of a push bounds. */
+    SeriesTree seriesOf(@Nullable GroupFamily family) {
+        if (family == null) {
+            return SeriesTree.EMPTY;
+        }
+        SeriesTree tree = family.tree();
+        long reading = delta.renewal() == 0 ? 0 : delta.rules().clock().readingOf(family);
+        return tree != null ? tree : SeriesTree.of(family.family(), reading, steps -> work.spendExcused(steps, 0));
+    }
+
+    GroupFamily compact(GroupFamily family) {
+        return family.compact(delta.rules().document().expiresSeries());
+    }
+
+    void spend(long steps) {
+        work.spend(steps, 0);
+    }
+}

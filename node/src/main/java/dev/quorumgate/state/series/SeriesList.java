@@ -1,0 +1,91 @@
+package dev.quorumgate.state.series;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import dev.quorumgate.common.tree.SortedTree;
+import dev.quorumgate.metrics.model.MetricFamily;
+import java.util.Arrays;
+import java.util.List;
+import dev.quorumgate.metrics.model.MetricCursor;
+
+/** Series in the order of a family, each as its labels and its value. The labels are a metric in canonical form without a value. For one thread. */
+final class SeriesList {
+    static final Comparator<byte[]> ORDER = (a, b) -> Arrays.equals(a, b) ? 0 : at(a).compareLabels(at(b));
+
+    private static final byte[] NO_VALUE = {};
+
+    final List<byte[]> labels = new ArrayList<>();
+    final List<SeriesValue> values = new ArrayList<>();
+
+    /** Of neighbours with equal labels, it takes the first. */
+    static SeriesList of(MetricFamily family, long renewedNanos) {
+        SeriesList list = new SeriesList();
+        for (MetricCursor metric = family.cursor(); metric.nextMetric(); ) {
+            byte[] labels = labelsOf(metric);
+            if (list.size() == 0 || !Arrays.equals(labels, list.labels.get(list.size() - 1))) {
+                list.add(labels, new SeriesValue(metric.value(), renewedNanos));
+            }
+        }
+        return list;
+    }
+
+    static SeriesList of(SortedTree<byte[], SeriesValue> tree) {
+        SeriesList list = new SeriesList();
+        tree.forEachEntry(list::add);
+        return list;
+    }
+
+    static byte[] labelsOf(MetricCursor metric) {
+        return MetricFamily.Builder.withValue(metric, NO_VALUE);
+    }
+
+    /** Returns a cursor at the metric that these labels are. */
+    static MetricCursor at(byte[] labels) {
+        MetricCursor cursor = new MetricCursor(labels);
+        cursor.nextMetric();
+        return cursor;
+    }
+
+    int size() {
+        return labels.size();
+    }
+
+    void add(byte[] key, SeriesValue value) {
+        labels.add(key);
+        values.add(value);
+    }
+
+    /** Returns the series of both lists. The other one has precedence. */
+    SeriesList overlaidWith(SeriesList other) {
+        SeriesList both = new SeriesList();
+        int own = 0;
+        for (int i = 0; i < other.size(); i++) {
+            int order = -1;
+            for (; own < size() && (order = ORDER.compare(labels.get(own), other.labels.get(i))) < 0; own++) {
+                both.add(labels.get(own), values.get(own));
+            }
+            both.add(order == 0 ? labels.get(own++) : other.labels.get(i), other.values.get(i));
+        }
+        for (; own < size(); own++) {
+            both.add(labels.get(own), values.get(own));
+        }
+        return both;
+    }
+
+    /** Returns the series whose labels are also in the other list. */
+    SeriesList among(SeriesList other) {
+        SeriesList common = new SeriesList();
+        int own = 0;
+        for (byte[] wanted : other.labels) {
+            int order = -1;
+            while (own < size() && (order = ORDER.compare(labels.get(own), wanted)) < 0) {
+                own++;
+            }
+            if (order == 0) {
+                common.add(labels.get(own), values.get(own));
+                own++;
+            }
+        }
+        return common;
+    }
+}

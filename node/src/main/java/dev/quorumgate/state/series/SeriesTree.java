@@ -1,0 +1,245 @@
+package dev.quorumgate.state.series;
+
+import java.util.List;
+import java.util.function.LongPredicate;
+import dev.quorumgate.metrics.model.Hash64;
+import dev.quorumgate.common.tree.TreePath;
+import com.google.protobuf.CodedOutputStream;
+import java.util.Iterator;
+import java.util.function.LongConsumer;
+import dev.quorumgate.common.tree.SortedTree;
+import dev.quorumgate.metrics.model.FamilyMetadata;
+import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.metrics.model.MetricType;
+import dev.quorumgate.metrics.model.MetricCursor;
+import dev.quorumgate.common.tree.Leaf;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The series of one family, each with the time of its last push. A change takes time in proportion to the series that it changes, however
+ * many others there are. Immutable.
+ *
+ * <p>A {@code work} parameter is given the size of the work before it is done, in steps of about a tenth of a microsecond. It may throw.
+ * These sizes belong to the format of the log.
+ */
+public final class SeriesTree {
+    public static final SeriesTree EMPTY = of(new SeriesList());
+
+    /** A change to more than one in this number of series is quicker in one pass over all of them. */
+    private static final int DENSE = 8;
+
+    private static final int SEARCH_STEPS = 12;
+    private static final int SEARCHED_BYTES_PER_STEP = 8;
+    private static final int PASSED_BYTES_PER_STEP = 64;
+
+    private final SortedTree<byte[], SeriesValue> byLabels;
+    private final long byteCount;
+    private final long hash;
+
+    private SeriesTree(SortedTree<byte[], SeriesValue> byLabels, long byteCount, long hash) {
+        this.byLabels = byLabels;
+        this.byteCount = byteCount;
+        this.hash = hash;
+    }
+
+    private static SeriesTree of(SeriesList list) {
+        long byteCount = 0;
+        long hash = 0;
+        for (int i = 0; i < list.size(); i++) {
+            byteCount += bytesOf(list.labels.get(i), list.values.get(i));
+            hash += hashOf(list.labels.get(i), list.values.get(i));
+        }
+        return new SeriesTree(SortedTree.ofSorted(SeriesList.ORDER, list.labels, list.values), byteCount, hash);
+    }
+
+    /** Returns the series of a family, all with the same time. */
+    public static SeriesTree of(MetricFamily family, long renewedNanos, LongConsumer work) {
+        work.accept(stepsToPass(family.metricCount(), family.byteCount()));
+        return of(SeriesList.of(family, renewedNanos));
+    }
+
+    /** Returns stored series, which may be in any order. See {@link #byLabels}. */
+    public static SeriesTree restored(List<Map.Entry<byte[], SeriesValue>> stored) {
+        SeriesList list = new SeriesList();
+        stored.stream()
+                .sorted(Map.Entry.comparingByKey(SeriesList.ORDER))
+                .forEachOrdered(series -> list.add(series.getKey(), series.getValue()));
+        return of(list);
+    }
+
+    /** Returns the values by their labels, which are a metric in canonical form without a value. The caller must not change the arrays. */
+    public SortedTree<byte[], SeriesValue> byLabels() {
+        return byLabels;
+    }
+
+    public int size() {
+        return byLabels.size();
+    }
+
+    /** Returns the size of the series in canonical form. */
+    public long byteCount() {
+        return byteCount;
+    }
+
+    /** Returns a hash of all labels, values and times. */
+    public long hash() {
+        return hash;
+    }
+
+    /** Returns the series as a family, without copying them. */
+    public MetricFamily family(FamilyMetadata metadata) {
+        return MetricFamily.ofParts(metadata, () -> new Metrics(byLabels.iterator(), metadata.type()), size(), byteCount);
+    }
+
+    /** Returns whether a series has the labels of the current metric of a cursor. */
+    public boolean has(MetricCursor metric) {
+        return byLabels.get(SeriesList.labelsOf(metric)) != null;
+    }
+
+    /** Returns the series whose labels are in {@code wanted}. */
+    public SeriesTree among(MetricFamily wanted, LongConsumer work) {
+        work.accept(stepsFor(wanted.metricCount(), wanted.byteCount()));
+        SeriesList list = SeriesList.of(wanted, 0);
+        if (isDense(wanted.metricCount())) {
+            return of(SeriesList.of(byLabels).among(list));
+        }
+        SeriesList found = new SeriesList();
+        for (byte[] labels : list.labels) {
+            SeriesValue value = byLabels.get(labels);
+            if (value != null) {
+                found.add(labels, value);
+            }
+        }
+        return of(found);
+    }
+
+    /** Returns the first series, until they reach one of these limits. */
+    public SeriesTree first(int countMax, long bytesMax) {
+        SeriesList first = new SeriesList();
+        long bytes = 0;
+        for (Leaf<byte[], SeriesValue> leaf : byLabels) {
+            for (int i = 0; i < leaf.size(); i++) {
+                first.add(leaf.key(i), leaf.value(i));
+                bytes += bytesOf(leaf.key(i), leaf.value(i));
+                if (first.size() >= countMax || bytes >= bytesMax) {
+                    return of(first);
+                }
+            }
+        }
+        return this;
+    }
+
+    /** Returns the series whose time passes the test. It looks at all of them. */
+    public SeriesTree withTime(LongPredicate isKept) {
+        SeriesList kept = new SeriesList();
+        byLabels.forEachEntry((labels, value) -> {
+            if (isKept.test(value.renewedNanos())) {
+                kept.add(labels, value);
+            }
+        });
+        return of(kept);
+    }
+
+    /** Returns the series that {@code before} lacks. That is quick if this tree was made from the other one. */
+    public SeriesTree addedSince(SeriesTree before) {
+        SeriesList added = new SeriesList();
+        byLabels.visitDifferences(before.byLabels, (labels, old, now) -> {
+            if (old == null && now != null) {
+                added.add(labels, now);
+            }
+        });
+        return of(added);
+    }
+
+    /** Returns a copy with these series, in place of those with their labels. */
+    public SeriesTree with(SeriesTree changed, LongConsumer work) {
+        if (size() == 0) {
+            return changed;
+        }
+        work.accept(stepsFor(changed.size(), changed.byteCount));
+        SeriesList list = SeriesList.of(changed.byLabels);
+        if (isDense(changed.size())) {
+            return of(SeriesList.of(byLabels).overlaidWith(list));
+        }
+        SeriesTree next = this;
+        for (int i = 0; i < list.size(); i++) {
+            next = next.with(list.labels.get(i), list.values.get(i));
+        }
+        return next;
+    }
+
+    private SeriesTree with(byte[] labels, SeriesValue value) {
+        TreePath<byte[], SeriesValue> slot = byLabels.slot(labels);
+        SeriesValue old = slot.value();
+        return new SeriesTree(
+                slot.with(value),
+                byteCount + bytesOf(labels, value) - (old == null ? 0 : bytesOf(labels, old)),
+                hash + hashOf(labels, value) - (old == null ? 0 : hashOf(labels, old)));
+    }
+
+    /** Returns a copy without these series, which must be some of its own. */
+    public SeriesTree without(SeriesTree own, LongConsumer work) {
+        work.accept(stepsToSearch(own.size(), own.byteCount));
+        SortedTree<byte[], SeriesValue> rest = byLabels;
+        for (byte[] labels : SeriesList.of(own.byLabels).labels) {
+            rest = rest.without(labels);
+        }
+        return new SeriesTree(rest, byteCount - own.byteCount, hash - own.hash);
+    }
+
+    private boolean isDense(int count) {
+        return (long) count * DENSE >= size();
+    }
+
+    private long stepsFor(int count, long bytes) {
+        return isDense(count) ? stepsToPass(size(), byteCount) + count : stepsToSearch(count, bytes);
+    }
+
+    /** Returns the work to look up this number of series with this size. */
+    public static long stepsToSearch(int count, long bytes) {
+        return (long) SEARCH_STEPS * count + bytes / SEARCHED_BYTES_PER_STEP;
+    }
+
+    private static long stepsToPass(int count, long bytes) {
+        return count + bytes / PASSED_BYTES_PER_STEP;
+    }
+
+    private static long bytesOf(byte[] labels, SeriesValue value) {
+        MetricCursor metric = SeriesList.at(labels);
+        int size = labels.length - metric.labelsStart() + value.fields().length;
+        return 1L + CodedOutputStream.computeUInt32SizeNoTag(size) + size;
+    }
+
+    private static long hashOf(byte[] labels, SeriesValue value) {
+        return Hash64.mix(Hash64.mix(Hash64.of(labels), Hash64.of(value.fields())), value.renewedNanos());
+    }
+
+    /** Joins the labels and the value of one series at a time. */
+    private static final class Metrics implements Iterator<byte[]> {
+        private final Iterator<Leaf<byte[], SeriesValue>> leaves;
+        private final MetricType type;
+        private @Nullable Leaf<byte[], SeriesValue> leaf;
+        private int position;
+
+        Metrics(Iterator<Leaf<byte[], SeriesValue>> leaves, MetricType type) {
+            this.leaves = leaves;
+            this.type = type;
+        }
+
+        @Override
+        public boolean hasNext() {
+            return (leaf != null && position < leaf.size()) || leaves.hasNext();
+        }
+
+        @Override
+        public byte[] next() {
+            if (leaf == null || position == leaf.size()) {
+                leaf = leaves.next();
+                position = 0;
+            }
+            MetricCursor labels = SeriesList.at(leaf.key(position));
+            return MetricFamily.Builder.withValue(labels, leaf.value(position++).fieldsAs(type));
+        }
+    }
+}
