@@ -81,6 +81,10 @@ public final class TestReplica {
         view = Views.restored(view);
     }
 
+    void continueWith(Groups loaded) {
+        view = loaded;
+    }
+
     /** Carries out a command with all its steps. */
     public Outcome run(Command command) {
         return CommandSteps.run(command, this::append, step -> {

@@ -1,0 +1,155 @@
+package dev.quorumgate.state.apply;
+
+import java.util.Optional;
+import dev.quorumgate.storage.codec.CommandCodec;
+import dev.quorumgate.metrics.model.GroupingKey;
+import org.junit.jupiter.api.io.TempDir;
+import java.util.List;
+import dev.quorumgate.storage.rocks.WorkingCopy;
+import java.io.IOException;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.storage.rocks.GroupStore;
+import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.Views;
+import org.junit.jupiter.params.ParameterizedTest;
+import dev.quorumgate.state.command.Outcome;
+import org.jspecify.annotations.Nullable;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.nio.file.Path;
+import org.junit.jupiter.params.provider.ValueSource;
+import java.util.NavigableMap;
+import java.util.Random;
+import java.util.Map;
+import java.util.TreeMap;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Goal: totals equal those of a naive model through everything that can happen to them. Method: seeded histories, with a real store and codec. */
+class TotalsModelTest {
+    private static final GroupingKey KEY = TestPushes.key("a");
+    private static final int EXPIRY_SECONDS = 10;
+
+    /** The values of the samples of one series, by their texts. */
+    private record Total(Map<String, Long> samples, long pushedAt) {
+        Total plus(Total later) {
+            Map<String, Long> sum = new TreeMap<>(samples);
+            later.samples.forEach((sample, value) -> sum.merge(sample, value, Long::sum));
+            return new Total(sum, later.pushedAt);
+        }
+    }
+
+    @TempDir
+    Path folder;
+
+    private final TotalsReplica totals = new TotalsReplica();
+    private final Map<String, Total> model = new TreeMap<>();
+    private final NavigableMap<Long, Map<String, Total>> trash = new TreeMap<>();
+    private long now;
+
+    @ParameterizedTest(name = "seed {0}")
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6})
+    void totalsEqualThoseOfTheModel(int seed) throws IOException {
+        Random random = new Random(seed);
+        boolean expires = seed % 3 != 0;
+        totals.rule("aggregate: true, drop_labels: session" + (expires ? ", expire_series_after: 10s" : ""));
+        for (int round = 0; round < 3; round++) {
+            try (GroupStore store = GroupStore.open(folder.resolve("live"), "c")) {
+                Groups loaded = store.load().groups();
+                if (round > 0) {
+                    assertThat(Views.dump(loaded)).isEqualTo(Views.dump(totals.replica.view()));
+                    totals.replica.continueWith(loaded);
+                }
+                for (int step = 0; step < 60; step++) {
+                    step(random, expires, seed % 2 == 0 ? 3 : 150);
+                    assertThat(totals.samples()).as("step %d", step).hasSameElementsAs(expected()).doesNotHaveDuplicates();
+                    if (random.nextInt(4) == 0) {
+                        store.write(totals.replica.view());
+                    }
+                }
+                store.checkpoint(totals.replica.view(), 1, folder.resolve("snapshot" + round));
+            }
+            WorkingCopy.make(Optional.of(folder.resolve("snapshot" + round)), folder.resolve("live"));
+        }
+        assertThat(replayed().position()).isEqualTo(totals.replica.view().position());
+    }
+
+    private void step(Random random, boolean expires, int releases) {
+        switch (random.nextInt(10)) {
+            case 0 -> delete(random.nextBoolean() ? "c_total" : "h", random.nextInt(4) == 0 ? "" : "a=\"" + random.nextInt(3));
+            case 1 -> restore(random.nextBoolean() ? trash.pollFirstEntry() : trash.pollLastEntry());
+            case 2, 3 -> {
+                int seconds = random.nextInt(6);
+                totals.pass(seconds);
+                now += seconds;
+                model.values().removeIf(total -> expires && now - total.pushedAt > EXPIRY_SECONDS);
+            }
+            default -> push(random, releases);
+        }
+    }
+
+    private void push(Random random, int releases) {
+        boolean isFaulty = random.nextInt(8) == 0;
+        List<String> lines = new ArrayList<>(random.nextBoolean() ? List.of("# TYPE h histogram") : List.of());
+        List<Map.Entry<String, Total>> added = new ArrayList<>();
+        for (int i = 1 + random.nextInt(random.nextBoolean() ? 2 : 40); i > 0; i--) {
+            String kept = "a=\"" + random.nextInt(releases) + "\"";
+            String sent = kept + ",session=\"" + i + "\"" + (random.nextBoolean() ? ",code=\"\"" : "");
+            long value = random.nextInt(5);
+            String name = random.nextBoolean() || (isFaulty && i == 1) ? "h" : "c_total";
+            Map<String, Long> samples = new TreeMap<>();
+            Map<String, Long> shapes = name.equals("h")
+                    ? new TreeMap<>(Map.of("h_bucket{#,le=\"1\"}", isFaulty ? value + 2 : value, "h_bucket{#,le=\"+Inf\"}", value + 1, "h_count{#}", value + 1, "h_sum{#}", 3L))
+                    : Map.of("c_total{#}", value);
+            shapes.forEach((shape, number) -> {
+                samples.put(shape.replace("#", kept), number);
+                if (!shape.startsWith("h_count") || random.nextBoolean()) {
+                    lines.add(shape.replace("#", sent) + " " + number);
+                }
+            });
+            added.add(Map.entry(name + kept, new Total(samples, now)));
+        }
+        GroupingKey sender = random.nextBoolean() ? KEY : TestPushes.key("a", "zone", "");
+
+        assertThat(totals.push(sender, String.join(";", lines))).isInstanceOf(isFaulty ? Outcome.Rejected.class : Outcome.Accepted.class);
+
+        if (!isFaulty) {
+            added.forEach(series -> model.merge(series.getKey(), series.getValue(), Total::plus));
+        }
+    }
+
+    private void delete(String name, String labels) {
+        Map<String, Total> deleted = new TreeMap<>(model);
+        deleted.keySet().removeIf(series -> !series.startsWith(name + labels));
+        if (!deleted.isEmpty()) {
+            Outcome.SeriesChanged outcome = totals.delete(KEY, name, labels);
+            assertThat(outcome.series()).isEqualTo(deleted.size());
+            model.keySet().removeAll(deleted.keySet());
+            trash.put(outcome.deletion(), deleted);
+        }
+    }
+
+    private void restore(Map.@Nullable Entry<Long, Map<String, Total>> deletion) {
+        if (deletion != null) {
+            totals.restore(KEY, deletion.getKey());
+            deletion.getValue().forEach((series, total) -> model.merge(series, new Total(total.samples, now), Total::plus));
+        }
+    }
+
+    private List<String> expected() {
+        List<String> lines = new ArrayList<>();
+        model.values().forEach(total -> total.samples.forEach((sample, value) -> lines.add(sample + " " + value)));
+        return lines;
+    }
+
+    /** Applies the log from its beginning, as another node would read it. */
+    private Groups replayed() throws IOException {
+        Groups view = Groups.EMPTY;
+        for (Batch batch : totals.replica.log()) {
+            byte[] entry = CommandCodec.encode(batch.commands().stream().map(CommandCodec::encode).toList());
+            List<Command> commands = CommandCodec.decode(batch.index(), ByteBuffer.wrap(entry)).commands();
+            view = CommandExecutor.apply(view, new Batch(batch.index(), batch.proposedAtNanos(), commands)).next();
+        }
+        return view;
+    }
+}

@@ -1,0 +1,93 @@
+package dev.quorumgate.state.apply;
+
+import dev.quorumgate.metrics.model.GroupingKey;
+import java.util.List;
+import java.nio.charset.StandardCharsets;
+import dev.quorumgate.gateway.rules.EmptyLabelMerger;
+import java.io.IOException;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.SeriesChoice;
+import java.util.concurrent.CompletableFuture;
+import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.gateway.rules.Expirer;
+import dev.quorumgate.state.command.Outcome;
+import java.io.ByteArrayOutputStream;
+import dev.quorumgate.metrics.model.Label;
+import dev.quorumgate.state.rules.StoreLimits;
+import java.time.Duration;
+import java.io.UncheckedIOException;
+import dev.quorumgate.gateway.scrape.GroupText;
+
+/** A {@link TestReplica} with the tasks of a leader, whose pushes and series are texts. */
+final class TotalsReplica {
+    final TestReplica replica = new TestReplica();
+
+    private long nanoTime;
+    private final Expirer expirer = new Expirer(replica::view, this::append, () -> true, () -> nanoTime);
+
+    /** @param settings of a rule for all groups */
+    void rule(String settings) {
+        replica.run(TestRules.set("rules: [{match: '{}', " + settings + "}]"));
+        expirer.run();
+    }
+
+    /** Returns a POST. In its text, a semicolon ends a line. */
+    static Command.Push post(GroupingKey key, String text) {
+        Command.Push put = (Command.Push) TestRules.put(key, text.replace(';', '\n') + "\n");
+        return new Command.Push(key, put.families(), Command.Scope.NAMED_FAMILIES, true, put.limits(), put.source(), put.imported());
+    }
+
+    Outcome push(GroupingKey key, String text) {
+        return replica.run(post(key, text));
+    }
+
+    /** Lets the leader work for this number of seconds. */
+    void pass(int seconds) {
+        for (int i = 0; i < seconds; i++) {
+            nanoTime += Duration.ofSeconds(1).toNanos();
+            replica.pass(Duration.ofSeconds(1));
+            expirer.run();
+        }
+    }
+
+    void mergeEmptyLabels() {
+        new EmptyLabelMerger(replica::view, this::append, () -> true).run();
+    }
+
+    /** Deletes the series of a metric whose labels contain a text; the whole metric if that is empty. */
+    Outcome.SeriesChanged delete(GroupingKey key, String name, String labels) {
+        SeriesChoice choice = new SeriesChoice(key);
+        MetricFamily family = replica.view().family(key, name).orElseThrow().family();
+        if (labels.isEmpty()) {
+            choice.addAll(family);
+        } else {
+            choice.add(family, metric -> Label.format(metric.labels()).contains(labels));
+        }
+        return (Outcome.SeriesChanged) replica.run(choice.command(Command.SeriesAction.DELETE));
+    }
+
+    Outcome restore(GroupingKey key, long deletion) {
+        return replica.run(new Command.RestoreSeries(key, deletion, true, StoreLimits.UNLIMITED));
+    }
+
+    /** Returns the samples of all groups, without the labels {@code job} and {@code instance=""}. */
+    List<String> samples() {
+        ByteArrayOutputStream text = new ByteArrayOutputStream();
+        replica.view().byKey().forEachEntry((key, group) -> {
+            try {
+                GroupText.write(group, text);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+        return text.toString(StandardCharsets.UTF_8)
+                .lines()
+                .filter(line -> !line.startsWith("#"))
+                .map(line -> line.replaceAll("instance=\"\",|job=\"\\w+\",?", "").replace(",}", "}").replace("{}", ""))
+                .toList();
+    }
+
+    private CompletableFuture<Outcome> append(Command command) {
+        return CompletableFuture.completedFuture(replica.run(command));
+    }
+}

@@ -1,0 +1,155 @@
+package dev.quorumgate.state.apply;
+
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.command.Batch;
+import java.util.List;
+import dev.quorumgate.state.command.Hint;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.LogFormat;
+import dev.quorumgate.state.view.Groups;
+import java.util.OptionalLong;
+import org.junit.jupiter.params.ParameterizedTest;
+import dev.quorumgate.state.command.Outcome;
+import org.junit.jupiter.api.Test;
+import java.util.Optional;
+import org.junit.jupiter.params.provider.CsvSource;
+import java.util.UUID;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Goal: a push to an aggregated group gives the right totals, or the answer says what is wrong with it. */
+class TotalsTest {
+    private static final GroupingKey KEY = TestPushes.key("a");
+
+    private final TotalsReplica totals = new TotalsReplica();
+    private final TestReplica replica = totals.replica;
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            `` | c_total{code=""} 5 | c_total 3 | c_total 8
+            `` | c_total{a="",b="1"} 5;c_total{b="1"} 1 | c_total{b="1",c=""} 3 | c_total{b="1"} 9
+            drop_labels: [s, instance] | c_total{s="1"} 1;c_total{s="2"} 2 | c_total{instance="x"} 4 | c_total 7
+            `` | # TYPE h histogram;h_bucket{le="+Inf"} 2;h_sum 1 | # TYPE h histogram;h_sum 1;h_count 1 | h_bucket{le="+Inf"} 3;h_sum 2;h_count 3
+            `` | x_sum -2;x_count 1 | x_sum 5;x_count 2 | x_sum 3;x_count 3
+            `` | x_bucket{le="1"} 1;x_bucket{le="+Inf"} 2;x_sum 3 | # TYPE x histogram;x_bucket{le="1.0"} 1;x_sum 1;x_count 1 | x_bucket{le="1"} 2;x_bucket{le="+Inf"} 3;x_sum 4;x_count 3
+            `` | x{quantile="0.5"} 4;x_sum 2;x_count 1 | x{quantile="0.5"} 3;x_sum 2;x_count 1 | x{quantile="0.5"} 3;x_count 2;x_sum 4
+            gauges: {'x_*': last} | x_sum 2;x_count 1 | x_sum 5;x_count 2 | x_count 2;x_sum 5
+            `` | file_count 4 | file_count 3 | file_count 3
+            `` | # TYPE o_total counter;o_total 1;# TYPE o_created gauge;o_created 7 | o_total 1 | o_created 7;o_total 2
+            `` | # TYPE o_total counter;o_total 1;# TYPE o_created gauge;o_created 1.7e9 | o_total 1 | o_total 2
+            gauges: {'process_*': last, '*_peak_*': max, process_x: min, '*': sum} | g 6;a_peak_b 6;process_f 6;process_x 1 | g 2;a_peak_b 2;process_f 2;process_x 2 | a_peak_b 6;g 8;process_f 2;process_x 1
+            `` | c_total 1e16 | c_total 1000001 | c_total 1.0000000001e+16
+            """)
+    void addsUp(String settings, String first, String second, String expected) {
+        totals.rule("aggregate: true, " + settings);
+
+        assertThat(List.of(totals.push(KEY, first), totals.push(KEY, second))).allMatch(Outcome.Accepted.class::isInstance);
+
+        assertThat(totals.samples()).containsExactly(expected.split(";", -1));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            # TYPE h histogram;h_bucket{le="1"} 12;h_sum 1                          | neither _count nor
+            # TYPE h histogram;h_bucket{le="1"} 12;h_bucket{le="+Inf"} 2;h_sum 1    | not cumulative
+            # TYPE h histogram;h_bucket{le="1"} 12;h_count 2;h_sum 1                | _count is 2, but le="1" is 12
+            # TYPE h histogram;h_bucket{le="1"} 1;h_bucket{le="+Inf"} 2;h_count 3   | _count is 3, but le="+Inf" is 2
+            # TYPE h histogram;h_bucket{le="1"} 1;h_count 1                         | has no _sum
+            # TYPE s summary;s_sum 1                                                | no _count
+            h_bucket{le="1"} 12;h_bucket{le="+Inf"} 2;h_sum 1                       | not cumulative
+            h_bucket{le="2"} 1;h_bucket{le="+Inf"} 2;h_sum 1                        | same buckets
+            h_bucket{le="1"} 1;h_bucket{le="1.0"} 1;h_count 1;h_sum 1               | occurs twice
+            h_bucket{le="one"} 1                                                    | not a number
+            big_total 1                                                             | too few digits to grow by 1
+            """)
+    void refusesWhatWouldSpoilATotal(String push, String reason) {
+        totals.rule("aggregate: true");
+        totals.push(KEY, "# TYPE h histogram;h_bucket{le=\"1\"} 2;h_sum 1;h_count 2;big_total 9007199254740992");
+        List<String> before = totals.samples();
+
+        assertThat(totals.push(KEY, push)).isInstanceOfSatisfying(Outcome.Rejected.class, refusal -> assertThat(refusal.reason()).contains(reason));
+
+        assertThat(totals.samples()).isEqualTo(before).hasSize(5);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            file_count 4                                                                   | file_count has no type
+            x 1;# TYPE o_total counter;o_total 1;# TYPE o_created gauge;o_created 1.7e9    | o_created was taken for the creation time
+            x 1;# TYPE named counter;named 1                                               | named is a counter
+            """)
+    void saysHowAnAmbiguousMetricWasTreated(String push, String hint) {
+        totals.rule("aggregate: true, gauges: {named: last}");
+
+        assertThat(totals.push(KEY, push).toString()).contains(hint);
+    }
+
+    @Test
+    void emptyAndDroppedGroupingLabelsMakeNoFurtherGroup() {
+        totals.rule("aggregate: true, drop_labels: session");
+
+        totals.push(TestPushes.key("a", "instance", ""), "c_total 1");
+        totals.push(TestPushes.key("a", "zone", ""), "c_total 2");
+        totals.push(TestPushes.key("a", "session", "7"), "c_total 4");
+        totals.push(TestPushes.key("a", "session", "8"), "c_total -1");
+
+        assertThat(totals.samples()).containsExactly("c_total 7");
+        assertThat(replica.view().byKey().size()).isEqualTo(1);
+    }
+
+    @Test
+    void format6KeepsItsResultsAndTheLeaderMergesThemLater() {
+        List<Command> old = List.of(
+                TestRules.set("rules: [{match: '{}', aggregate: true, gauges: {'g*': sum}}]"),
+                TotalsReplica.post(KEY, "c_total{code=\"\"} 5;x_sum 1;x_count 1;g1 1"),
+                TotalsReplica.post(KEY, "c_total 3;x_sum 1;x_count 1;g1 1"),
+                TotalsReplica.post(TestPushes.key("a", "zone", ""), "c_total 2;d_total 1"));
+        replica.continueWith(CommandExecutor.apply(Groups.EMPTY, new Batch(1, 1, old, LogFormat.RULES, OptionalLong.of(0))).next());
+        assertThat(totals.samples())
+                .containsExactly("c_total 3", "c_total{code=\"\"} 5", "g1 1", "x_count 1", "x_sum 1", "c_total{zone=\"\"} 2", "d_total{zone=\"\"} 1");
+
+        totals.mergeEmptyLabels();
+
+        assertThat(replica.view().byKey().size()).isEqualTo(1);
+        assertThat(replica.view().byKey().get(KEY).pushTimeNanos()).isEqualTo(1);
+        totals.push(KEY, "x_sum 1;x_count 1;g1 1");
+        assertThat(totals.samples()).containsExactly("c_total 10", "d_total 1", "g1 2", "x_count 2", "x_sum 2");
+    }
+
+    @Test
+    void aKeyCountsOnlyWhilePushesAreAddedUp() {
+        UUID id = new UUID(1, 2);
+        Command.Push push = TotalsReplica.post(KEY, "c_total 1");
+        totals.rule("aggregate: true");
+        totals.push(KEY, "c_total 5");
+        replica.run(new Command.KeyedPush(push, id));
+        replica.run(new Command.Request(push, List.of(), Optional.of(id)));
+        assertThat(totals.samples()).containsExactly("c_total 6");
+
+        totals.rule("aggregate: false");
+        replica.run(new Command.Request(push, List.of(), Optional.of(id)));
+
+        assertThat(totals.samples()).containsExactly("c_total 1");
+    }
+
+    @Test
+    void anImportIsAddedToTotalsOnRequestAndOnce() {
+        totals.rule("aggregate: true");
+        totals.push(KEY, "c_total 1");
+
+        assertThat(imported(5, false)).contains(Hint.OwnTotals.KEPT);
+        assertThat(imported(5, true)).contains(Hint.OwnTotals.ADDED_TO);
+        assertThat(imported(5, true)).contains(Hint.OwnTotals.IMPORTED_BEFORE);
+        assertThat(totals.samples()).containsExactly("c_total 101");
+
+        totals.pass(1);
+        assertThat(imported(Long.MAX_VALUE, false)).contains(Hint.OwnTotals.REPLACED);
+        totals.pass(1);
+        assertThat(imported(Long.MAX_VALUE, true)).isEmpty();
+        assertThat(totals.samples()).containsExactly("c_total 100");
+    }
+
+    private Optional<Hint> imported(long pushedAtNanos, boolean adds) {
+        Command push = TotalsReplica.post(KEY, "c_total 100").importedWith(new Command.Times(pushedAtNanos, 0, false, adds));
+        return ((Outcome.Accepted) replica.run(push)).hint();
+    }
+}
