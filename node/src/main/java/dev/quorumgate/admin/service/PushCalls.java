@@ -16,7 +16,6 @@ import java.util.Optional;
 final class PushCalls {
     private static final int OK = 200;
 
-
     private final PushService service;
 
     PushCalls(PushService service) {
@@ -30,7 +29,10 @@ final class PushCalls {
                 request.getContentType(),
                 request.hasPushedAtNanos()
                         ? Optional.of(new Command.Times(
-                                request.getPushedAtNanos(), request.getFailedAtNanos(), request.getUndoDeletion(), request.getAddToTotals()))
+                                request.getPushedAtNanos(),
+                                request.getFailedAtNanos(),
+                                request.getUndoDeletion(),
+                                request.getAddToTotals()))
                         : Optional.empty());
         RawBody body = RawBody.of(request.getBody().asReadOnlyByteBuffer());
         Client client = Client.operator("quorumgate push", Client.hashOfKey(request.getIdempotencyKey()));
@@ -56,7 +58,9 @@ final class PushCalls {
     }
 
     private static void describe(Hint hint, PushReply.Builder reply) {
-        reply.setPushedSince(hint instanceof Hint.PushedSince || hint == Hint.OwnTotals.KEPT || hint == Hint.OwnTotals.IMPORTED_BEFORE)
+        reply.setPushedSince(hint instanceof Hint.PushedSince
+                        || hint == Hint.OwnTotals.KEPT
+                        || hint == Hint.OwnTotals.IMPORTED_BEFORE)
                 .setDeletedSince(hint instanceof Hint.DeletedSince)
                 .setUnchanged(hint instanceof Hint.Unchanged);
         if (hint instanceof Hint.OwnTotals totals) {

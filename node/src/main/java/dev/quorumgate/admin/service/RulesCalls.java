@@ -1,10 +1,10 @@
 package dev.quorumgate.admin.service;
 
-import dev.quorumgate.gateway.rules.IdleSettings;
 import dev.quorumgate.admin.service.DiagnoseCalls.MemberLogins;
 import dev.quorumgate.admin.service.base.CallDeadline;
 import dev.quorumgate.admin.service.base.Operators;
 import dev.quorumgate.common.text.Utf16;
+import dev.quorumgate.gateway.rules.IdleSettings;
 import dev.quorumgate.gateway.rules.InvalidRulesException;
 import dev.quorumgate.gateway.rules.RuleWarnings;
 import dev.quorumgate.gateway.rules.RulesParser;

@@ -108,8 +108,7 @@ public final class Takeover {
             throws IOException, InterruptedException {
         if (isMissing()) {
             mark.cancel();
-        } else if (isJoining
-                && reader.latest().history().imports().byKeyHash().isEmpty()) {
+        } else if (isJoining && reader.latest().history().imports().byKeyHash().isEmpty()) {
             // This node may replace a lost disk, and the cluster would not know which of these groups it has deleted.
             warnNotRead("this node has joined a cluster that has never taken over or imported groups");
             mark.cancel();

@@ -1,6 +1,5 @@
 package dev.quorumgate.app.wiring;
 
-import dev.quorumgate.gateway.rules.EmptyLabelMerger;
 import dev.quorumgate.cluster.log.BacklogWatch;
 import dev.quorumgate.cluster.log.CommandLog;
 import dev.quorumgate.cluster.model.RaftStatus;
@@ -8,6 +7,7 @@ import dev.quorumgate.cluster.raft.RaftNode;
 import dev.quorumgate.common.concurrent.OwnerThread;
 import dev.quorumgate.gateway.audit.Actor;
 import dev.quorumgate.gateway.audit.AuditLog;
+import dev.quorumgate.gateway.rules.EmptyLabelMerger;
 import dev.quorumgate.gateway.rules.Expirer;
 import dev.quorumgate.gateway.telemetry.RuleMetrics;
 import dev.quorumgate.state.command.Command;
@@ -25,8 +25,8 @@ public final class LeaderTasks {
         Actor leader = new Actor("(leader)", node.id().name());
         Function<Command, CompletableFuture<Outcome>> appendStep =
                 step -> log.append(step).whenComplete((outcome, failure) -> {
-                    if (outcome != null && Outcome.Unfinished.effectOf(outcome) instanceof Outcome.Accepted accepted) {
-                        metrics.countExpired(accepted.deletedGroups());
+                    if (outcome != null) {
+                        metrics.countExpired(step, outcome);
                     }
                 });
         Function<Command, CompletableFuture<Outcome>> append =

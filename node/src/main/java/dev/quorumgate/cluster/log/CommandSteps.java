@@ -1,11 +1,9 @@
 package dev.quorumgate.cluster.log;
 
-import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.view.Backlog;
-import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -55,7 +53,9 @@ public final class CommandSteps {
 
     private Command nextPart() {
         if (!(command instanceof Command.InParts many)) {
-            return id.isPresent() && !(command instanceof Command.RestoreSeries) ? new Command.Resume(id.getAsLong()) : command;
+            return id.isPresent() && !(command instanceof Command.RestoreSeries)
+                    ? new Command.Resume(id.getAsLong())
+                    : command;
         }
         int end = itemsDone;
         for (long bytes = 0; end < itemCount && end - itemsDone < ITEMS_MAX && bytes < PART_BYTES_MAX; end++) {
@@ -70,13 +70,16 @@ public final class CommandSteps {
             id = OptionalLong.of(id.orElse(unfinished.id()));
             itemsDone += unfinished.keysDone();
             soFar = sum(soFar, unfinished.soFar());
-        } else if (outcome instanceof Outcome.Accepted || outcome instanceof Outcome.Restored || outcome instanceof Outcome.SeriesChanged) {
+        } else if (outcome instanceof Outcome.Accepted
+                || outcome instanceof Outcome.Restored
+                || outcome instanceof Outcome.SeriesChanged) {
             itemsDone += itemsSent;
             soFar = sum(soFar, outcome);
             if (itemsDone == itemCount) {
                 return CompletableFuture.completedFuture(soFar);
             }
-        } else if (outcome instanceof Outcome.Rejected rejected && (itemsDone > 0 || soFar instanceof Outcome.SeriesChanged)) {
+        } else if (outcome instanceof Outcome.Rejected rejected
+                && (itemsDone > 0 || soFar instanceof Outcome.SeriesChanged)) {
             return CompletableFuture.completedFuture(new Outcome.Rejected(
                     rejected.cause(),
                     rejected.reason() + "; before that, it was carried out for " + progress(),
@@ -91,7 +94,9 @@ public final class CommandSteps {
     }
 
     private String progress() {
-        return soFar instanceof Outcome.SeriesChanged changed ? changed.series() + " series" : itemsDone + " of " + itemCount + " groups";
+        return soFar instanceof Outcome.SeriesChanged changed
+                ? changed.series() + " series"
+                : itemsDone + " of " + itemCount + " groups";
     }
 
     private static Outcome sum(Outcome earlier, Outcome later) {

@@ -36,7 +36,8 @@ public final class SortedTree<K, V> implements Iterable<Leaf<K, V>> {
         List<Node<K, V>> level = new ArrayList<>();
         for (int from = 0; from < keys.size(); from += Leaf.SIZE_MAX) {
             int to = Math.min(keys.size(), from + Leaf.SIZE_MAX);
-            level.add(new Leaf<>(keys.subList(from, to).toArray(), values.subList(from, to).toArray()));
+            level.add(new Leaf<>(
+                    keys.subList(from, to).toArray(), values.subList(from, to).toArray()));
         }
         while (level.size() > 1) {
             List<Node<K, V>> above = new ArrayList<>();

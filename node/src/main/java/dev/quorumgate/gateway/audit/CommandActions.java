@@ -1,11 +1,11 @@
 package dev.quorumgate.gateway.audit;
 
-import dev.quorumgate.metrics.model.MetricFamily;
-import java.util.Locale;
 import dev.quorumgate.gateway.audit.AuditLog.Action;
 import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.state.command.Command;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -57,7 +57,8 @@ enum CommandActions implements Command.Cases<Optional<Action>> {
 
     @Override
     public Optional<Action> changeSeries(Command.ChangeSeries change) {
-        List<String> names = change.series().stream().map(MetricFamily::name).distinct().toList();
+        List<String> names =
+                change.series().stream().map(MetricFamily::name).distinct().toList();
         String action = change.action().name().toLowerCase(Locale.ROOT) + "-series";
         return Optional.of(new Action(action, named(names) + " in " + change.key()));
     }
@@ -97,6 +98,7 @@ enum CommandActions implements Command.Cases<Optional<Action>> {
     }
 
     private static String named(List<?> all) {
-        return all.stream().limit(NAMED_MAX).map(Object::toString).collect(Collectors.joining(" ")) + (all.size() > NAMED_MAX ? " and others" : "");
+        return all.stream().limit(NAMED_MAX).map(Object::toString).collect(Collectors.joining(" "))
+                + (all.size() > NAMED_MAX ? " and others" : "");
     }
 }

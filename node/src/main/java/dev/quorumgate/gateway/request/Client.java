@@ -1,12 +1,12 @@
 package dev.quorumgate.gateway.request;
 
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import dev.quorumgate.common.text.Sha256;
 import dev.quorumgate.gateway.audit.Actor;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.view.Groups;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -58,7 +58,9 @@ public record Client(
         if (!isOperator) {
             return new Command.Request(command, userNames, idempotencyKey);
         }
-        return command instanceof Command.Push push && idempotencyKey.isPresent() ? new Command.KeyedPush(push, idempotencyKey.get()) : command;
+        return command instanceof Command.Push push && idempotencyKey.isPresent()
+                ? new Command.KeyedPush(push, idempotencyKey.get())
+                : command;
     }
 
     public Actor actor() {

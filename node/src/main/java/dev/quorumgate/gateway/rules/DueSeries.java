@@ -1,12 +1,12 @@
 package dev.quorumgate.gateway.rules;
 
-import dev.quorumgate.state.view.GroupFamily;
-import java.util.function.LongPredicate;
-import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.command.SeriesChoice;
 import dev.quorumgate.state.select.Matching;
-import dev.quorumgate.state.view.ActiveRules;
 import dev.quorumgate.state.series.SeriesTree;
+import dev.quorumgate.state.view.ActiveRules;
+import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.GroupFamily;
+import java.util.function.LongPredicate;
 
 /** Finds the series that {@code expire_series_after} removes. */
 final class DueSeries {

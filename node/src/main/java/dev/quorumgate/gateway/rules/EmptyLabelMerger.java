@@ -1,22 +1,22 @@
 package dev.quorumgate.gateway.rules;
 
-import dev.quorumgate.state.command.Command;
-import java.util.function.Supplier;
-import java.util.function.BooleanSupplier;
-import dev.quorumgate.metrics.sum.Aggregation;
-import java.util.Set;
-import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.GroupingKey;
-import java.util.HashSet;
-import org.slf4j.Logger;
-import java.util.concurrent.CompletableFuture;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.MetricFamily;
-import java.util.function.Function;
-import org.slf4j.LoggerFactory;
-import dev.quorumgate.state.command.SeriesChoice;
-import java.util.concurrent.CompletionException;
+import dev.quorumgate.metrics.sum.Aggregation;
+import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.command.SeriesChoice;
+import dev.quorumgate.state.view.Groups;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * On the leader: proposes to merge totals that have an empty label with those that lack it. Prometheus would store only one of the two. Pushes
@@ -39,7 +39,8 @@ public final class EmptyLabelMerger {
     private int calls;
 
     /** @param append carries out a command with all its steps */
-    public EmptyLabelMerger(Supplier<Groups> latest, Function<Command, CompletableFuture<Outcome>> append, BooleanSupplier leads) {
+    public EmptyLabelMerger(
+            Supplier<Groups> latest, Function<Command, CompletableFuture<Outcome>> append, BooleanSupplier leads) {
         this.latest = latest;
         this.append = append;
         this.leads = leads;
@@ -76,12 +77,14 @@ public final class EmptyLabelMerger {
         chosen.add(family, Aggregation::hasEmptyLabel);
         if (chosen.count() > 0
                 && !refused.contains(id)
-                && append.apply(chosen.command(Command.SeriesAction.MERGE)).join() instanceof Outcome.Rejected rejected) {
+                && append.apply(chosen.command(Command.SeriesAction.MERGE)).join()
+                        instanceof Outcome.Rejected rejected) {
             refused.add(id);
             logger.atWarn()
                     .addKeyValue("group", key)
                     .addKeyValue("err", rejected.reason())
-                    .log("cannot merge a total with an empty label, so Prometheus may show a part of it; delete that series");
+                    .log(
+                            "cannot merge a total with an empty label, so Prometheus may show a part of it; delete that series");
         }
     }
 }

@@ -1,16 +1,16 @@
 package dev.quorumgate.gateway.rules;
 
-import java.util.Deque;
-import dev.quorumgate.state.command.SeriesChoice;
-import java.util.ArrayDeque;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.command.SeriesChoice;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.view.ActiveRules;
 import dev.quorumgate.state.view.ExpiryClock;
 import dev.quorumgate.state.view.Groups;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;

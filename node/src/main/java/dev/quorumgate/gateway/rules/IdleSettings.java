@@ -1,17 +1,17 @@
 package dev.quorumgate.gateway.rules;
 
 import dev.quorumgate.metrics.sum.Aggregation;
-import dev.quorumgate.state.rules.Rule;
-import java.util.List;
-import java.util.Set;
 import dev.quorumgate.metrics.sum.GaugeMode;
-import dev.quorumgate.state.view.SharedFamily;
-import java.util.HashSet;
-import java.util.ArrayList;
-import java.util.regex.Pattern;
-import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.SharedFamily;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
 
 /** Finds settings of a valid document that have no effect, or not the one that they seem to have. */
 public final class IdleSettings {
@@ -35,14 +35,18 @@ public final class IdleSettings {
 
     private void check(Rule rule, String ofRule) {
         rule.expiry()
-                .filter(expiry -> expiry.after().isZero() && !expiry.keepPushTime().equals(RulesParser.KEEP_PUSH_TIME_DEFAULT_MIN))
-                .ifPresent(any -> warnings.add("keep_push_time" + ofRule + "has no effect, because its groups never expire"));
+                .filter(expiry -> expiry.after().isZero()
+                        && !expiry.keepPushTime().equals(RulesParser.KEEP_PUSH_TIME_DEFAULT_MIN))
+                .ifPresent(any ->
+                        warnings.add("keep_push_time" + ofRule + "has no effect, because its groups never expire"));
         rule.aggregation().ifPresent(aggregation -> {
             aggregation.gauges().keySet().forEach(key -> checkGauge(key, "'" + key + "' in gauges" + ofRule));
             rule.selector().matchers().stream()
                     .filter(matcher -> aggregation.droppedLabels().contains(matcher.name()) && !matcher.matches(""))
-                    .forEach(matcher -> warnings.add("drop_labels" + ofRule + "removes " + matcher.name()
-                            + ", so the totals are in a group that the rule does not match; its expiry and limits do not apply there"));
+                    .forEach(
+                            matcher -> warnings.add(
+                                    "drop_labels" + ofRule + "removes " + matcher.name()
+                                            + ", so the totals are in a group that the rule does not match; its expiry and limits do not apply there"));
         });
     }
 

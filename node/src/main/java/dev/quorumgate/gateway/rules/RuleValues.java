@@ -67,7 +67,8 @@ final class RuleValues {
     /** A list in one text and a pattern are refused, because they would be taken for a name that never occurs. */
     static Optional<String> droppedLabel(Section.Text text) {
         return text.parsed(
-                value -> Optional.of(value).filter(name -> name.matches("[^\\s,*|]+") && !name.matches("job|le|quantile|__.*")),
+                value -> Optional.of(value)
+                        .filter(name -> name.matches("[^\\s,*|]+") && !name.matches("job|le|quantile|__.*")),
                 "the name of one label, other than job, le and quantile; write several as [a, b]");
     }
 

@@ -1,6 +1,5 @@
 package dev.quorumgate.gateway.rules;
 
-import java.util.Set;
 import dev.quorumgate.common.text.Problems;
 import dev.quorumgate.common.text.Utf8Length;
 import dev.quorumgate.common.yaml.Place;
@@ -19,6 +18,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -45,8 +45,17 @@ public final class RulesParser {
     private static final String USER = "user";
     private static final String MAY = "may";
 
-    private static final List<String> RULE_KEYS =
-            List.of(MATCH, EXPIRE_AFTER, KEEP_PUSH_TIME, EXPIRE_SERIES_AFTER, EXPECTED_EVERY, MAX_GROUPS, MAX_SERIES, AGGREGATE, GAUGES, DROP_LABELS);
+    private static final List<String> RULE_KEYS = List.of(
+            MATCH,
+            EXPIRE_AFTER,
+            KEEP_PUSH_TIME,
+            EXPIRE_SERIES_AFTER,
+            EXPECTED_EVERY,
+            MAX_GROUPS,
+            MAX_SERIES,
+            AGGREGATE,
+            GAUGES,
+            DROP_LABELS);
 
     /** Alerts on old pushes need time to fire and to be seen. */
     static final Duration KEEP_PUSH_TIME_DEFAULT_MIN = Duration.ofDays(1);
@@ -159,8 +168,7 @@ public final class RulesParser {
     }
 
     private static Grant grant(Section entry) {
-        List<Section.Text> rights =
-                oneOrMore(entry, MAY);
+        List<Section.Text> rights = oneOrMore(entry, MAY);
         if (entry.allowOnly(List.of(USER, MATCH, MAY))) {
             if (!entry.has(USER)) {
                 entry.refuse(USER, "this key is required; '*' stands for all clients");

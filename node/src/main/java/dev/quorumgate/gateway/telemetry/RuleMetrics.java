@@ -1,5 +1,7 @@
 package dev.quorumgate.gateway.telemetry;
 
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.view.Groups;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
@@ -9,11 +11,16 @@ import java.util.function.Supplier;
 /** The metrics of expiry and idempotency keys. */
 public final class RuleMetrics {
     private final Counter expired;
+    private final Counter expiredSeries;
 
     RuleMetrics(PrometheusRegistry registry, Supplier<Groups> latest) {
         expired = Counter.builder()
                 .name("quorumgate_groups_expired_total")
                 .help("Groups whose metrics or push times expired while this node was the leader.")
+                .register(registry);
+        expiredSeries = Counter.builder()
+                .name("quorumgate_series_expired_total")
+                .help("Series that expire_series_after removed while this node was the leader.")
                 .register(registry);
         GaugeWithCallback.builder()
                 .name("quorumgate_idempotency_window_seconds")
@@ -28,7 +35,15 @@ public final class RuleMetrics {
                 .register(registry);
     }
 
-    public void countExpired(long groups) {
-        expired.inc(groups);
+    /** Counts the effect of one step of a command of the leader. */
+    public void countExpired(Command step, Outcome outcome) {
+        Outcome effect = Outcome.Unfinished.effectOf(outcome);
+        if (effect instanceof Outcome.Accepted accepted) {
+            expired.inc(accepted.deletedGroups());
+        } else if (effect instanceof Outcome.SeriesChanged changed
+                && step instanceof Command.ChangeSeries change
+                && change.action() == Command.SeriesAction.EXPIRE) {
+            expiredSeries.inc(changed.series());
+        }
     }
 }

@@ -1,6 +1,5 @@
 package dev.quorumgate.http.server;
 
-import dev.quorumgate.common.text.Sha256;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.http.server.jetty.PeekingEndPoint;
@@ -8,12 +7,9 @@ import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.view.Groups;
 import io.javalin.http.Context;
 import io.javalin.http.Header;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.Executor;
 import org.eclipse.jetty.server.Request;
 
@@ -99,7 +95,6 @@ public final class Requests {
                 PeekingEndPoint.hasClientGone(request),
                 request.getConnectionMetaData().getConnector().getExecutor());
     }
-
 
     /** Runs what follows a future: the thread that completes it must not write to a slow client. */
     public static Executor pool(Context ctx) {

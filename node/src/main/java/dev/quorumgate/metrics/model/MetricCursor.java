@@ -1,11 +1,11 @@
 package dev.quorumgate.metrics.model;
 
-import java.util.Iterator;
-import org.jspecify.annotations.Nullable;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Iterates over metrics in canonical form without decoding them: call {@link #nextMetric}, then {@link #nextLabel} for each

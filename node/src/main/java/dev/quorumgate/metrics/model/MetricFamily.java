@@ -1,11 +1,11 @@
 package dev.quorumgate.metrics.model;
 
 import java.nio.ByteBuffer;
-import org.jspecify.annotations.Nullable;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One metric family of one group, in canonical form. Its metrics are the concatenated {@code metric} fields of an
@@ -29,7 +29,11 @@ public final class MetricFamily {
     }
 
     private MetricFamily(
-            FamilyMetadata metadata, byte[] metrics, @Nullable Iterable<byte[]> parts, int metricCount, long byteCount) {
+            FamilyMetadata metadata,
+            byte[] metrics,
+            @Nullable Iterable<byte[]> parts,
+            int metricCount,
+            long byteCount) {
         this.metadata = metadata;
         this.metrics = metrics;
         this.parts = parts;
@@ -42,7 +46,8 @@ public final class MetricFamily {
     }
 
     /** Creates a family that is too large for one array. Each part has whole metrics, and is needed only while a cursor is in it. */
-    public static MetricFamily ofParts(FamilyMetadata metadata, Iterable<byte[]> parts, int metricCount, long byteCount) {
+    public static MetricFamily ofParts(
+            FamilyMetadata metadata, Iterable<byte[]> parts, int metricCount, long byteCount) {
         return new MetricFamily(metadata, NO_METRICS, parts, metricCount, byteCount);
     }
 
@@ -130,7 +135,7 @@ public final class MetricFamily {
                 || (other instanceof MetricFamily family
                         && metadata.equals(family.metadata)
                         && byteCount == family.byteCount
-&& Arrays.equals(metrics(), family.metrics()));
+                        && Arrays.equals(metrics(), family.metrics()));
     }
 
     @Override

@@ -1,17 +1,17 @@
 package dev.quorumgate.metrics.sum;
 
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Label;
+import dev.quorumgate.metrics.model.MetricCursor;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
-import dev.quorumgate.metrics.model.Label;
 import java.util.List;
-import java.util.Set;
-import java.nio.charset.StandardCharsets;
-import dev.quorumgate.metrics.model.GroupingKey;
-import dev.quorumgate.metrics.model.MetricCursor;
-import java.util.TreeSet;
-import java.util.Optional;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * How the pushes to a group are combined.
@@ -95,7 +95,10 @@ public record Aggregation(boolean isOn, Map<String, GaugeMode> gauges, Set<Strin
         while (metric.nextLabel()) {
             int nameLength = metric.labelNameEnd() - metric.labelNameStart();
             if (metric.labelValueStart() == metric.labelValueEnd()
-                    && !NO_INSTANCE.name().equals(new String(metric.bytes(), metric.labelNameStart(), nameLength, StandardCharsets.UTF_8))) {
+                    && !NO_INSTANCE
+                            .name()
+                            .equals(new String(
+                                    metric.bytes(), metric.labelNameStart(), nameLength, StandardCharsets.UTF_8))) {
                 return true;
             }
         }

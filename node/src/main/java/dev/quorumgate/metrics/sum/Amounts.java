@@ -1,8 +1,8 @@
 package dev.quorumgate.metrics.sum;
 
-import dev.quorumgate.proto.client.Metric;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.quorumgate.metrics.model.MetricCursor;
+import dev.quorumgate.proto.client.Metric;
 
 /** Adds numbers. A total lasts until it is deleted, so a value that would spoil it is refused. */
 final class Amounts {
@@ -30,7 +30,8 @@ final class Amounts {
     /** Returns the fields of the current metric of a cursor, except its labels. */
     static Metric value(MetricCursor metric) throws NotAddableException {
         try {
-            return Metric.parser().parseFrom(metric.bytes(), metric.valueStart(), metric.metricEnd() - metric.valueStart());
+            return Metric.parser()
+                    .parseFrom(metric.bytes(), metric.valueStart(), metric.metricEnd() - metric.valueStart());
         } catch (InvalidProtocolBufferException e) {
             throw new NotAddableException("its value is not valid protobuf");
         }
@@ -39,7 +40,9 @@ final class Amounts {
     /** Returns the value of a gauge or of an untyped metric. */
     static double number(MetricCursor metric) throws NotAddableException {
         Metric value = value(metric);
-        return value.hasGauge() ? value.getGauge().getValue() : value.getUntyped().getValue();
+        return value.hasGauge()
+                ? value.getGauge().getValue()
+                : value.getUntyped().getValue();
     }
 
     static double addCounts(double stored, double pushed) throws NotAddableException {

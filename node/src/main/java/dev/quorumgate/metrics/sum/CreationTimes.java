@@ -1,10 +1,10 @@
 package dev.quorumgate.metrics.sum;
 
-import java.util.HashMap;
-import java.util.List;
+import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.model.MetricType;
-import dev.quorumgate.metrics.model.MetricCursor;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /** In the text format, clients send the start of their own counters as gauges whose names end with {@code _created}. That says nothing about a total. */
@@ -25,7 +25,9 @@ final class CreationTimes {
             for (MetricFamily family : pushed) {
                 String name = family.name();
                 if (family.type() == MetricType.COUNTER || family.type().hasSumAndCount()) {
-                    owners.put((name.endsWith(TOTAL) ? name.substring(0, name.length() - TOTAL.length()) : name) + CREATED, family);
+                    owners.put(
+                            (name.endsWith(TOTAL) ? name.substring(0, name.length() - TOTAL.length()) : name) + CREATED,
+                            family);
                 }
             }
         }

@@ -1,11 +1,11 @@
 package dev.quorumgate.metrics.sum;
 
+import dev.quorumgate.proto.client.Bucket;
+import dev.quorumgate.proto.client.Histogram;
 import dev.quorumgate.proto.client.Summary;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import dev.quorumgate.proto.client.Bucket;
-import dev.quorumgate.proto.client.Histogram;
 
 /** Checks that a pushed histogram or summary agrees with itself. A total would keep a contradiction for ever. */
 final class DistributionCheck {
@@ -17,12 +17,14 @@ final class DistributionCheck {
         buckets.sort(Comparator.comparingDouble(Bucket::getUpperBound));
         Bucket last = Bucket.getDefaultInstance();
         for (Bucket bucket : buckets) {
-            if (Double.isNaN(bucket.getUpperBound()) || (last.hasUpperBound() && last.getUpperBound() == bucket.getUpperBound())) {
-                throw new NotAddableException("the bound " + Amounts.shown(bucket.getUpperBound()) + " is no number, or occurs twice");
+            if (Double.isNaN(bucket.getUpperBound())
+                    || (last.hasUpperBound() && last.getUpperBound() == bucket.getUpperBound())) {
+                throw new NotAddableException(
+                        "the bound " + Amounts.shown(bucket.getUpperBound()) + " is no number, or occurs twice");
             }
             if (count(bucket) < count(last)) {
-                throw new NotAddableException("the buckets are not cumulative: " + shown(last) + ", but " + shown(bucket)
-                        + "; each bucket must include the lower ones");
+                throw new NotAddableException("the buckets are not cumulative: " + shown(last) + ", but "
+                        + shown(bucket) + "; each bucket must include the lower ones");
             }
             last = bucket;
         }
@@ -49,11 +51,16 @@ final class DistributionCheck {
         }
         if (isInfinite(last)) {
             return last.getCumulativeCountFloat() > 0
-                    ? pushed.toBuilder().setSampleCountFloat(last.getCumulativeCountFloat()).build()
-                    : pushed.toBuilder().setSampleCount(last.getCumulativeCount()).build();
+                    ? pushed.toBuilder()
+                            .setSampleCountFloat(last.getCumulativeCountFloat())
+                            .build()
+                    : pushed.toBuilder()
+                            .setSampleCount(last.getCumulativeCount())
+                            .build();
         }
         if (count(last) > 0 || pushed.getSampleSum() != 0) {
-            throw new NotAddableException("it has neither _count nor the bucket le=\"+Inf\", so the number of observations is unknown");
+            throw new NotAddableException(
+                    "it has neither _count nor the bucket le=\"+Inf\", so the number of observations is unknown");
         }
         return pushed;
     }

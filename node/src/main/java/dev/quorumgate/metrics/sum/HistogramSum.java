@@ -9,7 +9,8 @@ import java.util.TreeMap;
 
 /** Adds histograms with classic buckets, native ones, or both. For one use. */
 final class HistogramSum {
-    private static final String START_AGAIN = "; give all senders the same buckets, or delete the metric to start again";
+    private static final String START_AGAIN =
+            "; give all senders the same buckets, or delete the metric to start again";
     private static final int SHOWN_BOUNDS_MAX = 20;
 
     private final List<Histogram> parts;

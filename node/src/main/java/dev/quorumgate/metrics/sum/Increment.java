@@ -1,13 +1,13 @@
 package dev.quorumgate.metrics.sum;
 
-import dev.quorumgate.proto.client.Metric;
 import dev.quorumgate.metrics.model.Label;
-import java.util.List;
-import java.util.function.LongConsumer;
+import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.model.MetricType;
-import dev.quorumgate.metrics.model.MetricCursor;
+import dev.quorumgate.proto.client.Metric;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 
 /**
  * One family that is to be added to its totals.
@@ -55,7 +55,9 @@ public record Increment(MetricFamily family, GaugeMode mode, boolean isGaugeByRu
         MetricType type = family.type() == MetricType.UNTYPED ? storedType : family.type();
         MetricFamily added = family.as(type);
         MetricFamily total = type == MetricType.COUNTER ? KnownCounters.add(stored, added) : null;
-        return total != null ? total : merge(stored.as(type), added, new SeriesSum(type, mode, origin, timeNanos), work);
+        return total != null
+                ? total
+                : merge(stored.as(type), added, new SeriesSum(type, mode, origin, timeNanos), work);
     }
 
     /** Without a stated type, the naming convention decides. */
@@ -87,13 +89,16 @@ public record Increment(MetricFamily family, GaugeMode mode, boolean isGaugeByRu
                     hasOld = old.nextMetric();
                 }
                 for (; hasAdded && added.hasLabelsOf(first); hasAdded = added.nextMetric()) {
-                    int bytes = added.metricEnd() - added.valueStart() + total.map(Metric::getSerializedSize).orElse(0);
+                    int bytes = added.metricEnd()
+                            - added.valueStart()
+                            + total.map(Metric::getSerializedSize).orElse(0);
                     work.accept(SERIES_STEPS + bytes / DECODED_BYTES_PER_STEP);
                     total = Optional.of(sum.add(total, Amounts.value(added)));
                 }
                 totals.add(labels, total.orElseThrow().toByteArray());
             } catch (NotAddableException e) {
-                throw new NotAddableException(NotAddableException.subject(pushed.name() + Label.format(labels)) + e.getMessage());
+                throw new NotAddableException(
+                        NotAddableException.subject(pushed.name() + Label.format(labels)) + e.getMessage());
             }
         }
         for (; hasOld; hasOld = old.nextMetric()) {

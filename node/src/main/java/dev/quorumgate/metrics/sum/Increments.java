@@ -1,21 +1,21 @@
 package dev.quorumgate.metrics.sum;
 
-import dev.quorumgate.metrics.model.PushedMetric;
-import java.util.Collection;
-import java.util.List;
 import dev.quorumgate.common.text.CodePointOrder;
-import java.util.Objects;
-import java.util.function.LongConsumer;
-import java.util.ArrayList;
-import java.util.SortedMap;
-import dev.quorumgate.metrics.model.MetricType;
-import dev.quorumgate.metrics.model.MetricFamily;
-import java.util.function.Function;
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.metrics.model.MetricCursor;
-import java.util.Optional;
+import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.metrics.model.MetricType;
+import dev.quorumgate.metrics.model.PushedMetric;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Decides what a push adds to which totals. It depends on the stored data only through the types of their names. For one use. */
@@ -47,7 +47,8 @@ public final class Increments {
             LongConsumer work)
             throws NotAddableException {
         Increments increments = new Increments(aggregation, work);
-        List<MetricFamily> families = pushed.stream().filter(family -> family.metricCount() > 0).toList();
+        List<MetricFamily> families =
+                pushed.stream().filter(family -> family.metricCount() > 0).toList();
         Map<String, MetricFamily> owners = CreationTimes.ownersIn(families);
         for (MetricFamily family : families) {
             increments.add(family, owners.get(family.name()));
@@ -75,8 +76,11 @@ public final class Increments {
         boolean isNamed = aggregation.gauges().containsKey(name);
         if (owner != null && family.type() == MetricType.GAUGE && !isNamed && areCreationTimes(owner, family)) {
             // Client libraries give both the same HELP text.
-            if (family.metadata().help().isEmpty() || !family.metadata().help().equals(owner.metadata().help())) {
-                note(name, "was taken for the creation time of a counter, and dropped; name it in 'gauges' of the rule to keep it");
+            if (family.metadata().help().isEmpty()
+                    || !family.metadata().help().equals(owner.metadata().help())) {
+                note(
+                        name,
+                        "was taken for the creation time of a counter, and dropped; name it in 'gauges' of the rule to keep it");
             }
             return;
         }
@@ -91,15 +95,20 @@ public final class Increments {
         return CreationTimes.areOf(owner, gauge);
     }
 
-    private void join(UntypedParts parts, Function<String, Optional<MetricType>> storedTypes) throws NotAddableException {
-        List<Increment> each = parts.families().stream().map(family -> Objects.requireNonNull(byName.get(family.name()))).toList();
+    private void join(UntypedParts parts, Function<String, Optional<MetricType>> storedTypes)
+            throws NotAddableException {
+        List<Increment> each = parts.families().stream()
+                .map(family -> Objects.requireNonNull(byName.get(family.name())))
+                .toList();
         if (each.stream().anyMatch(part -> part.isGaugeByRule() || part.mode() != GaugeMode.LAST)) {
             return; // the rule has decided
         }
         if (!parts.areDistribution()) {
             String name = each.get(0).family().name();
             if (storedTypes.apply(name).orElse(MetricType.UNTYPED) == MetricType.UNTYPED) {
-                note(name, "has no type, so it keeps its last value; declare it as a counter to add it up, or as a gauge");
+                note(
+                        name,
+                        "has no type, so it keeps its last value; declare it as a counter to add it up, or as a gauge");
             }
         } else if (byName.containsKey(parts.name()) || parts.collideWith(storedTypes)) {
             each.forEach(part -> byName.put(part.family().name(), new Increment(part.family(), GaugeMode.SUM, false)));
@@ -121,7 +130,8 @@ public final class Increments {
         work.accept(stepsToDecode(family));
         List<PushedMetric> metrics = new ArrayList<>(family.metricCount());
         for (MetricCursor metric = family.cursor(); metric.nextMetric(); ) {
-            metrics.add(new PushedMetric(aggregation.labelsOfTotal(metric.labels()), metric.value(), Optional.empty(), true));
+            metrics.add(new PushedMetric(
+                    aggregation.labelsOfTotal(metric.labels()), metric.value(), Optional.empty(), true));
         }
         metrics.sort(PushedMetric.EXPOSITION_ORDER);
         MetricFamily.Builder sorted = new MetricFamily.Builder();

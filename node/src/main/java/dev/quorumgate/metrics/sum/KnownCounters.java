@@ -35,7 +35,7 @@ final class KnownCounters {
                 return null;
             }
             double total = number(old) + number(added);
-            if (number(added) < 0 || !(total < Amounts.COUNT_MAX)) {
+            if (number(added) < 0 || !(Math.abs(total) < Amounts.COUNT_MAX)) {
                 return null;
             }
             DOUBLES.set(totals, old.valueStart() + HEAD_BYTES, total);

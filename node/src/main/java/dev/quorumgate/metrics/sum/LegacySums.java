@@ -1,12 +1,12 @@
 package dev.quorumgate.metrics.sum;
 
-import java.util.ArrayList;
-import dev.quorumgate.metrics.model.MetricType;
-import java.util.List;
 import dev.quorumgate.metrics.model.MetricFamily;
-import java.util.function.Function;
-import java.util.Optional;
+import dev.quorumgate.metrics.model.MetricType;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 
 /** Adds pushes up as log entries of format 6 do. They must give the same state at each replay, also where that state is wrong. */
 public final class LegacySums {
@@ -46,7 +46,8 @@ public final class LegacySums {
         if (total.byteCount() > limit) {
             throw new NotAddableException(
                     NotAddableException.subject(total.name()) + "its " + total.metricCount() + " series would take "
-                            + total.byteCount() + " bytes, and the limit is " + limit + " until all members are upgraded",
+                            + total.byteCount() + " bytes, and the limit is " + limit
+                            + " until all members are upgraded",
                     true);
         }
     }

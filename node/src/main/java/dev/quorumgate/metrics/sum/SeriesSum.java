@@ -54,7 +54,8 @@ record SeriesSum(MetricType type, GaugeMode mode, Increment.Origin origin, long 
             throw new NotAddableException("the value is negative, and a counter cannot go down");
         }
         Counter.Builder total = stored.map(Counter::toBuilder)
-                .orElseGet(() -> Counter.newBuilder().setCreatedTimestamp(created(pushed.hasCreatedTimestamp(), pushed.getCreatedTimestamp())));
+                .orElseGet(() -> Counter.newBuilder()
+                        .setCreatedTimestamp(created(pushed.hasCreatedTimestamp(), pushed.getCreatedTimestamp())));
         if (pushed.hasExemplar()) {
             total.setExemplar(pushed.getExemplar());
         }
@@ -64,7 +65,8 @@ record SeriesSum(MetricType type, GaugeMode mode, Increment.Origin origin, long 
     /** Quantiles cannot be combined, so they are dropped. */
     private Summary.Builder summary(Optional<Summary> stored, Summary pushed) throws NotAddableException {
         Summary.Builder total = stored.map(Summary::toBuilder)
-                .orElseGet(() -> Summary.newBuilder().setCreatedTimestamp(created(pushed.hasCreatedTimestamp(), pushed.getCreatedTimestamp())));
+                .orElseGet(() -> Summary.newBuilder()
+                        .setCreatedTimestamp(created(pushed.hasCreatedTimestamp(), pushed.getCreatedTimestamp())));
         if (isChecked()) {
             DistributionCheck.check(pushed, total.getSampleSum());
         }

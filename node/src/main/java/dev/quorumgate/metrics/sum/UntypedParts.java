@@ -1,22 +1,22 @@
 package dev.quorumgate.metrics.sum;
 
-import dev.quorumgate.metrics.model.PushedMetric;
-import dev.quorumgate.metrics.model.Label;
-import java.util.Collection;
-import java.util.List;
-import dev.quorumgate.proto.client.Summary;
-import java.util.regex.Pattern;
 import dev.quorumgate.metrics.model.FamilyMetadata;
-import java.util.function.Function;
+import dev.quorumgate.metrics.model.Label;
+import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.model.MetricType;
-import dev.quorumgate.metrics.model.MetricCursor;
+import dev.quorumgate.metrics.model.PushedMetric;
 import dev.quorumgate.proto.client.Bucket;
 import dev.quorumgate.proto.client.Histogram;
 import dev.quorumgate.proto.client.Metric;
-import java.util.Optional;
+import dev.quorumgate.proto.client.Summary;
+import java.util.Collection;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /** The untyped families {@code x_bucket}, {@code x_sum} and {@code x_count} of one push. Together they are a histogram or a summary without its TYPE line. */
 final class UntypedParts {
@@ -26,7 +26,8 @@ final class UntypedParts {
     private static final List<String> SUFFIXES = List.of(BUCKET, SUM, COUNT);
 
     private static final String BOUND = "le";
-    private static final Pattern NUMBER = Pattern.compile("[-+]?(\\d{1,40}\\.?\\d{0,40}|\\.\\d{1,40})([eE][-+]?\\d{1,3})?");
+    private static final Pattern NUMBER =
+            Pattern.compile("[-+]?(\\d{1,40}\\.?\\d{0,40}|\\.\\d{1,40})([eE][-+]?\\d{1,3})?");
     private static final Pattern INFINITY = Pattern.compile("(?i)\\+?inf(inity)?");
 
     private final String name;
@@ -67,13 +68,15 @@ final class UntypedParts {
             return bySuffix.size() > 1;
         }
         MetricCursor first = buckets.cursor();
-        return first.nextMetric() && first.labels().stream().anyMatch(label -> label.name().equals(BOUND));
+        return first.nextMetric()
+                && first.labels().stream().anyMatch(label -> label.name().equals(BOUND));
     }
 
     /** Returns whether the joined family would collide with one of these. */
     boolean collideWith(Function<String, Optional<MetricType>> types) {
         return types.apply(name).filter(other -> other != type()).isPresent()
-                || SUFFIXES.stream().anyMatch(suffix -> types.apply(name + suffix).isPresent());
+                || SUFFIXES.stream()
+                        .anyMatch(suffix -> types.apply(name + suffix).isPresent());
     }
 
     private MetricType type() {
@@ -86,25 +89,34 @@ final class UntypedParts {
         for (Map.Entry<String, MetricFamily> part : bySuffix.entrySet()) {
             for (MetricCursor metric = part.getValue().cursor(); metric.nextMetric(); ) {
                 List<Label> labels = metric.labels();
-                List<Label> others = labels.stream().filter(label -> !label.name().equals(BOUND)).toList();
+                List<Label> others = labels.stream()
+                        .filter(label -> !label.name().equals(BOUND))
+                        .toList();
                 Histogram.Builder values = series.computeIfAbsent(
                         new PushedMetric(others, new byte[0], Optional.empty(), true), any -> Histogram.newBuilder());
                 try {
                     set(values, part.getKey(), labels, Amounts.number(metric));
                 } catch (NotAddableException e) {
-                    throw new NotAddableException(NotAddableException.subject(part.getValue().name() + Label.format(labels))
-                            + e.getMessage() + "; declare it as a gauge if it is no part of a " + type().word());
+                    throw new NotAddableException(
+                            NotAddableException.subject(part.getValue().name() + Label.format(labels)) + e.getMessage()
+                                    + "; declare it as a gauge if it is no part of a " + type().word());
                 }
             }
         }
         MetricFamily.Builder joined = new MetricFamily.Builder();
-        series.forEach((metric, values) -> joined.add(metric.labels(), message(values).toByteArray()));
+        series.forEach(
+                (metric, values) -> joined.add(metric.labels(), message(values).toByteArray()));
         return joined.build(FamilyMetadata.of(name, type()));
     }
 
-    private void set(Histogram.Builder values, String suffix, List<Label> labels, double value) throws NotAddableException {
-        Optional<String> bound = labels.stream().filter(label -> label.name().equals(BOUND)).map(Label::value).findAny();
-        if (bound.isPresent() != suffix.equals(BUCKET) || labels.stream().anyMatch(label -> label.name().equals("quantile"))) {
+    private void set(Histogram.Builder values, String suffix, List<Label> labels, double value)
+            throws NotAddableException {
+        Optional<String> bound = labels.stream()
+                .filter(label -> label.name().equals(BOUND))
+                .map(Label::value)
+                .findAny();
+        if (bound.isPresent() != suffix.equals(BUCKET)
+                || labels.stream().anyMatch(label -> label.name().equals("quantile"))) {
             throw new NotAddableException("exactly the buckets must have the label le, and no part the label quantile");
         }
         if (suffix.equals(SUM)) {
@@ -114,7 +126,8 @@ final class UntypedParts {
         } else if (bound.isEmpty()) {
             values.setSampleCount((long) value);
         } else {
-            values.addBucket(Bucket.newBuilder().setUpperBound(bound(bound.get())).setCumulativeCount((long) value));
+            values.addBucket(
+                    Bucket.newBuilder().setUpperBound(bound(bound.get())).setCumulativeCount((long) value));
         }
     }
 

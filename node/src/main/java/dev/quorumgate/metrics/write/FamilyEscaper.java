@@ -6,7 +6,6 @@ import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
@@ -89,9 +88,7 @@ public final class FamilyEscaper {
         source.forEach(family -> {
             for (MetricCursor metric = family.cursor(); metric.nextMetric(); ) {
                 if (!dropped.get(position[0]++)) {
-                    escaped.add(
-                            escaped(metric.labels()),
-                            metric.value());
+                    escaped.add(escaped(metric.labels()), metric.value());
                     action.accept(escaped.build(family.metadata()));
                 }
             }

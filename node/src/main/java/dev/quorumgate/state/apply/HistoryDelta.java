@@ -1,9 +1,7 @@
 package dev.quorumgate.state.apply;
 
-import dev.quorumgate.state.view.ImportedKeys;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Batch;
-import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.view.AppliedBatches;
@@ -13,6 +11,7 @@ import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.state.view.History;
 import dev.quorumgate.state.view.IdempotencyKeys;
+import dev.quorumgate.state.view.ImportedKeys;
 import dev.quorumgate.state.view.PushHistory;
 import java.util.List;
 import java.util.Objects;
@@ -112,7 +111,8 @@ final class HistoryDelta {
     /** Returns when a group was last deleted or expired, as far as that is remembered; otherwise 0. */
     long deletedAtNanos(GroupingKey key) {
         DeletedGroup deleted = deleted(key);
-        return Math.max(deleted == null ? 0 : deleted.deletedAtNanos(), importOf(key).deletedAtNanos());
+        return Math.max(
+                deleted == null ? 0 : deleted.deletedAtNanos(), importOf(key).deletedAtNanos());
     }
 
     /**
@@ -123,7 +123,9 @@ final class HistoryDelta {
      */
     boolean deleting(Group group, long deletion) {
         if (history.imports().byKeyHash().get(group.key().hash64()) != null) {
-            imported(group.key(), new ImportedKeys.Entry(timeNanos, importOf(group.key()).sequence()));
+            imported(
+                    group.key(),
+                    new ImportedKeys.Entry(timeNanos, importOf(group.key()).sequence()));
         }
         DeletedGroup earlier = deleted(group.key());
         if (!isEnabled
@@ -198,7 +200,8 @@ final class HistoryDelta {
     /** Puts deleted series into the trash, in place of those of the same deletion. Returns false if they do not fit. */
     boolean keepSeries(DeletedGroup series) {
         spendOn(series.group());
-        boolean fits = series.bytes() <= roomFor(series.deletion()) + history.trash().bytesOf(series.deletion());
+        boolean fits =
+                series.bytes() <= roomFor(series.deletion()) + history.trash().bytesOf(series.deletion());
         if (fits) {
             history = history.with(history.trash().withSeries(series));
         }

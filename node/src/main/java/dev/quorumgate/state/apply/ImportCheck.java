@@ -1,7 +1,6 @@
 package dev.quorumgate.state.apply;
 
 import dev.quorumgate.metrics.model.GroupingKey;
-import org.jspecify.annotations.Nullable;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Hint;
@@ -9,6 +8,7 @@ import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamily;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Decides whether an imported push changes its group. The later event wins: the push to the other gateway, or a push or deletion here. */
 final class ImportCheck {
@@ -39,7 +39,9 @@ final class ImportCheck {
         if (isPushedSince) {
             return Optional.of(new Hint.PushedSince());
         }
-        return isDeleted && (group == null || !group.wasPushed()) ? Optional.of(new Hint.DeletedSince()) : Optional.empty();
+        return isDeleted && (group == null || !group.wasPushed())
+                ? Optional.of(new Hint.DeletedSince())
+                : Optional.empty();
     }
 
     /** Returns whether the group has counts that do not come from the last import. */
@@ -78,6 +80,9 @@ final class ImportCheck {
         }
         delta.work().spendExcused(pushed.size(), stored.families().workToUnpack());
         pushed.forEach(family -> delta.work().spendExcused(0, family.byteCount()));
-        return stored.families().all().stream().map(GroupFamily::family).toList().equals(pushed);
+        return stored.families().all().stream()
+                .map(GroupFamily::family)
+                .toList()
+                .equals(pushed);
     }
 }

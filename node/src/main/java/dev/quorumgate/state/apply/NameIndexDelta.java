@@ -1,6 +1,5 @@
 package dev.quorumgate.state.apply;
 
-import dev.quorumgate.state.series.SeriesTree;
 import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.common.tree.TreePath;
 import dev.quorumgate.metrics.model.FamilyMetadata;
@@ -9,6 +8,7 @@ import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.LogFormat;
+import dev.quorumgate.state.series.SeriesTree;
 import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.state.view.SharedFamily;

@@ -1,15 +1,11 @@
 package dev.quorumgate.state.apply;
 
-import java.util.ArrayList;
-import dev.quorumgate.state.view.GroupFamily;
-import dev.quorumgate.metrics.sum.Increments;
-import dev.quorumgate.state.view.ImportedKeys;
-import java.util.function.Function;
 import dev.quorumgate.metrics.model.GroupingKey;
-import dev.quorumgate.metrics.sum.LegacySums;
-import dev.quorumgate.metrics.sum.Increment;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.sum.Aggregation;
+import dev.quorumgate.metrics.sum.Increment;
+import dev.quorumgate.metrics.sum.Increments;
+import dev.quorumgate.metrics.sum.LegacySums;
 import dev.quorumgate.metrics.sum.NotAddableException;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Hint;
@@ -18,12 +14,15 @@ import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.view.EntryWork;
 import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.IdempotencyKeys;
+import dev.quorumgate.state.view.ImportedKeys;
 import dev.quorumgate.state.view.Refusal;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,7 +96,8 @@ final class PushExecutor {
     Outcome all(List<Command.Push> pushes, Optional<UUID> idempotencyKey, long firstSequence) {
         Optional<UUID> id = idempotencyKey.map(key -> IdempotencyKeys.idOf(key, pushes));
         // Once its rule is removed, a push replaces the group, whatever was added before. Format 6 overlooks that.
-        Optional<IdempotencyKeys.Use> earlier = id.flatMap(history::use).filter(use -> !delta.work().isBounded() || addUp(pushes));
+        Optional<IdempotencyKeys.Use> earlier =
+                id.flatMap(history::use).filter(use -> !delta.work().isBounded() || addUp(pushes));
         if (earlier.isPresent()) {
             return earlier.get().fingerprint() == IdempotencyKeys.fingerprint(pushes) ? REPEATED : KEY_REUSED;
         }
@@ -110,7 +110,9 @@ final class PushExecutor {
                 return refuse(pushes.get(i), refusal, i, firstSequence + i);
             }
         }
-        pushes.stream().filter(push -> push.imported().isEmpty()).forEach(push -> history.pushed(keyOfTotals(push.key())));
+        pushes.stream()
+                .filter(push -> push.imported().isEmpty())
+                .forEach(push -> history.pushed(keyOfTotals(push.key())));
         if (id.isPresent() && addUp(pushes)) {
             history.used(
                     new IdempotencyKeys.Use(id.get(), IdempotencyKeys.fingerprint(pushes), firstSequence, timeNanos));
@@ -122,7 +124,8 @@ final class PushExecutor {
         return pushes.stream().anyMatch(push -> aggregationOf(push).isPresent());
     }
 
-    private @Nullable Refusal store(Command.Push push, Function<Command.Push, Optional<Aggregation>> rule, boolean isFurther, long sequence) {
+    private @Nullable Refusal store(
+            Command.Push push, Function<Command.Push, Optional<Aggregation>> rule, boolean isFurther, long sequence) {
         Optional<String> tooLong = delta.tooLong(push.key());
         if (tooLong.isPresent()) {
             return new Refusal(Outcome.Cause.TOO_LARGE, tooLong.get());
@@ -156,13 +159,18 @@ final class PushExecutor {
 
     /** Returns the key of the group that pushes with this key change. */
     private GroupingKey keyOfTotals(GroupingKey key) {
-        return delta.work().isBounded() ? ruleOf(key).map(rule -> totals.keyFor(key, rule)).orElse(key) : key;
+        return delta.work().isBounded()
+                ? ruleOf(key).map(rule -> totals.keyFor(key, rule)).orElse(key)
+                : key;
     }
 
-    private @Nullable Refusal add(Command.Push push, Aggregation aggregation, long sequence) throws NotAddableException {
+    private @Nullable Refusal add(Command.Push push, Aggregation aggregation, long sequence)
+            throws NotAddableException {
         if (!delta.work().isBounded()) {
-            Function<String, Optional<MetricFamily>> stored = name -> Optional.ofNullable(delta.family(push.key(), name)).map(GroupFamily::family);
-            return ofTotals(push, push.key(), LegacySums.add(aggregation, push.families(), stored, timeNanos), sequence).apply();
+            Function<String, Optional<MetricFamily>> stored =
+                    name -> Optional.ofNullable(delta.family(push.key(), name)).map(GroupFamily::family);
+            return ofTotals(push, push.key(), LegacySums.add(aggregation, push.families(), stored, timeNanos), sequence)
+                    .apply();
         }
         GroupingKey key = totals.keyFor(push.key(), aggregation);
         Increments increments = totals.incrementsOf(push.families(), aggregation);
@@ -171,13 +179,20 @@ final class PushExecutor {
             written.add(totals.add(delta.family(key, increment.family().name()), increment, Increment.Origin.PUSH));
         }
         hint = hint.or(() -> increments.hint().map(Hint.Treatment::new));
-        return ofTotals(push, key, written.stream().map(GroupFamily::family).toList(), sequence).apply(written);
+        return ofTotals(push, key, written.stream().map(GroupFamily::family).toList(), sequence)
+                .apply(written);
     }
 
     /** Client libraries use PUT by default, which must not remove the metrics of other senders. */
     private PushTransaction ofTotals(Command.Push push, GroupingKey key, List<MetricFamily> families, long sequence) {
         Command.Push post = new Command.Push(
-                key, families, Command.Scope.NAMED_FAMILIES, push.checked(), push.limits(), push.source(), Optional.empty());
+                key,
+                families,
+                Command.Scope.NAMED_FAMILIES,
+                push.checked(),
+                push.limits(),
+                push.source(),
+                Optional.empty());
         return new PushTransaction(delta, post, sequence, timeNanos);
     }
 

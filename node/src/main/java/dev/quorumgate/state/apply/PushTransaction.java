@@ -97,7 +97,9 @@ final class PushTransaction {
                 delta.rules().renewal(),
                 old.isExpired());
         delta.work().spendExcused(old.families().size(), 0);
-        List<GroupFamily> families = old.families().all().stream().map(held -> held.renewed(delta.renewal())).toList();
+        List<GroupFamily> families = old.families().all().stream()
+                .map(held -> held.renewed(delta.renewal()))
+                .toList();
         families.forEach(held -> delta.work().allowFor(held.family(), false));
         return new PushCheck(delta, command.checked(), command.limits())
                 .change(old.key(), () -> delta.write(restored, families, List.of(), sequence));

@@ -1,6 +1,5 @@
 package dev.quorumgate.state.apply;
 
-import dev.quorumgate.state.view.ImportedKeys;
 import dev.quorumgate.common.tree.Leaf;
 import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.state.rules.Rules;
@@ -14,6 +13,7 @@ import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.state.view.History;
 import dev.quorumgate.state.view.IdempotencyKeys;
+import dev.quorumgate.state.view.ImportedKeys;
 import dev.quorumgate.state.view.PushHistory;
 import dev.quorumgate.state.view.SharedFamily;
 import java.util.ArrayList;

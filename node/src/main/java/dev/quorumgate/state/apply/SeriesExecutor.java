@@ -1,30 +1,30 @@
 package dev.quorumgate.state.apply;
 
-import dev.quorumgate.metrics.sum.Increments;
-import java.util.List;
-import java.util.Objects;
-import java.util.function.LongPredicate;
-import dev.quorumgate.metrics.model.GroupingKey;
-import java.util.SortedMap;
-import dev.quorumgate.metrics.model.MetricFamily;
-import dev.quorumgate.state.view.DeletedGroup;
-import dev.quorumgate.state.command.Outcome;
-import dev.quorumgate.state.command.Command;
-import dev.quorumgate.state.view.GroupFamily;
-import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.common.text.CodePointOrder;
-import dev.quorumgate.state.rules.StoreLimits;
-import dev.quorumgate.state.view.GroupFamilies;
-import dev.quorumgate.state.view.RecentPushers;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.metrics.sum.Increment;
+import dev.quorumgate.metrics.sum.Increments;
+import dev.quorumgate.metrics.sum.NotAddableException;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.rules.StoreLimits;
+import dev.quorumgate.state.series.SeriesTree;
+import dev.quorumgate.state.view.DeletedGroup;
+import dev.quorumgate.state.view.EntryWork;
 import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.GroupFamilies;
+import dev.quorumgate.state.view.GroupFamily;
+import dev.quorumgate.state.view.RecentPushers;
 import dev.quorumgate.state.view.Refusal;
 import java.time.Duration;
-import dev.quorumgate.metrics.sum.NotAddableException;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
-import dev.quorumgate.state.series.SeriesTree;
-import dev.quorumgate.state.view.EntryWork;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Deletes, expires and merges single series of a group, until the command has to pause. The times of the group stay as they are. For one use. */
@@ -64,24 +64,32 @@ final class SeriesExecutor {
             }
         }
         Outcome outcome = new Outcome.SeriesChanged(id, changed, deleted.isEmpty() || moveToTrash(id) ? 0 : changed);
-        return command.hasMore() || done < command.series().size() ? new Outcome.Unfinished(id, done, outcome) : outcome;
+        return command.hasMore() || done < command.series().size()
+                ? new Outcome.Unfinished(id, done, outcome)
+                : outcome;
     }
 
     private @Nullable Refusal change(Command.SeriesAction action, GroupFamily stored, MetricFamily chosen) {
         return switch (action) {
             case DELETE -> {
-                GroupFamily removed = chosen.metricCount() == 0 ? removeAll(stored) : remove(stored, chosen, time -> true);
+                GroupFamily removed =
+                        chosen.metricCount() == 0 ? removeAll(stored) : remove(stored, chosen, time -> true);
                 if (removed.metricCount() > 0) {
                     deleted.merge(removed.name(), removed, this::union);
                 }
                 yield null;
             }
             case EXPIRE -> {
-                delta.rules().document().seriesExpiryOf(key, delta.matching()).ifPresent(after -> expire(stored, chosen, after));
+                delta.rules()
+                        .document()
+                        .seriesExpiryOf(key, delta.matching())
+                        .ifPresent(after -> expire(stored, chosen, after));
                 yield null;
             }
             case MERGE ->
-                delta.rules().document().aggregationOf(key, delta.matching())
+                delta.rules()
+                        .document()
+                        .aggregationOf(key, delta.matching())
                         .map(aggregation -> merge(stored, chosen, aggregation.keepingLabels()))
                         .orElse(null);
         };
@@ -148,15 +156,22 @@ final class SeriesExecutor {
             return removeAll(stored);
         }
         changed += removed.size();
-        delta.write(group(), List.of(totals.compact(stored.with(series.without(removed, totals::spend)))), List.of(), sequence);
+        delta.write(
+                group(),
+                List.of(totals.compact(stored.with(series.without(removed, totals::spend)))),
+                List.of(),
+                sequence);
         return stored.with(removed);
     }
 
     /** Adds the deleted series to those of the earlier parts of the deletion. Returns false if the trash has no room for them. */
     private boolean moveToTrash(long id) {
         DeletedGroup earlier = history.deletedSeries(key, id);
-        GroupFamilies families = earlier == null ? GroupFamilies.none() : earlier.group().families();
-        deleted.replaceAll((name, family) -> Optional.ofNullable(families.get(name)).map(old -> union(old, family)).orElse(family));
+        GroupFamilies families =
+                earlier == null ? GroupFamilies.none() : earlier.group().families();
+        deleted.replaceAll((name, family) -> Optional.ofNullable(families.get(name))
+                .map(old -> union(old, family))
+                .orElse(family));
         Group part = group().with(Group.Failure.NEVER).with(families.with(List.copyOf(deleted.values()), List.of()));
         boolean fits = history.keepSeries(new DeletedGroup(part, id, timeNanos));
         history.limitTrash();

@@ -1,23 +1,23 @@
 package dev.quorumgate.state.apply;
 
-import dev.quorumgate.state.command.Command;
-import dev.quorumgate.state.view.GroupFamily;
+import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.sum.Aggregation;
+import dev.quorumgate.metrics.sum.Increment;
+import dev.quorumgate.metrics.sum.NotAddableException;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.series.SeriesTree;
+import dev.quorumgate.state.view.DeletedGroup;
+import dev.quorumgate.state.view.EntryWork;
+import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.GroupFamilies;
+import dev.quorumgate.state.view.GroupFamily;
+import dev.quorumgate.state.view.Refusal;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
-import java.util.ArrayDeque;
-import dev.quorumgate.state.view.GroupFamilies;
-import dev.quorumgate.metrics.sum.Increment;
-import dev.quorumgate.metrics.model.MetricFamily;
-import dev.quorumgate.state.view.DeletedGroup;
-import dev.quorumgate.state.view.Group;
-import dev.quorumgate.state.view.Refusal;
-import java.util.Deque;
-import dev.quorumgate.metrics.sum.NotAddableException;
 import java.util.Optional;
-import dev.quorumgate.state.command.Outcome;
-import dev.quorumgate.state.view.EntryWork;
-import dev.quorumgate.state.series.SeriesTree;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +38,8 @@ final class SeriesRestoreExecutor {
     private long restored;
     private long skipped;
 
-    SeriesRestoreExecutor(GroupsDelta delta, HistoryDelta history, Command.RestoreSeries command, long sequence, long timeNanos) {
+    SeriesRestoreExecutor(
+            GroupsDelta delta, HistoryDelta history, Command.RestoreSeries command, long sequence, long timeNanos) {
         this.delta = delta;
         this.history = history;
         this.totals = new Totals(delta, timeNanos);
@@ -54,7 +55,8 @@ final class SeriesRestoreExecutor {
             return outcome();
         }
         if (group == null || !group.wasPushed()) {
-            return new Outcome.Rejected(Outcome.Cause.INCONSISTENT, "the group was deleted or has expired since; restore it first", 0);
+            return new Outcome.Rejected(
+                    Outcome.Cause.INCONSISTENT, "the group was deleted or has expired since; restore it first", 0);
         }
         GroupsDelta.Savepoint before = delta.savepoint();
         GroupFamilies left = deleted.group().families();
@@ -63,7 +65,8 @@ final class SeriesRestoreExecutor {
             GroupFamily family = Objects.requireNonNull(left.get(names.element()));
             GroupFamily present = delta.family(command.key(), family.name());
             SeriesTree series = totals.seriesOf(family);
-            SeriesTree some = present == null || isReplaced(family, present) ? series : series.first(SERIES_MAX, BYTES_MAX);
+            SeriesTree some =
+                    present == null || isReplaced(family, present) ? series : series.first(SERIES_MAX, BYTES_MAX);
             Refusal refusal = restore(family.with(some), present);
             if (refusal != null) {
                 delta.restore(before);
@@ -78,7 +81,8 @@ final class SeriesRestoreExecutor {
             history.removeFromTrash(deleted);
             return outcome();
         }
-        history.shrinkSeries(new DeletedGroup(deleted.group().with(left), deleted.deletion(), deleted.deletedAtNanos()));
+        history.shrinkSeries(
+                new DeletedGroup(deleted.group().with(left), deleted.deletion(), deleted.deletedAtNanos()));
         return new Outcome.Unfinished(command.deletion(), 0, outcome());
     }
 
@@ -92,7 +96,8 @@ final class SeriesRestoreExecutor {
 
     private boolean isReplaced(GroupFamily deleted, GroupFamily present) {
         return aggregation().isEmpty()
-                && (present.pushedAtNanos() != deleted.pushedAtNanos() || present.metadata().type() != deleted.metadata().type());
+                && (present.pushedAtNanos() != deleted.pushedAtNanos()
+                        || present.metadata().type() != deleted.metadata().type());
     }
 
     private @Nullable Refusal restore(GroupFamily deleted, @Nullable GroupFamily present) {
@@ -116,12 +121,17 @@ final class SeriesRestoreExecutor {
     private GroupFamily combined(GroupFamily deleted, GroupFamily present) throws NotAddableException {
         MetricFamily old = deleted.family().joined();
         SeriesTree series = totals.seriesOf(present);
-        MetricFamily since = series.among(old, totals::spend).family(present.metadata()).joined();
+        MetricFamily since =
+                series.among(old, totals::spend).family(present.metadata()).joined();
         Optional<Aggregation> aggregation = aggregation();
         MetricFamily sum = aggregation.isPresent()
                 ? Increment.of(since, aggregation.get()).addTo(old, Increment.Origin.TOTALS, timeNanos, totals::spend)
                 : old;
         return new GroupFamily(
-                sum.metadata(), series.with(totals.renewed(sum), totals::spend), 0, present.pushedAtNanos(), present.renewedNanos());
+                sum.metadata(),
+                series.with(totals.renewed(sum), totals::spend),
+                0,
+                present.pushedAtNanos(),
+                present.renewedNanos());
     }
 }

@@ -1,19 +1,19 @@
 package dev.quorumgate.state.apply;
 
-import dev.quorumgate.state.view.GroupFamily;
-import dev.quorumgate.metrics.sum.Increments;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.sum.Aggregation;
+import dev.quorumgate.metrics.sum.Increment;
+import dev.quorumgate.metrics.sum.Increments;
+import dev.quorumgate.metrics.sum.NotAddableException;
+import dev.quorumgate.state.command.TimeFamilies;
+import dev.quorumgate.state.series.SeriesTree;
+import dev.quorumgate.state.view.EntryWork;
+import dev.quorumgate.state.view.GroupFamily;
+import dev.quorumgate.state.view.SharedFamily;
 import java.util.List;
 import java.util.Objects;
-import dev.quorumgate.state.view.SharedFamily;
-import dev.quorumgate.state.command.TimeFamilies;
-import dev.quorumgate.metrics.model.GroupingKey;
-import dev.quorumgate.metrics.sum.Increment;
-import dev.quorumgate.metrics.model.MetricFamily;
 import java.util.Optional;
-import dev.quorumgate.metrics.sum.NotAddableException;
-import dev.quorumgate.state.view.EntryWork;
-import dev.quorumgate.state.series.SeriesTree;
 import org.jspecify.annotations.Nullable;
 
 /** Computes families from single series. It reads only the series that change, so its work does not grow with the family. */
@@ -50,10 +50,12 @@ final class Totals {
     }
 
     /** Returns a family after an increment was added to it. Its changed series count as pushed now. */
-    GroupFamily add(@Nullable GroupFamily stored, Increment increment, Increment.Origin origin) throws NotAddableException {
+    GroupFamily add(@Nullable GroupFamily stored, Increment increment, Increment.Origin origin)
+            throws NotAddableException {
         MetricFamily pushed = increment.family();
         SeriesTree series = seriesOf(stored);
-        MetricFamily before = series.among(pushed, this::spend).family(stored == null ? pushed.metadata() : stored.metadata());
+        MetricFamily before =
+                series.among(pushed, this::spend).family(stored == null ? pushed.metadata() : stored.metadata());
         MetricFamily after = increment.addTo(before.joined(), origin, timeNanos, this::spend);
         boolean isPush = stored == null || origin == Increment.Origin.PUSH;
         return compact(new GroupFamily(

@@ -99,7 +99,8 @@ public sealed interface Command {
             return new Times(
                     Math.max(0, Math.min(pushedAtNanos, nanos)),
                     Math.max(0, Math.min(failedAtNanos, nanos)),
-                    undoesDeletion, addsToTotals);
+                    undoesDeletion,
+                    addsToTotals);
         }
     }
 
@@ -288,7 +289,8 @@ public sealed interface Command {
      * @param deletion the deletion that this continues
      * @param hasMore whether another command will continue it
      */
-    record ChangeSeries(GroupingKey key, SeriesAction action, List<MetricFamily> series, OptionalLong deletion, boolean hasMore)
+    record ChangeSeries(
+            GroupingKey key, SeriesAction action, List<MetricFamily> series, OptionalLong deletion, boolean hasMore)
             implements InParts {
         public ChangeSeries {
             series = List.copyOf(series);

@@ -30,7 +30,8 @@ public sealed interface Hint {
 
     /** A push had no effect, because one with the same idempotency key was added before. */
     record Repeated() implements Hint {
-        public static final String SENTENCE = "a push with this Idempotency-Key was added before, so this one changed nothing";
+        public static final String SENTENCE =
+                "a push with this Idempotency-Key was added before, so this one changed nothing";
     }
 
     /** A metric of a push was dropped, or was combined in another way than its sender may expect. */

@@ -1,13 +1,13 @@
 package dev.quorumgate.state.command;
 
-import java.util.ArrayList;
 import dev.quorumgate.metrics.model.FamilyMetadata;
-import java.util.List;
-import dev.quorumgate.metrics.model.MetricFamily;
-import dev.quorumgate.metrics.model.MetricType;
-import java.util.OptionalLong;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricCursor;
+import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.metrics.model.MetricType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Predicate;
 
 /** Collects series of one group for a {@link Command.ChangeSeries}. For one thread, and for one use. */

@@ -44,10 +44,12 @@ public final class Rules {
         this.hash = Hash64.of(text);
         this.programSize = selectors().mapToInt(GroupSelector::programSize).sum();
         this.shortestExpiry = rules.stream()
-                .flatMap(rule -> Stream.concat(rule.expiry().map(Rule.Expiry::after).stream(), rule.seriesExpiry().stream()))
+                .flatMap(rule ->
+                        Stream.concat(rule.expiry().map(Rule.Expiry::after).stream(), rule.seriesExpiry().stream()))
                 .filter(after -> !after.isZero())
                 .min(Comparator.naturalOrder());
-        this.expiresSeries = rules.stream().flatMap(rule -> rule.seriesExpiry().stream()).anyMatch(after -> !after.isZero());
+        this.expiresSeries =
+                rules.stream().flatMap(rule -> rule.seriesExpiry().stream()).anyMatch(after -> !after.isZero());
         this.aggregates =
                 rules.stream().flatMap(rule -> rule.aggregation().stream()).anyMatch(Aggregation::isOn);
         this.hasLimits = rules.stream().anyMatch(Rule::hasLimits);
@@ -103,7 +105,9 @@ public final class Rules {
     }
 
     public Optional<Duration> seriesExpiryOf(GroupingKey key, Matching matching) {
-        return expiresSeries ? first(key, Rule::seriesExpiry, matching).filter(after -> !after.isZero()) : Optional.empty();
+        return expiresSeries
+                ? first(key, Rule::seriesExpiry, matching).filter(after -> !after.isZero())
+                : Optional.empty();
     }
 
     public Optional<Aggregation> aggregationOf(GroupingKey key) {

@@ -1,12 +1,12 @@
 package dev.quorumgate.state.series;
 
-import java.util.ArrayList;
-import java.util.Comparator;
 import dev.quorumgate.common.tree.SortedTree;
-import dev.quorumgate.metrics.model.MetricFamily;
-import java.util.Arrays;
-import java.util.List;
 import dev.quorumgate.metrics.model.MetricCursor;
+import dev.quorumgate.metrics.model.MetricFamily;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
 
 /** Series in the order of a family, each as its labels and its value. The labels are a metric in canonical form without a value. For one thread. */
 final class SeriesList {

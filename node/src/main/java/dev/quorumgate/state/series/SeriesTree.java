@@ -1,19 +1,19 @@
 package dev.quorumgate.state.series;
 
-import java.util.List;
-import java.util.function.LongPredicate;
-import dev.quorumgate.metrics.model.Hash64;
-import dev.quorumgate.common.tree.TreePath;
 import com.google.protobuf.CodedOutputStream;
-import java.util.Iterator;
-import java.util.function.LongConsumer;
+import dev.quorumgate.common.tree.Leaf;
 import dev.quorumgate.common.tree.SortedTree;
+import dev.quorumgate.common.tree.TreePath;
 import dev.quorumgate.metrics.model.FamilyMetadata;
+import dev.quorumgate.metrics.model.Hash64;
+import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.model.MetricType;
-import dev.quorumgate.metrics.model.MetricCursor;
-import dev.quorumgate.common.tree.Leaf;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
+import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,7 +89,8 @@ public final class SeriesTree {
 
     /** Returns the series as a family, without copying them. */
     public MetricFamily family(FamilyMetadata metadata) {
-        return MetricFamily.ofParts(metadata, () -> new Metrics(byLabels.iterator(), metadata.type()), size(), byteCount);
+        return MetricFamily.ofParts(
+                metadata, () -> new Metrics(byLabels.iterator(), metadata.type()), size(), byteCount);
     }
 
     /** Returns whether a series has the labels of the current metric of a cursor. */

@@ -1,12 +1,12 @@
 package dev.quorumgate.state.view;
 
 import dev.quorumgate.metrics.model.FamilyMetadata;
-import dev.quorumgate.metrics.model.MetricFamily;
-import java.util.Objects;
-import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.MetricCursor;
+import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.state.series.SeriesTree;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +41,8 @@ public final class GroupFamily {
         this.renewedNanos = renewedNanos;
     }
 
-    public GroupFamily(FamilyMetadata metadata, SeriesTree tree, long heldSince, long pushedAtNanos, long renewedNanos) {
+    public GroupFamily(
+            FamilyMetadata metadata, SeriesTree tree, long heldSince, long pushedAtNanos, long renewedNanos) {
         this.metadata = metadata;
         this.metrics = IN_TREE;
         this.tree = tree;

@@ -1,8 +1,8 @@
 package dev.quorumgate.state.view;
 
+import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.metrics.model.Hash64;
 import java.util.Comparator;
-import dev.quorumgate.common.tree.SortedTree;
 
 /**
  * The groups that an import has ever offered. The {@link Trash} forgets a deletion after a day, but an import may be repeated much later.
@@ -43,7 +43,8 @@ public final class ImportedKeys {
 
     public ImportedKeys with(long keyHash, Entry entry) {
         Entry old = byKeyHash.get(keyHash);
-        return new ImportedKeys(byKeyHash.with(keyHash, entry), hash + entry.hash(keyHash) - (old == null ? 0 : old.hash(keyHash)));
+        return new ImportedKeys(
+                byKeyHash.with(keyHash, entry), hash + entry.hash(keyHash) - (old == null ? 0 : old.hash(keyHash)));
     }
 
     long hash() {

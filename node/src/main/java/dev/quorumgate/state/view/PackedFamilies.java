@@ -194,7 +194,8 @@ public final class PackedFamilies extends GroupFamilies {
                 renewed[i] = family.renewedNanos();
             }
         }
-        return new PackedFamilies(Arrays.equals(described, metadata) ? metadata : shared(described), out.array(), renewed, hash);
+        return new PackedFamilies(
+                Arrays.equals(described, metadata) ? metadata : shared(described), out.array(), renewed, hash);
     }
 
     /** Returns an equal array that other groups use already, if one is known. A scrape then has one cache miss less for each family. */
@@ -220,7 +221,7 @@ public final class PackedFamilies extends GroupFamilies {
                 MetricFamily.ofCanonical(metadata[position], metricsAt(position), countAt(position)),
                 (long) LONGS.get(packed, header + HELD_SINCE),
                 (long) LONGS.get(packed, header + PUSHED_AT),
- renewedNanos == null ? 0 : renewedNanos[position]);
+                renewedNanos == null ? 0 : renewedNanos[position]);
     }
 
     private byte[] metricsAt(int position) {

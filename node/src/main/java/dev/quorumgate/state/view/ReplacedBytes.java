@@ -30,9 +30,7 @@ public final class ReplacedBytes {
         if (old != null) {
             sum += GROUP_BYTES;
             (newer == null ? GroupFamilies.none() : newer.families())
-                    .visitDifferences(
-                            old.families(),
-                            (name, before, after) -> addFamily(before, after));
+                    .visitDifferences(old.families(), (name, before, after) -> addFamily(before, after));
         }
     }
 

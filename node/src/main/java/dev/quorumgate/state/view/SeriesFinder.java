@@ -1,9 +1,9 @@
 package dev.quorumgate.state.view;
 
-import org.jspecify.annotations.Nullable;
-import dev.quorumgate.state.series.SeriesTree;
 import dev.quorumgate.metrics.model.MetricCursor;
+import dev.quorumgate.state.series.SeriesTree;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** Looks up series in one family, in ascending order. In a large family it skips most of the others. For one thread. */
 public final class SeriesFinder {

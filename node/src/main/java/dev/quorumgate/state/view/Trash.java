@@ -82,7 +82,14 @@ public final class Trash {
 
     /** Returns a part for readers, with the size of the whole. */
     Trash filter(Predicate<GroupingKey> isKept) {
-        return new Trash(byKey.filter(isKept), series.filter(id -> isKept.test(Objects.requireNonNull(series.get(id)).key())), oldestFirst, bytesByDeletion, bytes, hash);
+        return new Trash(
+                byKey.filter(isKept),
+                series.filter(
+                        id -> isKept.test(Objects.requireNonNull(series.get(id)).key())),
+                oldestFirst,
+                bytesByDeletion,
+                bytes,
+                hash);
     }
 
     /** Adds a group, in place of the one with its key. */
@@ -99,9 +106,16 @@ public final class Trash {
         return rest.adding(part, byKey, rest.series.with(part.deletion(), part));
     }
 
-    private Trash adding(DeletedGroup added, SortedTree<GroupingKey, DeletedGroup> groups, SortedTree<Long, DeletedGroup> parts) {
+    private Trash adding(
+            DeletedGroup added, SortedTree<GroupingKey, DeletedGroup> groups, SortedTree<Long, DeletedGroup> parts) {
         long more = added.bytes();
-        return new Trash(groups, parts, oldestFirst.with(added, true), resized(added.deletion(), more), bytes + more, hash + added.hash());
+        return new Trash(
+                groups,
+                parts,
+                oldestFirst.with(added, true),
+                resized(added.deletion(), more),
+                bytes + more,
+                hash + added.hash());
     }
 
     /** Removes a group or a deletion of series, which must be in the trash. */

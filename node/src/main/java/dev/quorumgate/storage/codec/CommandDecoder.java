@@ -1,16 +1,16 @@
 package dev.quorumgate.storage.codec;
 
 import com.google.protobuf.ByteString;
-import dev.quorumgate.proto.log.RestoreSeries;
-import dev.quorumgate.proto.log.ChangeSeries;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.proto.log.ChangeSeries;
 import dev.quorumgate.proto.log.Client;
 import dev.quorumgate.proto.log.DeleteGroups;
 import dev.quorumgate.proto.log.DeleteMatching;
 import dev.quorumgate.proto.log.Push;
 import dev.quorumgate.proto.log.RecordFailure;
+import dev.quorumgate.proto.log.RestoreSeries;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.select.InvalidSelectorException;
@@ -40,7 +40,8 @@ final class CommandDecoder {
     Command decode(dev.quorumgate.proto.log.Command command) throws IOException {
         if (command.hasOperator() && command.hasPush()) {
             Client operator = command.getOperator();
-            return new Command.KeyedPush(decode(command.getPush()), new UUID(operator.getKeyHigh(), operator.getKeyLow()));
+            return new Command.KeyedPush(
+                    decode(command.getPush()), new UUID(operator.getKeyHigh(), operator.getKeyLow()));
         }
         if (!command.hasClient()) {
             return action(command);
@@ -89,7 +90,11 @@ final class CommandDecoder {
             case CHANGE_SERIES -> decode(command.getChangeSeries());
             case RESTORE_SERIES -> {
                 RestoreSeries restore = command.getRestoreSeries();
-                yield new Command.RestoreSeries(decode(restore.getKey()), restore.getDeletion(), restore.getChecked(), decode(restore.getLimits()));
+                yield new Command.RestoreSeries(
+                        decode(restore.getKey()),
+                        restore.getDeletion(),
+                        restore.getChecked(),
+                        decode(restore.getLimits()));
             }
             case WIPE -> new Command.Wipe();
             case SET_RULES -> new Command.SetRules(RulesCodec.decode(command.getSetRules()));
@@ -131,6 +136,7 @@ final class CommandDecoder {
     }
 
     private Command.Push decode(Push push) throws IOException {
+        List<MetricFamily> families = families(push.getFamiliesList());
         Command.Scope scope = switch (push.getScope()) {
             case GROUP -> Command.Scope.GROUP;
             case NAMED_FAMILIES -> Command.Scope.NAMED_FAMILIES;
@@ -138,7 +144,7 @@ final class CommandDecoder {
         };
         return new Command.Push(
                 decode(push.getKey()),
-                families(push.getFamiliesList()),
+                families,
                 scope,
                 push.getChecked(),
                 decode(push.getLimits()),
@@ -147,7 +153,8 @@ final class CommandDecoder {
                         ? Optional.of(new Command.Times(
                                 push.getImported().getPushedAtNanos(),
                                 push.getImported().getFailedAtNanos(),
-                                push.getImported().getUndoesDeletion(), push.getImported().getAddsToTotals()))
+                                push.getImported().getUndoesDeletion(),
+                                push.getImported().getAddsToTotals()))
                         : Optional.empty());
     }
 

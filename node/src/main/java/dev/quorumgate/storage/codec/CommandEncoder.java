@@ -1,11 +1,9 @@
 package dev.quorumgate.storage.codec;
 
-import java.util.UUID;
-import dev.quorumgate.proto.log.RestoreSeries;
-import dev.quorumgate.proto.log.ChangeSeries;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.proto.log.ChangeSeries;
 import dev.quorumgate.proto.log.Client;
 import dev.quorumgate.proto.log.Delete;
 import dev.quorumgate.proto.log.DeleteGroups;
@@ -15,10 +13,12 @@ import dev.quorumgate.proto.log.Push;
 import dev.quorumgate.proto.log.PushGroups;
 import dev.quorumgate.proto.log.RecordFailure;
 import dev.quorumgate.proto.log.Restore;
+import dev.quorumgate.proto.log.RestoreSeries;
 import dev.quorumgate.proto.log.Resume;
 import dev.quorumgate.proto.log.Wipe;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.rules.StoreLimits;
+import java.util.UUID;
 
 /** Converts commands to messages of the log. */
 final class CommandEncoder implements Command.Cases<dev.quorumgate.proto.log.Command> {
@@ -117,7 +117,9 @@ final class CommandEncoder implements Command.Cases<dev.quorumgate.proto.log.Com
         UUID key = keyed.idempotencyKey();
         return command()
                 .setPush(encode(keyed.push()))
-                .setOperator(Client.newBuilder().setKeyHigh(key.getMostSignificantBits()).setKeyLow(key.getLeastSignificantBits()))
+                .setOperator(Client.newBuilder()
+                        .setKeyHigh(key.getMostSignificantBits())
+                        .setKeyLow(key.getLeastSignificantBits()))
                 .build();
     }
 
@@ -162,7 +164,8 @@ final class CommandEncoder implements Command.Cases<dev.quorumgate.proto.log.Com
                 .ifPresent(times -> encoded.getImportedBuilder()
                         .setPushedAtNanos(times.pushedAtNanos())
                         .setFailedAtNanos(times.failedAtNanos())
-                        .setUndoesDeletion(times.undoesDeletion()).setAddsToTotals(times.addsToTotals()));
+                        .setUndoesDeletion(times.undoesDeletion())
+                        .setAddsToTotals(times.addsToTotals()));
         if (!push.limits().equals(StoreLimits.UNLIMITED)) {
             encoded.setLimits(encode(push.limits()));
         }

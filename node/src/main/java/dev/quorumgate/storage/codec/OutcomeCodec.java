@@ -54,7 +54,10 @@ public final class OutcomeCodec {
                     .setSkipped(restored.skipped())
                     .setReason(restored.reason());
         } else if (outcome instanceof Outcome.SeriesChanged changed) {
-            encoded.getSeriesChangedBuilder().setDeletion(changed.deletion()).setSeries(changed.series()).setLost(changed.lost());
+            encoded.getSeriesChangedBuilder()
+                    .setDeletion(changed.deletion())
+                    .setSeries(changed.series())
+                    .setLost(changed.lost());
         } else if (outcome instanceof Outcome.Forgotten) {
             encoded.setForgotten(true);
         } else if (outcome instanceof Outcome.Deferred) {

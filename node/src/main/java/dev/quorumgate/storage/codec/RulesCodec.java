@@ -1,9 +1,8 @@
 package dev.quorumgate.storage.codec;
 
-import java.util.Set;
-import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.metrics.sum.GaugeMode;
+import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.rules.Grant;
 import dev.quorumgate.state.rules.Right;
 import dev.quorumgate.state.rules.Rule;
@@ -15,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Encodes and decodes the rules document. */
@@ -93,13 +93,18 @@ public final class RulesCodec {
                                 Duration.ofNanos(rule.getExpireAfterNanos()),
                                 Duration.ofNanos(rule.getKeepPushTimeNanos())))
                         : Optional.empty(),
-                rule.hasExpireSeriesAfterNanos() ? Optional.of(Duration.ofNanos(rule.getExpireSeriesAfterNanos())) : Optional.empty(),
+                rule.hasExpireSeriesAfterNanos()
+                        ? Optional.of(Duration.ofNanos(rule.getExpireSeriesAfterNanos()))
+                        : Optional.empty(),
                 rule.hasExpectedEveryNanos()
                         ? Optional.of(Duration.ofNanos(rule.getExpectedEveryNanos()))
                         : Optional.empty(),
                 new StoreLimits(
                         rule.hasMaxGroups() ? rule.getMaxGroups() : StoreLimits.NONE,
                         rule.hasMaxSeries() ? rule.getMaxSeries() : StoreLimits.NONE),
-                rule.hasAggregate() ? Optional.of(new Aggregation(rule.getAggregate(), gauges, Set.copyOf(rule.getDropLabelsList()))) : Optional.empty());
+                rule.hasAggregate()
+                        ? Optional.of(
+                                new Aggregation(rule.getAggregate(), gauges, Set.copyOf(rule.getDropLabelsList())))
+                        : Optional.empty());
     }
 }

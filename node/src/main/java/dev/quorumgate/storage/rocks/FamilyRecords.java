@@ -1,22 +1,22 @@
 package dev.quorumgate.storage.rocks;
 
-import dev.quorumgate.state.view.GroupFamily;
-import java.util.List;
-import java.util.Objects;
-import com.google.protobuf.UnsafeByteOperations;
-import dev.quorumgate.proto.store.FamilyRecord;
-import java.util.ArrayList;
-import dev.quorumgate.metrics.model.FamilyMetadata;
-import java.util.HashMap;
-import dev.quorumgate.state.series.SeriesValue;
-import dev.quorumgate.metrics.model.MetricFamily;
 import com.google.protobuf.InvalidProtocolBufferException;
-import java.util.TreeSet;
-import java.util.Optional;
-import java.util.Map;
-import dev.quorumgate.state.series.SeriesTree;
-import org.jspecify.annotations.Nullable;
+import com.google.protobuf.UnsafeByteOperations;
+import dev.quorumgate.metrics.model.FamilyMetadata;
+import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.proto.store.FamilyRecord;
 import dev.quorumgate.proto.store.SeriesRecord;
+import dev.quorumgate.state.series.SeriesTree;
+import dev.quorumgate.state.series.SeriesValue;
+import dev.quorumgate.state.view.GroupFamily;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** The records of the families of one group. A family in a {@link SeriesTree} has a record for each series, so that only changed ones are written. */
 final class FamilyRecords {
@@ -37,8 +37,11 @@ final class FamilyRecords {
     /** Writes what differs between two versions of a family. */
     static void write(byte[] key, @Nullable GroupFamily before, @Nullable GroupFamily after, Writer out) {
         out.put(key, after == null ? null : family(after));
-        treeOf(after).byLabels().visitDifferences(
-                treeOf(before).byLabels(), (labels, old, now) -> out.put(StoreKeys.series(key, labels), now == null ? null : series(now)));
+        treeOf(after)
+                .byLabels()
+                .visitDifferences(
+                        treeOf(before).byLabels(),
+                        (labels, old, now) -> out.put(StoreKeys.series(key, labels), now == null ? null : series(now)));
     }
 
     private static SeriesTree treeOf(@Nullable GroupFamily family) {
@@ -98,7 +101,16 @@ final class FamilyRecords {
                 record.hasUnit() ? Optional.of(record.getUnit()) : Optional.empty());
         List<Map.Entry<byte[], SeriesValue>> own = series.remove(name);
         return own == null
-                ? new GroupFamily(MetricFamily.ofCanonical(metadata, record.getMetrics().toByteArray()), record.getHeldSince(), record.getPushedAtNanos(), record.getRenewedNanos())
-                : new GroupFamily(metadata, SeriesTree.restored(own), record.getHeldSince(), record.getPushedAtNanos(), record.getRenewedNanos());
+                ? new GroupFamily(
+                        MetricFamily.ofCanonical(metadata, record.getMetrics().toByteArray()),
+                        record.getHeldSince(),
+                        record.getPushedAtNanos(),
+                        record.getRenewedNanos())
+                : new GroupFamily(
+                        metadata,
+                        SeriesTree.restored(own),
+                        record.getHeldSince(),
+                        record.getPushedAtNanos(),
+                        record.getRenewedNanos());
     }
 }

@@ -1,11 +1,11 @@
 package dev.quorumgate.storage.rocks;
 
-import java.nio.ByteBuffer;
-import org.jspecify.annotations.Nullable;
 import dev.quorumgate.metrics.model.GroupingKey;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keys of the records. The first byte is the kind, in the order in which a start needs them: meta, names, groups, deleted groups, jobs,
@@ -96,7 +96,11 @@ final class StoreKeys {
 
     static byte[] deletedSeries(long deletion, GroupingKey group) {
         byte[] encoded = group.encoded();
-        return ByteBuffer.allocate(1 + Long.BYTES + encoded.length + 2).put(DELETED_SERIES).putLong(deletion).put(encoded).array();
+        return ByteBuffer.allocate(1 + Long.BYTES + encoded.length + 2)
+                .put(DELETED_SERIES)
+                .putLong(deletion)
+                .put(encoded)
+                .array();
     }
 
     private static byte[] keyed(byte kind, GroupingKey group) {
@@ -116,7 +120,11 @@ final class StoreKeys {
     }
 
     static byte[] series(byte[] familyKey, byte[] labels) {
-        return ByteBuffer.allocate(familyKey.length + 1 + labels.length).put(familyKey).put(LABELS).put(labels).array();
+        return ByteBuffer.allocate(familyKey.length + 1 + labels.length)
+                .put(familyKey)
+                .put(LABELS)
+                .put(labels)
+                .array();
     }
 
     /** Returns the labels in the key of a series; null for the key of a family. */

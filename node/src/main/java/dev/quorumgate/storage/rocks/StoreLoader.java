@@ -2,18 +2,14 @@ package dev.quorumgate.storage.rocks;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.quorumgate.metrics.model.GroupingKey;
-import dev.quorumgate.proto.store.FamilyRecord;
 import dev.quorumgate.proto.store.GroupRecord;
 import dev.quorumgate.proto.store.MetaRecord;
 import dev.quorumgate.state.apply.Restorer;
 import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamilies;
-import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.Groups;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
 
 /** Creates a view from the records of a store, and checks that they are complete and unchanged. For one use. */
 public final class StoreLoader {

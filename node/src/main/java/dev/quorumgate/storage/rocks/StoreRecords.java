@@ -1,14 +1,9 @@
 package dev.quorumgate.storage.rocks;
 
-import dev.quorumgate.state.view.ImportedKeys;
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.UnsafeByteOperations;
-import dev.quorumgate.metrics.model.FamilyMetadata;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
-import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.model.MetricType;
-import dev.quorumgate.proto.store.FamilyRecord;
 import dev.quorumgate.proto.store.GroupRecord;
 import dev.quorumgate.proto.store.HeldType;
 import dev.quorumgate.proto.store.ImportedRecord;
@@ -19,8 +14,8 @@ import dev.quorumgate.state.apply.Restorer;
 import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamilies;
-import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.ImportedKeys;
 import dev.quorumgate.state.view.PushHistory;
 import dev.quorumgate.state.view.RecentPushers;
 import dev.quorumgate.state.view.SharedFamily;
@@ -172,7 +167,11 @@ final class StoreRecords {
     }
 
     static byte[] imported(ImportedKeys.Entry entry) {
-        return ImportedRecord.newBuilder().setDeletedAtNanos(entry.deletedAtNanos()).setSequence(entry.sequence()).build().toByteArray();
+        return ImportedRecord.newBuilder()
+                .setDeletedAtNanos(entry.deletedAtNanos())
+                .setSequence(entry.sequence())
+                .build()
+                .toByteArray();
     }
 
     static ImportedKeys.Entry importedOf(byte[] value) throws InvalidProtocolBufferException {

@@ -1,14 +1,14 @@
 package dev.quorumgate.storage.rocks;
 
-import java.util.Objects;
-import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamilies;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.state.view.History;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -93,7 +93,10 @@ final class ViewWriter {
                         before.imports().byKeyHash(),
                         (hash, old, now) ->
                                 put(StoreKeys.imported(hash), now == null ? null : StoreRecords.imported(now)));
-        after.trash().byKey().visitDifferences(before.trash().byKey(), (group, old, now) -> writeDeleted(StoreKeys.deleted(group), old, now));
+        after.trash()
+                .byKey()
+                .visitDifferences(
+                        before.trash().byKey(), (group, old, now) -> writeDeleted(StoreKeys.deleted(group), old, now));
         after.trash().series().visitDifferences(before.trash().series(), (id, old, now) -> {
             GroupingKey group = Objects.requireNonNull(now == null ? old : now).key();
             writeDeleted(StoreKeys.deletedSeries(id, group), old, now);
@@ -110,8 +113,7 @@ final class ViewWriter {
         familiesOf(after)
                 .visitDifferences(
                         familiesOf(before),
-                        (name, old, now) ->
-                                FamilyRecords.write(StoreKeys.family(groupKey, name), old, now, this::put));
+                        (name, old, now) -> FamilyRecords.write(StoreKeys.family(groupKey, name), old, now, this::put));
     }
 
     private static GroupFamilies familiesOf(@Nullable Group group) {

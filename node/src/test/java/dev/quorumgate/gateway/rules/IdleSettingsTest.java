@@ -1,20 +1,21 @@
 package dev.quorumgate.gateway.rules;
 
-import dev.quorumgate.state.apply.TestReplica;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.Test;
-import java.util.List;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
-import dev.quorumgate.state.view.Groups;
-import dev.quorumgate.state.apply.TestRules;
-import dev.quorumgate.state.apply.TestPushes;
 import static org.assertj.core.api.Assertions.assertThat;
-
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorumgate.state.apply.TestPushes;
+import dev.quorumgate.state.apply.TestReplica;
+import dev.quorumgate.state.apply.TestRules;
+import dev.quorumgate.state.view.Groups;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
 class IdleSettingsTest {
-    private final Groups view = TestReplica.viewWith(List.of(TestRules.put(TestPushes.key("a"), "# TYPE calls counter\ncalls 1\nlevel 1\n")));
+    private final Groups view = TestReplica.viewWith(
+            List.of(TestRules.put(TestPushes.key("a"), "# TYPE calls counter\ncalls 1\nlevel 1\n")));
 
     @ParameterizedTest
     @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
@@ -30,13 +31,17 @@ class IdleSettingsTest {
 
     @Test
     void acceptsSettingsForMetricsThatAreStillToCome() throws InvalidRulesException {
-        assertThat(warnings("expire_after: never, aggregate: true, drop_labels: [id], gauges: {'*l*': max, 'new_*': sum, '*': min}")).isEmpty();
+        assertThat(
+                        warnings(
+                                "expire_after: never, aggregate: true, drop_labels: [id], gauges: {'*l*': max, 'new_*': sum, '*': min}"))
+                .isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"job", "[le]", "'a, b'", "'session_*'"})
     void labelsThatCannotBeDroppedAreRefused(String labels) {
-        assertThatThrownBy(() -> warnings("aggregate: true, drop_labels: " + labels)).hasMessageContaining("the name of one label");
+        assertThatThrownBy(() -> warnings("aggregate: true, drop_labels: " + labels))
+                .hasMessageContaining("the name of one label");
     }
 
     private List<String> warnings(String settings) throws InvalidRulesException {

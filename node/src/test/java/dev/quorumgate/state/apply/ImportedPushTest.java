@@ -94,7 +94,8 @@ class ImportedPushTest {
         apply(20, new Command.Delete(KEY));
 
         assertThat(apply(NOW, imported(5, 0))).isEqualTo(skipped(new Hint.DeletedSince()));
-        assertThat(apply(NOW, imported(new Command.Times(5, 0, true, false), 1))).isEqualTo(Outcome.ACCEPTED);
+        assertThat(apply(NOW, imported(new Command.Times(5, 0, true, false), 1)))
+                .isEqualTo(Outcome.ACCEPTED);
         assertThat(group().familyNames()).containsExactly("there");
     }
 
@@ -107,7 +108,8 @@ class ImportedPushTest {
         }
 
         assertThat(apply(3 * NOW, imported(5, 0))).isEqualTo(skipped(new Hint.DeletedSince()));
-        assertThat(apply(3 * NOW, imported(new Command.Times(5, 0, true, false), 1))).isEqualTo(Outcome.ACCEPTED);
+        assertThat(apply(3 * NOW, imported(new Command.Times(5, 0, true, false), 1)))
+                .isEqualTo(Outcome.ACCEPTED);
         assertThat(group().familyNames()).containsExactly("there");
     }
 

@@ -1,15 +1,16 @@
 package dev.quorumgate.state.apply;
 
-import org.junit.jupiter.api.Test;
-import dev.quorumgate.metrics.model.GroupingKey;
-import java.util.List;
-import dev.quorumgate.state.rules.StoreLimits;
-import dev.quorumgate.state.command.Command;
-import java.util.stream.Collectors;
-import dev.quorumgate.state.command.Outcome;
-import java.util.stream.IntStream;
-import dev.quorumgate.state.command.SeriesChoice;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.command.SeriesChoice;
+import dev.quorumgate.state.rules.StoreLimits;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 
 /** Goal: single series change, expire and return without touching the others, however many those are. */
 class SingleSeriesTest {
@@ -22,9 +23,11 @@ class SingleSeriesTest {
     @Test
     void aLargeMetricIsAddedToDeletedFromAndRestoredInBoundedEntries() {
         totals.rule("aggregate: true");
-        totals.push(TestPushes.key("a", "zone", "eu"), "c_total 1"); // so that new series are compared with another group
+        totals.push(
+                TestPushes.key("a", "zone", "eu"), "c_total 1"); // so that new series are compared with another group
         for (int first = 0; first < MANY; first += 10_000) {
-            assertThat(totals.push(KEY, lines("c_total", first, first + 10_000))).isEqualTo(Outcome.ACCEPTED);
+            assertThat(totals.push(KEY, lines("c_total", first, first + 10_000)))
+                    .isEqualTo(Outcome.ACCEPTED);
         }
         replica.takeSteps();
 
@@ -49,7 +52,9 @@ class SingleSeriesTest {
         totals.push(KEY, "# TYPE m counter;m{n=\"1\"} 1");
         totals.push(KEY, "m{n=\"2\"} 2");
 
-        assertThat(totals.samples()).contains("m{n=\"1\"} 2", "m{n=\"2\"} 3", "m{n=\"3\"} 1").hasSize(500);
+        assertThat(totals.samples())
+                .contains("m{n=\"1\"} 2", "m{n=\"2\"} 3", "m{n=\"3\"} 1")
+                .hasSize(500);
     }
 
     @Test
@@ -128,6 +133,8 @@ class SingleSeriesTest {
     }
 
     private static String lines(String name, int from, int to) {
-        return IntStream.range(from, to).mapToObj(i -> name + "{n=\"" + i + "\"} 1").collect(Collectors.joining(";"));
+        return IntStream.range(from, to)
+                .mapToObj(i -> name + "{n=\"" + i + "\"} 1")
+                .collect(Collectors.joining(";"));
     }
 }

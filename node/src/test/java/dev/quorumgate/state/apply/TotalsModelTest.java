@@ -1,29 +1,30 @@
 package dev.quorumgate.state.apply;
 
-import java.util.Optional;
-import dev.quorumgate.storage.codec.CommandCodec;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.quorumgate.metrics.model.GroupingKey;
-import org.junit.jupiter.api.io.TempDir;
-import java.util.List;
-import dev.quorumgate.storage.rocks.WorkingCopy;
-import java.io.IOException;
-import dev.quorumgate.state.command.Command;
-import dev.quorumgate.storage.rocks.GroupStore;
 import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.state.view.Views;
-import org.junit.jupiter.params.ParameterizedTest;
-import dev.quorumgate.state.command.Outcome;
-import org.jspecify.annotations.Nullable;
+import dev.quorumgate.storage.codec.CommandCodec;
+import dev.quorumgate.storage.rocks.GroupStore;
+import dev.quorumgate.storage.rocks.WorkingCopy;
+import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.nio.file.Path;
-import org.junit.jupiter.params.provider.ValueSource;
-import java.util.NavigableMap;
-import java.util.Random;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Random;
 import java.util.TreeMap;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Goal: totals equal those of a naive model through everything that can happen to them. Method: seeded histories, with a real store and codec. */
 class TotalsModelTest {
@@ -62,7 +63,10 @@ class TotalsModelTest {
                 }
                 for (int step = 0; step < 60; step++) {
                     step(random, expires, seed % 2 == 0 ? 3 : 150);
-                    assertThat(totals.samples()).as("step %d", step).hasSameElementsAs(expected()).doesNotHaveDuplicates();
+                    assertThat(totals.samples())
+                            .as("step %d", step)
+                            .hasSameElementsAs(expected())
+                            .doesNotHaveDuplicates();
                     if (random.nextInt(4) == 0) {
                         store.write(totals.replica.view());
                     }
@@ -76,7 +80,10 @@ class TotalsModelTest {
 
     private void step(Random random, boolean expires, int releases) {
         switch (random.nextInt(10)) {
-            case 0 -> delete(random.nextBoolean() ? "c_total" : "h", random.nextInt(4) == 0 ? "" : "a=\"" + random.nextInt(3));
+            case 0 ->
+                delete(
+                        random.nextBoolean() ? "c_total" : "h",
+                        random.nextInt(4) == 0 ? "" : "a=\"" + random.nextInt(3));
             case 1 -> restore(random.nextBoolean() ? trash.pollFirstEntry() : trash.pollLastEntry());
             case 2, 3 -> {
                 int seconds = random.nextInt(6);
@@ -99,7 +106,15 @@ class TotalsModelTest {
             String name = random.nextBoolean() || (isFaulty && i == 1) ? "h" : "c_total";
             Map<String, Long> samples = new TreeMap<>();
             Map<String, Long> shapes = name.equals("h")
-                    ? new TreeMap<>(Map.of("h_bucket{#,le=\"1\"}", isFaulty ? value + 2 : value, "h_bucket{#,le=\"+Inf\"}", value + 1, "h_count{#}", value + 1, "h_sum{#}", 3L))
+                    ? new TreeMap<>(Map.of(
+                            "h_bucket{#,le=\"1\"}",
+                            isFaulty ? value + 2 : value,
+                            "h_bucket{#,le=\"+Inf\"}",
+                            value + 1,
+                            "h_count{#}",
+                            value + 1,
+                            "h_sum{#}",
+                            3L))
                     : Map.of("c_total{#}", value);
             shapes.forEach((shape, number) -> {
                 samples.put(shape.replace("#", kept), number);
@@ -111,7 +126,8 @@ class TotalsModelTest {
         }
         GroupingKey sender = random.nextBoolean() ? KEY : TestPushes.key("a", "zone", "");
 
-        assertThat(totals.push(sender, String.join(";", lines))).isInstanceOf(isFaulty ? Outcome.Rejected.class : Outcome.Accepted.class);
+        assertThat(totals.push(sender, String.join(";", lines)))
+                .isInstanceOf(isFaulty ? Outcome.Rejected.class : Outcome.Accepted.class);
 
         if (!isFaulty) {
             added.forEach(series -> model.merge(series.getKey(), series.getValue(), Total::plus));
@@ -132,7 +148,8 @@ class TotalsModelTest {
     private void restore(Map.@Nullable Entry<Long, Map<String, Total>> deletion) {
         if (deletion != null) {
             totals.restore(KEY, deletion.getKey());
-            deletion.getValue().forEach((series, total) -> model.merge(series, new Total(total.samples, now), Total::plus));
+            deletion.getValue()
+                    .forEach((series, total) -> model.merge(series, new Total(total.samples, now), Total::plus));
         }
     }
 
@@ -146,9 +163,12 @@ class TotalsModelTest {
     private Groups replayed() throws IOException {
         Groups view = Groups.EMPTY;
         for (Batch batch : totals.replica.log()) {
-            byte[] entry = CommandCodec.encode(batch.commands().stream().map(CommandCodec::encode).toList());
-            List<Command> commands = CommandCodec.decode(batch.index(), ByteBuffer.wrap(entry)).commands();
-            view = CommandExecutor.apply(view, new Batch(batch.index(), batch.proposedAtNanos(), commands)).next();
+            byte[] entry = CommandCodec.encode(
+                    batch.commands().stream().map(CommandCodec::encode).toList());
+            List<Command> commands =
+                    CommandCodec.decode(batch.index(), ByteBuffer.wrap(entry)).commands();
+            view = CommandExecutor.apply(view, new Batch(batch.index(), batch.proposedAtNanos(), commands))
+                    .next();
         }
         return view;
     }

@@ -1,22 +1,22 @@
 package dev.quorumgate.state.apply;
 
-import dev.quorumgate.metrics.model.GroupingKey;
-import java.util.List;
-import java.nio.charset.StandardCharsets;
 import dev.quorumgate.gateway.rules.EmptyLabelMerger;
-import java.io.IOException;
-import dev.quorumgate.state.command.Command;
-import dev.quorumgate.state.command.SeriesChoice;
-import java.util.concurrent.CompletableFuture;
-import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.gateway.rules.Expirer;
-import dev.quorumgate.state.command.Outcome;
-import java.io.ByteArrayOutputStream;
-import dev.quorumgate.metrics.model.Label;
-import dev.quorumgate.state.rules.StoreLimits;
-import java.time.Duration;
-import java.io.UncheckedIOException;
 import dev.quorumgate.gateway.scrape.GroupText;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Label;
+import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.command.SeriesChoice;
+import dev.quorumgate.state.rules.StoreLimits;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** A {@link TestReplica} with the tasks of a leader, whose pushes and series are texts. */
 final class TotalsReplica {
@@ -34,7 +34,8 @@ final class TotalsReplica {
     /** Returns a POST. In its text, a semicolon ends a line. */
     static Command.Push post(GroupingKey key, String text) {
         Command.Push put = (Command.Push) TestRules.put(key, text.replace(';', '\n') + "\n");
-        return new Command.Push(key, put.families(), Command.Scope.NAMED_FAMILIES, true, put.limits(), put.source(), put.imported());
+        return new Command.Push(
+                key, put.families(), Command.Scope.NAMED_FAMILIES, true, put.limits(), put.source(), put.imported());
     }
 
     Outcome push(GroupingKey key, String text) {
@@ -83,7 +84,9 @@ final class TotalsReplica {
         return text.toString(StandardCharsets.UTF_8)
                 .lines()
                 .filter(line -> !line.startsWith("#"))
-                .map(line -> line.replaceAll("instance=\"\",|job=\"\\w+\",?", "").replace(",}", "}").replace("{}", ""))
+                .map(line -> line.replaceAll("instance=\"\",|job=\"\\w+\",?", "")
+                        .replace(",}", "}")
+                        .replace("{}", ""))
                 .toList();
     }
 

@@ -1,20 +1,21 @@
 package dev.quorumgate.state.apply;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Batch;
-import java.util.List;
-import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.state.command.LogFormat;
-import dev.quorumgate.state.view.Groups;
-import java.util.OptionalLong;
-import org.junit.jupiter.params.ParameterizedTest;
 import dev.quorumgate.state.command.Outcome;
-import org.junit.jupiter.api.Test;
+import dev.quorumgate.state.view.Groups;
+import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.params.provider.CsvSource;
+import java.util.OptionalLong;
 import java.util.UUID;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Goal: a push to an aggregated group gives the right totals, or the answer says what is wrong with it. */
 class TotalsTest {
@@ -42,7 +43,8 @@ class TotalsTest {
     void addsUp(String settings, String first, String second, String expected) {
         totals.rule("aggregate: true, " + settings);
 
-        assertThat(List.of(totals.push(KEY, first), totals.push(KEY, second))).allMatch(Outcome.Accepted.class::isInstance);
+        assertThat(List.of(totals.push(KEY, first), totals.push(KEY, second)))
+                .allMatch(Outcome.Accepted.class::isInstance);
 
         assertThat(totals.samples()).containsExactly(expected.split(";", -1));
     }
@@ -66,7 +68,10 @@ class TotalsTest {
         totals.push(KEY, "# TYPE h histogram;h_bucket{le=\"1\"} 2;h_sum 1;h_count 2;big_total 9007199254740992");
         List<String> before = totals.samples();
 
-        assertThat(totals.push(KEY, push)).isInstanceOfSatisfying(Outcome.Rejected.class, refusal -> assertThat(refusal.reason()).contains(reason));
+        assertThat(totals.push(KEY, push))
+                .isInstanceOfSatisfying(
+                        Outcome.Rejected.class,
+                        refusal -> assertThat(refusal.reason()).contains(reason));
 
         assertThat(totals.samples()).isEqualTo(before).hasSize(5);
     }
@@ -103,9 +108,18 @@ class TotalsTest {
                 TotalsReplica.post(KEY, "c_total{code=\"\"} 5;x_sum 1;x_count 1;g1 1"),
                 TotalsReplica.post(KEY, "c_total 3;x_sum 1;x_count 1;g1 1"),
                 TotalsReplica.post(TestPushes.key("a", "zone", ""), "c_total 2;d_total 1"));
-        replica.continueWith(CommandExecutor.apply(Groups.EMPTY, new Batch(1, 1, old, LogFormat.RULES, OptionalLong.of(0))).next());
+        replica.continueWith(
+                CommandExecutor.apply(Groups.EMPTY, new Batch(1, 1, old, LogFormat.RULES, OptionalLong.of(0)))
+                        .next());
         assertThat(totals.samples())
-                .containsExactly("c_total 3", "c_total{code=\"\"} 5", "g1 1", "x_count 1", "x_sum 1", "c_total{zone=\"\"} 2", "d_total{zone=\"\"} 1");
+                .containsExactly(
+                        "c_total 3",
+                        "c_total{code=\"\"} 5",
+                        "g1 1",
+                        "x_count 1",
+                        "x_sum 1",
+                        "c_total{zone=\"\"} 2",
+                        "d_total{zone=\"\"} 1");
 
         totals.mergeEmptyLabels();
 
@@ -149,7 +163,8 @@ class TotalsTest {
     }
 
     private Optional<Hint> imported(long pushedAtNanos, boolean adds) {
-        Command push = TotalsReplica.post(KEY, "c_total 100").importedWith(new Command.Times(pushedAtNanos, 0, false, adds));
+        Command push =
+                TotalsReplica.post(KEY, "c_total 100").importedWith(new Command.Times(pushedAtNanos, 0, false, adds));
         return ((Outcome.Accepted) replica.run(push)).hint();
     }
 }

@@ -120,6 +120,7 @@ class GroupFamiliesTest {
         if (bytes % 3 > 0) {
             metrics.add(List.of(new Label("a", "x".repeat(bytes))), new byte[0]);
         }
-        return new GroupFamily(metrics.build(FamilyMetadata.of(name, MetricType.GAUGE)), heldSince, pushedAtNanos, heldSince % 3);
+        return new GroupFamily(
+                metrics.build(FamilyMetadata.of(name, MetricType.GAUGE)), heldSince, pushedAtNanos, heldSince % 3);
     }
 }

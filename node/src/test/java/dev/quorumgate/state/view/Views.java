@@ -38,9 +38,7 @@ public final class Views {
         lines.add(groups.backlog().toString());
         groups.history().keys().byId().forEachEntry((id, use) -> lines.add(use.toString()));
         groups.history().batches().senders().forEachEntry((id, sender) -> lines.add(sender.toString()));
-        groups.history()
-                .imports()
-.byKeyHash().forEachEntry((key, entry) -> lines.add("imported " + key + " " + entry));
+        groups.history().imports().byKeyHash().forEachEntry((key, entry) -> lines.add("imported " + key + " " + entry));
         return lines;
     }
 

@@ -1,6 +1,5 @@
 package dev.quorumgate.admin.cli.group;
 
-import java.util.UUID;
 import com.google.protobuf.ByteString;
 import dev.quorumgate.admin.cli.base.CliException;
 import dev.quorumgate.admin.cli.base.Endpoints;
@@ -16,6 +15,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.UUID;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -50,7 +50,8 @@ public final class PushVerb extends OnlineVerb {
     @Option(
             names = "--idempotency-key",
             paramLabel = "KEY",
-            description = "An aggregated group adds a push with this key only once, so the command can be repeated. Default: a random key.")
+            description =
+                    "An aggregated group adds a push with this key only once, so the command can be repeated. Default: a random key.")
     private String idempotencyKey = UUID.randomUUID().toString();
 
     @Option(names = "--dry-run", description = "Check the push, but store nothing.")
@@ -68,7 +69,8 @@ public final class PushVerb extends OnlineVerb {
                         .setContentType(contentType)
                         .setBody(body())
                         .setReplaceGroup(isReplacing)
-                        .setDryRun(isDryRun).setIdempotencyKey(idempotencyKey)
+                        .setDryRun(isDryRun)
+                        .setIdempotencyKey(idempotencyKey)
                         .build());
         boolean isTaken = reply.getStatus() < 400;
         show(new Report()

@@ -1,12 +1,12 @@
 package dev.quorumgate.admin.cli.importing;
 
-import dev.quorumgate.proto.admin.PushReply;
 import dev.quorumgate.admin.cli.base.Texts;
 import dev.quorumgate.admin.cli.importing.Transfer.Pushed;
 import dev.quorumgate.admin.cli.importing.Transfer.Result;
 import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.admin.cli.output.Mood;
 import dev.quorumgate.admin.cli.output.Report;
+import dev.quorumgate.proto.admin.PushReply;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -78,12 +78,14 @@ final class ImportReport {
         long kept = count(PushReply.OwnTotals.KEPT);
         long replaced = count(PushReply.OwnTotals.REPLACED);
         if (kept > 0) {
-            warnings.add("warning: the totals of " + kept + " groups lack the imported counts, because they were pushed here since;"
+            warnings.add("warning: the totals of " + kept
+                    + " groups lack the imported counts, because they were pushed here since;"
                     + " --add-to-totals adds those counts");
         }
         if (replaced > 0) {
             warnings.add("warning: the totals of " + replaced + " groups " + (isDryRun ? "would be" : "were")
-                    + " replaced, with the counts that were pushed here" + (isDryRun ? "; --add-to-totals keeps those" : ""));
+                    + " replaced, with the counts that were pushed here"
+                    + (isDryRun ? "; --add-to-totals keeps those" : ""));
         }
         return warnings;
     }

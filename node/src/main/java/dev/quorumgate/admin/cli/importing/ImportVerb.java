@@ -1,6 +1,5 @@
 package dev.quorumgate.admin.cli.importing;
 
-import dev.quorumgate.proto.admin.PushRequest;
 import dev.quorumgate.admin.cli.base.CliException;
 import dev.quorumgate.admin.cli.base.DurationConverter;
 import dev.quorumgate.admin.cli.base.Endpoints;
@@ -8,6 +7,7 @@ import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.admin.cli.base.OnlineVerb;
 import dev.quorumgate.admin.cli.output.OutputFormat;
 import dev.quorumgate.proto.admin.AdminServiceGrpc.AdminServiceBlockingStub;
+import dev.quorumgate.proto.admin.PushRequest;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.InvalidParameterException;
 import dev.quorumgate.state.select.SelectorParser;
@@ -59,7 +59,8 @@ public final class ImportVerb extends OnlineVerb {
 
     @Option(
             names = "--add-to-totals",
-            description = "Add the values to aggregated groups that have counts of their own. Each group gets them only once.")
+            description =
+                    "Add the values to aggregated groups that have counts of their own. Each group gets them only once.")
     private boolean addsToTotals;
 
     @Option(names = "--user", paramLabel = "NAME", description = "User name for the Pushgateway.")
@@ -101,7 +102,11 @@ public final class ImportVerb extends OnlineVerb {
         try (Transfer transfer = new Transfer(
                 request -> cluster.withDeadlineAfter(timeout().toNanos(), TimeUnit.NANOSECONDS)
                         .push(request),
-PushRequest.newBuilder().setDryRun(isDryRun).setUndoDeletion(undoesDeletions).setAddToTotals(addsToTotals).build())) {
+                PushRequest.newBuilder()
+                        .setDryRun(isDryRun)
+                        .setUndoDeletion(undoesDeletions)
+                        .setAddToTotals(addsToTotals)
+                        .build())) {
             try {
                 source.read(selector, losses, group -> {
                     transfer.push(group);

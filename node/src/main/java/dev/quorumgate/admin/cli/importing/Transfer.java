@@ -64,7 +64,8 @@ public final class Transfer implements AutoCloseable {
      * @param refusal why it was refused; empty if it was not
      * @param totals the effect on counts that were pushed to the cluster
      */
-    public record Pushed(GroupingKey key, int families, int series, Result result, String refusal, PushReply.OwnTotals totals) {}
+    public record Pushed(
+            GroupingKey key, int families, int series, Result result, String refusal, PushReply.OwnTotals totals) {}
 
     /**
      * A transfer to a cluster.
@@ -131,7 +132,13 @@ public final class Transfer implements AutoCloseable {
                 .setPushedAtNanos(group.pushedAtNanos())
                 .setFailedAtNanos(group.failedAtNanos());
         PushReply reply = reply(request.build());
-        return new Pushed(group.key(), group.families().size(), group.series(), resultOf(reply), reply.getText(), reply.getOwnTotals());
+        return new Pushed(
+                group.key(),
+                group.families().size(),
+                group.series(),
+                resultOf(reply),
+                reply.getText(),
+                reply.getOwnTotals());
     }
 
     static List<Label> labels(GroupingKey key) {
