@@ -1,5 +1,7 @@
 package dev.quorumgate.bench;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.quorumgate.clustertests.harness.TestRun;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -8,16 +10,28 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.IntFunction;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
-/** Compares senders that add to one group with senders that replace groups of their own. All push ten counters. */
+/** Compares senders that add to one group with senders that replace groups of their own, and small totals with large ones. */
 final class AggregationBench {
-    private static final String OWN_GROUPS = "own groups";
     private static final double ROUND_SECONDS = 3;
+    private static final int MANY_SERIES = 100_000;
+    private static final int SERIES_PER_FILL = 5_000;
 
     private AggregationBench() {}
 
-    /** The same server with other requests. */
-    private record Senders(Subject server, boolean shareAGroup, boolean sendKeys) implements Subject {
+    /**
+     * The same server with other requests.
+     *
+     * @param path of the group, by its number
+     * @param body from the usual ten gauges
+     */
+    private record Senders(Subject server, IntFunction<String> path, UnaryOperator<String> body, boolean sendKeys)
+            implements Subject {
         @Override
         public List<InetSocketAddress> addresses() {
             return server.addresses();
@@ -30,39 +44,81 @@ final class AggregationBench {
 
         @Override
         public byte[] push(int group, byte[] gauges) {
-            String body = new String(gauges, StandardCharsets.US_ASCII).replace(" gauge\n", " counter\n");
-            return ("PUT /metrics/job/" + (shareAGroup ? "sums" : "batch") + "/instance/host-"
-                            + (shareAGroup ? 0 : group) + " HTTP/1.1\r\nHost: bench\r\n"
+            String text = body.apply(new String(gauges, StandardCharsets.US_ASCII));
+            return ("PUT /metrics/job/" + path.apply(group) + " HTTP/1.1\r\nHost: bench\r\n"
                             + (sendKeys
                                     ? "Idempotency-Key: "
                                             + ThreadLocalRandom.current().nextLong() + "\r\n"
-                                    : "") + "Content-Length: " + body.length() + "\r\n\r\n" + body)
+                                    : "")
+                            + "Content-Length: " + text.length() + "\r\n\r\n" + text)
                     .getBytes(StandardCharsets.US_ASCII);
         }
     }
 
-    static Table run(Plan plan) throws Exception {
+    static String run(Plan plan) throws Exception {
         try (TestRun run = new TestRun(Path.of("bench/aggregation"))) {
             QuorumgateSubject node = QuorumgateSubject.start(run, 1, List.of());
-            node.cluster().cli().applyRules("rules: [{match: 'job=\"sums\"', aggregate: true}]");
-            Map<String, Subject> columns = new LinkedHashMap<>();
-            columns.put(OWN_GROUPS, new Senders(node, false, false));
-            columns.put("one sum", new Senders(node, true, false));
-            columns.put("one sum, with keys", new Senders(node, true, true));
-            for (Subject subject : columns.values()) {
-                plan.saturate(subject, NodeBench.WARM_UP_SECONDS / 2);
-            }
-            columns.put("Pushgateway, own groups", new Senders(PushgatewaySubject.start(run), false, false));
-            Table table = new Table(OWN_GROUPS, columns.keySet().toArray(String[]::new));
-            for (int round = 0; round < 3 * plan.rounds(); round++) {
-                for (Map.Entry<String, Subject> column : columns.entrySet()) {
-                    PushLoad.Result result = new PushLoad(column.getValue(), Plan.CLIENTS)
-                            .run(Plan.CLIENTS, plan.seconds(ROUND_SECONDS));
-                    table.add("pushes/s", column.getKey(), result.perSecond());
-                    table.add("CPU for a push, µs", column.getKey(), result.cpuMicros());
-                }
-            }
-            return table;
+            node.cluster().cli().applyRules("rules: [{match: 'job=~\"sum.*\"', aggregate: true}]");
+            UnaryOperator<String> counters = gauges -> gauges.replace(" gauge\n", " counter\n");
+            IntFunction<String> ownGroup = group -> "batch/instance/host-" + group;
+            Map<String, Subject> kinds = new LinkedHashMap<>();
+            kinds.put("own groups", new Senders(node, ownGroup, counters, false));
+            kinds.put("one sum", new Senders(node, any -> "sum", counters, false));
+            kinds.put("one sum, with keys", new Senders(node, any -> "sum", counters, true));
+            kinds.put("one sum of a histogram", new Senders(node, any -> "sum", any -> histogram(), false));
+            kinds.put("Pushgateway, own groups", new Senders(PushgatewaySubject.start(run), ownGroup, counters, false));
+            Map<String, Subject> sizes = new LinkedHashMap<>();
+            sizes.put("one of 10 series", filled(node, 10));
+            sizes.put("one of 100,000 series", filled(node, MANY_SERIES));
+            return compare(plan, kinds) + "\n" + compare(plan, sizes);
         }
+    }
+
+    /** The first column is the one that the others are compared with. */
+    private static Table compare(Plan plan, Map<String, Subject> columns) throws Exception {
+        for (Subject subject : columns.values()) {
+            plan.saturate(subject, NodeBench.WARM_UP_SECONDS / 3);
+        }
+        Table table =
+                new Table(columns.keySet().iterator().next(), columns.keySet().toArray(String[]::new));
+        for (int round = 0; round < 3 * plan.rounds(); round++) {
+            for (Map.Entry<String, Subject> column : columns.entrySet()) {
+                PushLoad.Result result =
+                        new PushLoad(column.getValue(), Plan.CLIENTS).run(Plan.CLIENTS, plan.seconds(ROUND_SECONDS));
+                table.add("pushes/s", column.getKey(), result.perSecond());
+                table.add("CPU for a push, µs", column.getKey(), result.cpuMicros());
+            }
+        }
+        return table;
+    }
+
+    /** Stores a metric with this number of series, and returns senders that add to one of them at random. */
+    private static Subject filled(QuorumgateSubject node, int series) throws Exception {
+        String job = "sum" + series;
+        for (int first = 0; first < series; first += SERIES_PER_FILL) {
+            String lines = IntStream.range(first, Math.min(series, first + SERIES_PER_FILL))
+                    .mapToObj(AggregationBench::counter)
+                    .collect(Collectors.joining());
+            assertThat(node.cluster()
+                            .leader()
+                            .gateway()
+                            .push("/job/" + job, lines)
+                            .status())
+                    .isEqualTo(200);
+        }
+        return new Senders(
+                node, any -> job, any -> counter(ThreadLocalRandom.current().nextInt(series)), false);
+    }
+
+    private static String counter(int number) {
+        return "views_total{page=\"/articles/" + number + "\"} 1\n";
+    }
+
+    /** Has the default buckets of client libraries. */
+    private static String histogram() {
+        return Stream.of("0.005", "0.01", "0.025", "0.05", "0.1", "0.25", "0.5", "1", "2.5", "5", "10", "+Inf")
+                .map(bound -> "run_seconds_bucket{le=\"" + bound + "\"} 1\n")
+                .collect(Collectors.joining(
+                        "", "# TYPE run_seconds histogram\n", "run_seconds_sum 0.004\nrun_seconds_count 1\n"));
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
@@ -14,8 +15,14 @@ import dev.quorumgate.clustertests.harness.programs.ClientTools;
 import dev.quorumgate.clustertests.harness.programs.Prometheus;
 import dev.quorumgate.clustertests.history.Increments;
 import java.math.BigDecimal;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -106,6 +113,78 @@ class SumsTest {
         assertThat(prometheus.value(
                         "histogram_count(" + increase(prometheus, "java_native_bytes", "java_records_total") + ")"))
                 .isCloseTo(6, within(0.01));
+    }
+
+    @Test
+    void prometheusReportsTheTotalsOfAModelInEachFormat(TestRun run) throws Exception {
+        TestCluster cluster =
+                run.cluster().nodes(1).flags("--raft.snapshot-entries=50").start();
+        cluster.cli()
+                .applyRules("rules: [{match: '{}', aggregate: true, drop_labels: session, expire_series_after: 1h}]");
+        ClusterNode node = cluster.leader();
+        Random random = new Random(1);
+        Map<String, Double> model = new TreeMap<>();
+        for (int i = 0; i < 200; i++) {
+            String page = String.valueOf(random.nextInt(60));
+            String labels = "page=\"" + page + "\",session=\"" + i + "\"" + (random.nextBoolean() ? ",code=\"\"" : "");
+            int count = random.nextInt(9);
+            boolean isFaulty = random.nextInt(10) == 0;
+            String body = (random.nextBoolean() ? "# TYPE h histogram\n" : "")
+                    + "c_total{#} N\nh_bucket{#,le=\"1\"} L\nh_bucket{#,le=\"+Inf\"} N\nh_sum{#} N\n"
+                            .replace("#", labels)
+                            .replace("N", "" + count)
+                            .replace("L", "" + (isFaulty ? count + 1 : count));
+            assertThat(node.gateway().push("/job/pages", body).status()).isEqualTo(isFaulty ? 400 : 200);
+            if (!isFaulty) {
+                model.merge(page, (double) count, Double::sum);
+            }
+        }
+        node.kill();
+        cluster.startAll();
+        cluster.awaitAllReady();
+
+        for (String protocol : List.of("PrometheusText0.0.4", "OpenMetricsText1.0.0", "PrometheusProto")) {
+            Prometheus prometheus = Prometheus.startFor(run, node.address().http(), protocol);
+            prometheus.awaitGoodScrapes();
+            for (String series : List.of("c_total", "h_count", "h_sum", "h_bucket{le!=\"+Inf\"}")) {
+                assertThat(prometheus.query(series).stream()
+                                .collect(Collectors.toMap(
+                                        each -> each.labels().get("page"),
+                                        each -> each.samples().get(0).value())))
+                        .as("%s in %s", series, protocol)
+                        .isEqualTo(model);
+            }
+        }
+    }
+
+    @Test
+    void seriesExpireOnAllNodesAndARepeatedCommandCountsOnce(TestRun run) throws Exception {
+        TestCluster cluster = run.cluster().start();
+        cluster.cli().applyRules("rules: [{match: '{}', aggregate: true, expire_series_after: 10s}]");
+        Gateway gateway = cluster.followers().get(0).gateway();
+        gateway.push("/job/pages", "views_total{release=\"1.0\"} 1\n");
+        AtomicInteger pushes = new AtomicInteger();
+
+        Waiting.until("the old release has expired", () -> {
+            assertThat(gateway.push("/job/pages", "views_total{release=\"1.1\"} 1\n")
+                            .status())
+                    .isEqualTo(200);
+            pushes.incrementAndGet();
+            return !gateway.get("/metrics").text().contains("release=\"1.0\"");
+        });
+
+        assertThat(cluster.awaitEqualStates().text()).contains("release=\"1.1\"} " + pushes + "\n");
+        ClusterNode leader = cluster.leader();
+        assertThat(leader.gateway()
+                        .nodeMetrics()
+                        .value("quorumgate_series_expired_total{instance=\"" + leader.name() + "\"}"))
+                .isEqualTo(1);
+        cluster.cli().applyRules(RULES);
+        Path file = Files.writeString(run.folder("push").resolve("runs.prom"), "runs_total 1\n");
+        for (String key : List.of("a", "a", "b")) {
+            cluster.cli().require("push", file.toString(), "--job", "cli", "--idempotency-key", key);
+        }
+        assertThat(cluster.awaitEqualStates().text()).contains("runs_total{instance=\"\",job=\"cli\"} 2\n");
     }
 
     private static void cause(Fault fault, TestCluster cluster) throws Exception {
