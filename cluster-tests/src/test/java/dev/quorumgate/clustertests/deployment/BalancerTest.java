@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -123,6 +124,21 @@ class BalancerTest {
                 .doesNotHaveDuplicates()
                 .containsAll(nodes.get(0).idempotencyKeys())
                 .endsWith("own");
+    }
+
+    @Tag("long")
+    @Test
+    void bothRetryThePreflightOfABrowser(TestRun run) throws Exception {
+        List<StubNode> nodes = nodes(run, StubNode.DIES, 503, 200);
+
+        for (Gateway balancer : List.of(haProxy(run, nodes), nginx(run, nodes))) {
+            for (String path : List.of("/metrics/job/x", "/api/v2/push")) {
+                for (int i = 0; i < OF_EACH; i++) {
+                    assertThat(balancer.send("OPTIONS", path, "").status()).isEqualTo(200);
+                }
+            }
+        }
+        assertThat(nodes.get(2).requests()).containsOnly("OPTIONS /metrics/job/x", "OPTIONS /api/v2/push");
     }
 
     @Test
