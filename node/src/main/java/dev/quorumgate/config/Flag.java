@@ -28,6 +28,10 @@ enum Flag {
             "--web.trusted-proxies=",
             "Addresses or networks of load balancers, such as 10.0.0.5,10.1.0.0/16. For their requests, the address of"
                     + " the client is taken from X-Forwarded-For."),
+    WEB_CORS_ORIGIN(
+            "--web.cors.origin=",
+            "Regular expression for the origins of web pages that may push, such as https://shop.example. It is"
+                    + " fully anchored. Pushes from pages of other origins are then refused."),
     WEB_TELEMETRY_PATH("--web.telemetry-path=/metrics", "Path of the metrics."),
     WEB_EXTERNAL_URL(
             "--web.external-url=",

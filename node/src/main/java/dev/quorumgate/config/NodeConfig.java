@@ -41,6 +41,7 @@ public record NodeConfig(
      * @param configFile TLS, passwords and so on, in the format of the Prometheus exporters
      * @param publicHealth whether health checks need no password
      * @param trustedProxies the peers whose {@code X-Forwarded-For} is believed
+     * @param corsOrigins of the web pages that may push; empty if pushes get no CORS headers
      * @param externalUrl URL of this node for users, without a slash at the end; empty for the address that it listens on
      * @param prometheusUrl for links to graphs, without a slash at the end
      * @param telemetryPath of the scrape, without the prefix
@@ -54,6 +55,7 @@ public record NodeConfig(
             Optional<Path> configFile,
             boolean publicHealth,
             List<AddressRange> trustedProxies,
+            Optional<AllowedOrigins> corsOrigins,
             Optional<String> externalUrl,
             Optional<String> prometheusUrl,
             String telemetryPath,
@@ -68,6 +70,7 @@ public record NodeConfig(
                     Optional.empty(),
                     false,
                     List.of(),
+                    Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
                     "/metrics",

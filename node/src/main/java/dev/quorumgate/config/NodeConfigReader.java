@@ -1,5 +1,6 @@
 package dev.quorumgate.config;
 
+import com.google.re2j.PatternSyntaxException;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.Members;
 import dev.quorumgate.common.text.ByteCount;
@@ -31,6 +32,9 @@ public final class NodeConfigReader {
     private static final Set<String> ON = Set.of("true", "t", "1", "yes", "on");
 
     private static final Set<String> OFF = Set.of("false", "f", "0", "no", "off");
+
+    private static final String ORIGINS =
+            "write origins as in 'https://shop\\.example|https://.*\\.example\\.org', or '.*' for all";
 
     private static final ListenAddress ANYWHERE = new ListenAddress("", 0);
 
@@ -127,6 +131,10 @@ public final class NodeConfigReader {
                     + ": unless its data folder belongs to a cluster, this node is a gateway of its own"
                     + " and shares nothing with other nodes");
         }
+        if (AllowedOrigins.looksMistaken(values.get(Flag.WEB_CORS_ORIGIN))) {
+            warnings.add(Flag.WEB_CORS_ORIGIN + " is a regular expression for the scheme, host and port of a page, so '"
+                    + values.get(Flag.WEB_CORS_ORIGIN) + "' may not match your pages; " + ORIGINS);
+        }
         return List.copyOf(warnings);
     }
 
@@ -144,6 +152,7 @@ public final class NodeConfigReader {
                 optionalPath(Flag.WEB_CONFIG_FILE),
                 bool(Flag.WEB_PUBLIC_HEALTH),
                 trustedProxies(),
+                corsOrigins(),
                 Optional.of(externalUrl.toString().replaceFirst("/$", "")).filter(url -> !url.isEmpty()),
                 prometheusUrl(),
                 telemetryPath,
@@ -198,6 +207,18 @@ public final class NodeConfigReader {
             }
         }
         return List.copyOf(ranges);
+    }
+
+    private Optional<AllowedOrigins> corsOrigins() {
+        String text = values.get(Flag.WEB_CORS_ORIGIN);
+        try {
+            return text.isEmpty() ? Optional.empty() : Optional.of(AllowedOrigins.parse(text));
+        } catch (PatternSyntaxException e) {
+            problems.add(
+                    Flag.WEB_CORS_ORIGIN,
+                    "'" + text + "' is not a valid RE2 regular expression: " + e.getDescription() + "; " + ORIGINS);
+            return Optional.empty();
+        }
     }
 
     private Optional<String> prometheusUrl() {

@@ -1,6 +1,7 @@
 package dev.quorumgate.http;
 
 import static dev.quorumgate.http.auth.Guard.ADMIN;
+import static dev.quorumgate.http.auth.Guard.CORS;
 import static dev.quorumgate.http.auth.Guard.SAME_SITE;
 import static dev.quorumgate.http.auth.Guard.SAME_SITE_IF_AUTHENTICATED;
 
@@ -8,6 +9,7 @@ import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.gateway.push.PushSettings;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.http.auth.AuthHandler;
+import dev.quorumgate.http.auth.Cors;
 import dev.quorumgate.http.auth.CsrfCheck;
 import dev.quorumgate.http.auth.Guard;
 import dev.quorumgate.http.pages.PageAsset;
@@ -87,8 +89,9 @@ public final class NodeApi {
 
     /** Registers the API with Javalin. */
     public void register(JavalinConfig config) {
-        aroundEachRequest(config);
-        errors(config);
+        Cors cors = new Cors(web.corsOrigins(), config.router, webConfig::state);
+        aroundEachRequest(config, cors);
+        errors(config, cors);
         pushes(config.routes);
         apiV1(config.routes);
         apiV2(config.routes);
@@ -98,23 +101,26 @@ public final class NodeApi {
         pages(config.routes);
     }
 
-    private void aroundEachRequest(JavalinConfig config) {
+    private void aroundEachRequest(JavalinConfig config, Cors cors) {
         AuthHandler passwords = new AuthHandler(webConfig::state, web, limits.bodies(), node.metrics());
         CsrfCheck csrf = new CsrfCheck(web);
         if (!web.trustedProxies().isEmpty()) {
             config.jetty.modifyHttpConfiguration(http -> http.addCustomizer(new TrustedProxies(web.trustedProxies())));
         }
         config.events.serverStopped(passwords::close);
+        config.events.handlerAdded(cors::add);
 
         config.routes.before(Failures::rememberContext);
         config.routes.before(RequestBodies::closeIfLengthIsAmbiguous);
+        config.routes.before(cors::answerPreflight);
+        config.routes.before(cors::addHeaders);
         config.routes.before(passwords);
-        config.routes.beforeMatched(ctx -> Guard.check(ctx, node.reader(), csrf));
+        config.routes.beforeMatched(ctx -> Guard.check(ctx, node.reader(), csrf, cors));
         config.routes.afterMatched(ctx -> Counted.count(ctx, node.metrics()));
         config.routes.after(limits.bodies()::discardIfRefused);
     }
 
-    private static void errors(JavalinConfig config) {
+    private static void errors(JavalinConfig config, Cors cors) {
         UnmatchedRequests unmatched = new UnmatchedRequests();
         config.events.handlerAdded(unmatched::add);
 
@@ -123,7 +129,10 @@ public final class NodeApi {
                 InvalidParameterException.class, (e, ctx) -> Refusals.send(RequestException.of(e), ctx));
         config.routes.exception(MethodNotAllowedResponse.class, unmatched::methodNotAllowed);
         config.routes.exception(EndpointNotFound.class, (e, ctx) -> unmatched.notFound(ctx));
-        config.routes.exception(Exception.class, Failures::end);
+        config.routes.exception(Exception.class, (e, ctx) -> {
+            Failures.end(e, ctx);
+            cors.addHeaders(ctx); // a failure clears the headers
+        });
         config.router.javaLangErrorHandler(Failures::end);
     }
 
@@ -132,8 +141,8 @@ public final class NodeApi {
         DeleteHandler delete = new DeleteHandler(settings.names(), node.commands());
 
         for (String key : GROUPING_KEYS) {
-            routes.put("/metrics" + key, push::put, Counted.as("push"), SAME_SITE_IF_AUTHENTICATED);
-            routes.post("/metrics" + key, push::post, Counted.as("push"), SAME_SITE_IF_AUTHENTICATED);
+            routes.put("/metrics" + key, push::put, Counted.as("push"), SAME_SITE_IF_AUTHENTICATED, CORS);
+            routes.post("/metrics" + key, push::post, Counted.as("push"), SAME_SITE_IF_AUTHENTICATED, CORS);
             routes.delete("/metrics" + key, delete::delete, Counted.as("delete"), SAME_SITE);
         }
         if (web.adminApi()) {
@@ -164,7 +173,7 @@ public final class NodeApi {
                 node.readiness(),
                 node.reader());
 
-        routes.post("/api/v2/push", push, Counted.as("api/v2/push"), SAME_SITE);
+        routes.post("/api/v2/push", push, Counted.as("api/v2/push"), SAME_SITE, CORS);
         routes.get("/api/v2/groups", groups::list, Counted.as("api/v2/groups"));
         routes.delete("/api/v2/groups", groups::deleteMatching, Counted.as("api/v2/groups"), SAME_SITE);
         for (String key : GROUPING_KEYS) {

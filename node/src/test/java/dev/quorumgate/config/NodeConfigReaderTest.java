@@ -90,6 +90,7 @@ class NodeConfigReaderTest {
                 "--web.config.file=web.yml",
                 "--web.public-health",
                 "--web.trusted-proxies=10.1.0.0/16, ::1",
+                "--web.cors.origin=https://shop.example",
                 "--push.drop-timestamps",
                 "--web.enable-lifecycle",
                 "--web.enable-admin-api",
@@ -111,6 +112,7 @@ class NodeConfigReaderTest {
                         List.of(
                                 AddressRange.parse("10.1.0.0/16").orElseThrow(),
                                 AddressRange.parse("::1/128").orElseThrow()),
+                        Optional.of(AllowedOrigins.parse("https://shop.example")),
                         Optional.of("https://example.org/x"),
                         Optional.of("http://prometheus:9090"),
                         "/m",
@@ -477,6 +479,9 @@ class NodeConfigReaderTest {
             --web.trusted-proxies=lb.example | got 'lb.example'
             --web.trusted-proxies=10.0.0.0/33 | got '10.0.0.0/33'
             --web.trusted-proxies=10.0.0.256 | got '10.0.0.256'
+            --web.cors.origin=*             | or '.*' for all
+            --web.cors.origin=https://(a    | --web.cors.origin: 'https://(a' is not a valid RE2 regular expression: missing closing )
+            --web.cors.origin=(?!a).*       | is not a valid RE2 regular expression
             """)
     void saysWhatToWriteInstead(String arguments, String advice) {
         assertThatThrownBy(() -> read(arguments.split(" "))).hasMessageContaining(advice);

@@ -8,6 +8,7 @@ import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.model.SampleReport;
 import dev.quorumgate.common.concurrent.PauseWatch;
 import dev.quorumgate.config.AddressRange;
+import dev.quorumgate.config.AllowedOrigins;
 import dev.quorumgate.config.ListenAddress;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.gateway.push.MemoryBudget;
@@ -133,6 +134,7 @@ public final class TestServer implements AutoCloseable {
                 Optional.empty(),
                 setup.publicHealth,
                 setup.trustedProxies,
+                setup.corsOrigins,
                 Optional.of(setup.externalUrl).filter(url -> !url.isEmpty()),
                 Optional.empty(),
                 setup.telemetryPath,
@@ -203,6 +205,7 @@ public final class TestServer implements AutoCloseable {
         private boolean publicHealth;
         private boolean dropsTimestamps;
         private List<AddressRange> trustedProxies = List.of();
+        private Optional<AllowedOrigins> corsOrigins = Optional.empty();
         private Optional<String> instance = Optional.empty();
         private String host = "localhost";
         private long bodyMemory = 64L << 20;
@@ -279,6 +282,11 @@ public final class TestServer implements AutoCloseable {
 
         public Setup trustedProxies(AddressRange... proxies) {
             trustedProxies = List.of(proxies);
+            return this;
+        }
+
+        public Setup corsOrigin(String pattern) {
+            corsOrigins = Optional.of(AllowedOrigins.parse(pattern));
             return this;
         }
 

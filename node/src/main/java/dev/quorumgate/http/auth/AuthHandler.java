@@ -80,7 +80,7 @@ public final class AuthHandler implements Handler, AutoCloseable {
     private void authenticate(Context ctx, WebConfig config) {
         if (config.passwords().isEmpty()) {
             if (config.verifiesClients()) {
-                Requests.authenticate(ctx, certificateNames(Requests.sent(ctx)));
+                Requests.authenticate(ctx, certificateNames(ctx));
             }
             return;
         }
@@ -120,11 +120,19 @@ public final class AuthHandler implements Handler, AutoCloseable {
         }
     }
 
-    private static List<String> certificateNames(Request request) {
+    private static List<String> certificateNames(Context ctx) {
+        return clientCertificate(ctx)
+                .map(certificate -> List.copyOf(CertificateNames.of(certificate)))
+                .orElse(List.of());
+    }
+
+    /** The certificate that the client has presented, whether it was verified or not. */
+    static Optional<X509Certificate> clientCertificate(Context ctx) {
+        Request request = Requests.sent(ctx);
         EndPoint.SslSessionData tls =
                 request.getConnectionMetaData().getConnection().getEndPoint().getSslSessionData();
         X509Certificate[] chain = tls == null ? null : tls.peerCertificates();
-        return chain == null || chain.length == 0 ? List.of() : List.copyOf(CertificateNames.of(chain[0]));
+        return chain == null || chain.length == 0 ? Optional.empty() : Optional.of(chain[0]);
     }
 
     private void unauthorized(Context ctx) {

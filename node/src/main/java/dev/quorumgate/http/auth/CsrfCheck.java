@@ -13,10 +13,11 @@ import java.util.stream.Stream;
 
 /**
  * Refuses cross-site requests (CSRF), which a browser sends together with the user's password. Browsers ask in advance whether another site
- * may send DELETE or PUT, and this node never allows it; but they simply send a POST. Programs are not affected, because they do not send
- * the headers that are checked.
+ * may send DELETE or PUT, and this node allows that only for pushes ({@link Cors}); but they simply send a POST. Programs are not
+ * affected, because they do not send the headers that are checked.
  */
 public final class CsrfCheck {
+    private static final String SITE = "Sec-Fetch-Site";
     private static final Set<String> OWN = Set.of("same-origin", "none");
 
     private final Optional<String> external;
@@ -26,7 +27,9 @@ public final class CsrfCheck {
     }
 
     void check(Context ctx) {
-        if (isForeign(ctx)) {
+        // Origin alone is in doubt behind a proxy that changes the host name, so it decides only where no preflight protects.
+        boolean isChecked = ctx.header(SITE) != null || Requests.method(ctx).equals("POST");
+        if (isChecked && isForeign(ctx)) {
             throw new RequestException(
                     Reason.FORBIDDEN,
                     "the request comes from a page of another site. If the node is behind a "
@@ -34,14 +37,15 @@ public final class CsrfCheck {
         }
     }
 
-    private boolean isForeign(Context ctx) {
-        String site = ctx.header("Sec-Fetch-Site");
+    /** Whether the request comes from a page of another origin. */
+    boolean isForeign(Context ctx) {
+        String site = ctx.header(SITE);
         if (site != null) {
             return !OWN.contains(site);
         }
         // Browsers do not send that header over plain HTTP.
         String origin = ctx.header("Origin");
-        return origin != null && Requests.method(ctx).equals("POST") && !isOwn(origin, ctx);
+        return origin != null && !isOwn(origin, ctx);
     }
 
     private boolean isOwn(String origin, Context ctx) {

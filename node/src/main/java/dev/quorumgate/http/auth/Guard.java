@@ -17,15 +17,25 @@ public enum Guard implements RouteRole {
     SAME_SITE,
 
     /** For pushes, which the Pushgateway accepts from any page. Another site gains something only from the credentials of a user. */
-    SAME_SITE_IF_AUTHENTICATED;
+    SAME_SITE_IF_AUTHENTICATED,
+
+    /**
+     * Opens a push route to the pages that {@code --web.cors.origin} allows. With that flag, {@link Cors} decides about other sites in place
+     * of the two guards above, so the route still needs one of them.
+     */
+    CORS;
 
     /** Refuses a request that fails a guard of its route. It uses the rules that this node has, so it needs no majority. */
-    public static void check(Context ctx, GroupsReader reader, CsrfCheck csrf) {
+    public static void check(Context ctx, GroupsReader reader, CsrfCheck csrf, Cors cors) {
         Set<RouteRole> guards = ctx.routeRoles();
         if (guards.contains(ADMIN)) {
             Access.refuse(Requests.permissions(ctx, reader.latest()).denialForAll(Right.ADMIN));
         }
-        if (guards.contains(SAME_SITE)
+        if (guards.contains(CORS) && cors.isOn()) {
+            if (csrf.isForeign(ctx)) {
+                cors.check(ctx);
+            }
+        } else if (guards.contains(SAME_SITE)
                 || (guards.contains(SAME_SITE_IF_AUTHENTICATED)
                         && !Requests.userNames(ctx).isEmpty())) {
             csrf.check(ctx);

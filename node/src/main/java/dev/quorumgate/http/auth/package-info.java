@@ -1,4 +1,4 @@
-/** Decides which requests are answered: passwords, the rate limit, and the check for cross-site requests. */
+/** Decides which requests are answered: passwords, the rate limit, the check for cross-site requests, and CORS. */
 @NullMarked
 package dev.quorumgate.http.auth;
 

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -72,8 +73,7 @@ record WebConfigReader(Problems<Place> problems) {
             if (allowed == null) {
                 problems.add(
                         section.get().placeOf(name),
-                        "the header " + WrittenValues.shown(name) + " cannot be set here; "
-                                + WrittenValues.guess(name, HEADERS.keySet()) + " Possible are " + HEADERS.keySet());
+                        "the header " + WrittenValues.shown(name) + " cannot be set here; " + insteadOf(name));
             } else if (!HEADER_VALUE.matcher(text.value()).matches()) {
                 text.refuse("expected one line of ASCII characters");
             } else if (!allowed.isEmpty() && !text.value().isEmpty() && !allowed.contains(text.value())) {
@@ -83,6 +83,12 @@ record WebConfigReader(Problems<Place> problems) {
             }
         });
         return headers;
+    }
+
+    private static String insteadOf(String header) {
+        return header.toLowerCase(Locale.ROOT).startsWith("access-control-")
+                ? "to let web pages of other origins push, start the node with --web.cors.origin"
+                : WrittenValues.guess(header, HEADERS.keySet()) + " Possible are " + HEADERS.keySet();
     }
 
     private Optional<WebConfig.RateLimit> rateLimit(Section section) {

@@ -89,6 +89,11 @@ class WebConfigReaderTest {
                         "http_server_config:\n  headers:\n    Server: a",
                         "3:5: the header 'Server' cannot be set here"),
                 arguments(
+                        "a header of CORS",
+                        "http_server_config:\n  headers:\n    Access-Control-Allow-Origin: '*'",
+                        "3:5: the header 'Access-Control-Allow-Origin' cannot be set here; to let web pages of other"
+                                + " origins push, start the node with --web.cors.origin"),
+                arguments(
                         "the value of a header",
                         "http_server_config: {headers: {X-Frame-Options: allow}}",
                         "1:49: X-Frame-Options: expected deny or sameorigin, got 'allow'"),

@@ -1,0 +1,99 @@
+package dev.quorumgate.clustertests.pages;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.Gateway;
+import dev.quorumgate.clustertests.harness.Shell;
+import dev.quorumgate.clustertests.harness.TestCluster;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.programs.Browser;
+import dev.quorumgate.clustertests.harness.proxy.EmptySite;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Goal: a push from a page of another origin is counted if, and only if, the page sees a success, and the page cannot delete.
+ *
+ * <p>Method: a real Chromium on three sites. The flag names the first, matches the second by a wildcard, and does not match the third.
+ */
+@ClusterTest
+class CrossOriginPushTest {
+    private static final String CLICK = "# TYPE clicks_total counter\nclicks_total 1\n";
+    private static final String FAILED = "TypeError";
+
+    /** The hash is of "secret". */
+    private static final String USERS =
+            "basic_auth_users: {alice: $2y$04$IEgWgBuj8E47NmgHNysSMO/PpUNZafWbgyH9SBB969vcEo2m29Fge}";
+
+    @Tag("long")
+    @Test
+    void aPageOfAnAllowedOriginPushesAndCannotDelete(TestRun run) throws Exception {
+        String named = EmptySite.start(run);
+        String matched = EmptySite.start(run);
+        String other = EmptySite.start(run);
+        Path webConfig = Files.writeString(run.folder("web").resolve("web.yml"), "http_server_config: {http2: true}");
+        TestCluster cluster = run.cluster()
+                .nodes(1)
+                .flags(
+                        "--web.cors.origin=" + named + "|" + matched.replace("127.0.0.1", ".*"),
+                        "--web.config.file=" + webConfig)
+                .start();
+        cluster.cli().applyRules("rules: [{match: '{}', aggregate: true}]");
+        Gateway node = cluster.leader().gateway();
+        String group = node.url() + "/metrics/job/shop";
+        String withPassword = node.url().replace("//", "//alice:secret@");
+        Browser browser = Browser.open(run);
+
+        browser.go(named);
+        String put = "method: 'PUT', headers: {'Idempotency-Key': 'k1'}";
+        assertThat(fetch(browser, group, "method: 'POST'")).isEqualTo("200");
+        assertThat(fetch(browser, group, put)).isEqualTo("200");
+        assertThat(fetch(browser, group, put)).startsWith("200 a push with this Idempotency-Key was added before");
+        assertThat(fetch(browser, group, "method: 'POST', body: 'm one\\n'")).isEqualTo("400");
+        assertThat(fetch(browser, group, "method: 'DELETE'")).isEqualTo(FAILED);
+        assertClicks(withPassword, 2);
+        browser.run("navigator.sendBeacon(arguments[0], arguments[1])", group, CLICK);
+        Waiting.untilAsserted("the beacon is counted", () -> assertClicks(withPassword, 3));
+
+        browser.go(other);
+        assertThat(fetch(browser, group, "method: 'POST'")).isEqualTo(FAILED);
+        assertThat(fetch(browser, group, put.replace("k1", "k2"))).isEqualTo(FAILED);
+        assertClicks(withPassword, 3);
+
+        Files.writeString(webConfig, USERS);
+        Waiting.until("the node asks for a password", () -> node.scrape().status() == 401);
+        browser.go(withPassword + "/"); // from now on, the browser remembers the password
+
+        browser.go(matched);
+        String own = "method: 'PUT', headers: {Authorization: 'Basic ' + btoa('alice:secret')}";
+        assertThat(fetch(browser, group, "method: 'PUT'")).isEqualTo("401");
+        assertThat(fetch(browser, group, "method: 'PUT', credentials: 'include'"))
+                .isEqualTo(FAILED);
+        assertThat(fetch(browser, group, "method: 'POST', credentials: 'include'"))
+                .isEqualTo(FAILED);
+        assertThat(fetch(browser, group, own)).isEqualTo("200");
+        assertClicks(withPassword, 4);
+
+        browser.go(named);
+        assertThat(fetch(browser, group, "method: 'POST', credentials: 'include'"))
+                .isEqualTo("200");
+        assertClicks(withPassword, 5);
+    }
+
+    /** Returns what the page sees: the status and the hint, or the name of the error. */
+    private static String fetch(Browser browser, String url, String options) {
+        String script = "return fetch(arguments[0], {body: arguments[1], " + options + "}).then("
+                + "r => `${r.status} ${r.headers.get('Quorumgate-Hint') ?? ''}`.trim(), e => e.name)";
+        return String.valueOf(browser.run(script, url, CLICK));
+    }
+
+    private static void assertClicks(String node, int clicks) throws Exception {
+        assertThat(Shell.require(List.of("curl", "-sfg", node + "/metrics?collect[]=pushed")))
+                .contains("clicks_total{instance=\"\",job=\"shop\"} " + clicks + "\n");
+    }
+}

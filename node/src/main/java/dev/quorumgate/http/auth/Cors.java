@@ -1,0 +1,159 @@
+package dev.quorumgate.http.auth;
+
+import dev.quorumgate.config.AllowedOrigins;
+import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RequestException;
+import dev.quorumgate.http.server.Answer;
+import dev.quorumgate.http.server.Requests;
+import dev.quorumgate.http.webconfig.WebConfigFile;
+import io.javalin.config.RouterConfig;
+import io.javalin.event.HandlerMetaInfo;
+import io.javalin.http.Context;
+import io.javalin.http.Header;
+import io.javalin.router.matcher.PathParser;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+
+/**
+ * Lets the web pages of the origins in {@code --web.cors.origin} use the routes with the guard {@link Guard#CORS}. Without that flag it does
+ * nothing.
+ *
+ * <p>A browser can add a remembered password or a client certificate to the request of any page. Only an origin that the flag {@link
+ * AllowedOrigins#names names} may use these, because a wildcard may match sites that the operator has never seen.
+ */
+public final class Cors {
+    private static final String REQUEST_HEADERS = "Authorization, Content-Encoding, Content-Type, Idempotency-Key";
+    private static final String RESPONSE_HEADERS = "Quorumgate-Hint, Retry-After";
+
+    /** The most that Chromium accepts. Each push is checked again, so a cached preflight does not keep a removed origin allowed. */
+    private static final String PREFLIGHT_SECONDS = "7200";
+
+    /** An origin as browsers send it. Any other text is neither allowed nor repeated in a response. */
+    private static final Pattern ORIGIN = Pattern.compile("null|[a-z][a-z0-9+.-]{0,63}://[\\w.:\\[\\]-]{1,300}");
+
+    /** Content types that a page can send only after a preflight. */
+    private static final Pattern PREFLIGHTED_TYPE = Pattern.compile(
+            "application/(octet-stream|json|openmetrics-text|x-protobuf|vnd\\.google\\.protobuf) *(;[^,]*)?");
+
+    private record Route(String method, PathParser path) {}
+
+    private final Optional<AllowedOrigins> origins;
+    private final RouterConfig router;
+    private final Supplier<WebConfigFile.State> webConfig;
+
+    /** Javalin finds a route only after the password check, and none for a preflight. */
+    private final List<Route> routes = new ArrayList<>();
+
+    public Cors(Optional<AllowedOrigins> origins, RouterConfig router, Supplier<WebConfigFile.State> webConfig) {
+        this.origins = origins;
+        this.router = router;
+        this.webConfig = webConfig;
+    }
+
+    /** Learns a route. All are added before the server starts. */
+    public void add(HandlerMetaInfo route) {
+        if (isOn() && route.getRoles().contains(Guard.CORS)) {
+            routes.add(new Route(route.getHttpMethod().name(), new PathParser(route.getPath(), router)));
+        }
+    }
+
+    boolean isOn() {
+        return origins.isPresent();
+    }
+
+    /**
+     * Answers the preflight of a push. It needs no password, because browsers send none with it. The rate limit does not apply either: a
+     * page cannot see the status of a preflight, but it can see the 429 of its push.
+     */
+    public void answerPreflight(Context ctx) {
+        if (!isOn() || !Requests.method(ctx).equals("OPTIONS") || ctx.header(Header.ORIGIN) == null) {
+            return;
+        }
+        String method = Requests.header(ctx, Header.ACCESS_CONTROL_REQUEST_METHOD);
+        if (!hasRoute(method, ctx)) {
+            return;
+        }
+        ctx.skipRemainingHandlers();
+        webConfig.get().config().headers().forEach(ctx::header);
+        if (addOriginHeaders(ctx)) {
+            ctx.header(Header.ACCESS_CONTROL_ALLOW_METHODS, method);
+            ctx.header(Header.ACCESS_CONTROL_ALLOW_HEADERS, REQUEST_HEADERS);
+            ctx.header(Header.ACCESS_CONTROL_MAX_AGE, PREFLIGHT_SECONDS);
+            Answer.empty(ctx, 200);
+        } else {
+            Answer.error(ctx, 403, notAllowed(ctx));
+        }
+    }
+
+    /** Lets the page read the response to its push. It runs before all checks, so that the page can read refusals too. */
+    public void addHeaders(Context ctx) {
+        if (isOn() && hasRoute(Requests.method(ctx), ctx) && addOriginHeaders(ctx)) {
+            ctx.header(Header.ACCESS_CONTROL_EXPOSE_HEADERS, RESPONSE_HEADERS);
+        }
+    }
+
+    /**
+     * Checks a push from a page of another site. A browser sends a plain POST without a preflight. If the node stored it for an origin
+     * that is not allowed, the page would see a failure, and a retry would count twice.
+     */
+    void check(Context ctx) {
+        String origin = allowedOrigin(ctx).orElseThrow(() -> new RequestException(Reason.FORBIDDEN, notAllowed(ctx)));
+        if (origins.orElseThrow().names(origin)) {
+            return;
+        }
+        String unnamed = "--web.cors.origin does not write out the origin " + origin + ", so its pages cannot use ";
+        // A page cannot bring a certificate of its own, and browsers differ in when they leave out the user's.
+        if (AuthHandler.clientCertificate(ctx).isPresent()) {
+            throw new RequestException(Reason.FORBIDDEN, unnamed + "the client certificate of a browser");
+        }
+        if (!Requests.userNames(ctx).isEmpty() && !followsPreflight(ctx)) {
+            throw new RequestException(
+                    Reason.FORBIDDEN,
+                    unnamed + "a password that the browser may have remembered. A page that sets Authorization itself"
+                            + " must use PUT, or POST with Content-Type: application/octet-stream");
+        }
+    }
+
+    /**
+     * After a preflight that does not allow credentials, a password can only come from the page itself. {@code Idempotency-Key} proves
+     * nothing, because load balancers add it.
+     */
+    private static boolean followsPreflight(Context ctx) {
+        String type = Requests.header(ctx, Header.CONTENT_TYPE).toLowerCase(Locale.ROOT);
+        return Requests.method(ctx).equals("PUT")
+                || PREFLIGHTED_TYPE.matcher(type).matches();
+    }
+
+    private boolean hasRoute(String method, Context ctx) {
+        return routes.stream().anyMatch(route -> route.method.equals(method) && route.path.matches(ctx.path()));
+    }
+
+    /** Returns whether the origin is allowed. */
+    private boolean addOriginHeaders(Context ctx) {
+        ctx.header(Header.VARY, Header.ORIGIN);
+        Optional<String> origin = allowedOrigin(ctx);
+        origin.ifPresent(allowed -> ctx.header(Header.ACCESS_CONTROL_ALLOW_ORIGIN, allowed));
+        if (origin.filter(origins.orElseThrow()::names).isPresent()) {
+            ctx.header(Header.ACCESS_CONTROL_ALLOW_CREDENTIALS, "true");
+        }
+        return origin.isPresent();
+    }
+
+    private Optional<String> allowedOrigin(Context ctx) {
+        return origin(ctx).filter(origins.orElseThrow()::allows);
+    }
+
+    private static Optional<String> origin(Context ctx) {
+        return Optional.ofNullable(ctx.header(Header.ORIGIN)).filter(ORIGIN.asMatchPredicate());
+    }
+
+    private static String notAllowed(Context ctx) {
+        return origin(ctx)
+                .map(origin -> "not stored: --web.cors.origin does not allow pushes from the origin " + origin)
+                .orElse("not stored: the push comes from a page of another site, and has no valid Origin header");
+    }
+}
