@@ -20,7 +20,9 @@ public record AllowedOrigins(Pattern pattern, Set<String> literals) {
     private static final Pattern MISTAKE =
             Pattern.compile("://\\*|/(\\||$)|,\\s*http|^[\\w-]+(\\\\?\\.[\\w-]+)+(:\\d+)?$");
 
-    /** @throws PatternSyntaxException if the text is not a regular expression of RE2 */
+    /** Reads the value of the flag.
+     *
+     * @throws PatternSyntaxException if the text is not a regular expression of RE2 */
     public static AllowedOrigins parse(String text) {
         return new AllowedOrigins(Pattern.compile(text), literals(text));
     }
@@ -43,8 +45,7 @@ public record AllowedOrigins(Pattern pattern, Set<String> literals) {
     }
 
     private static Set<String> literals(String text) {
-        String alternatives =
-                ENCLOSED.matches(text) ? ENCLOSED.matcher(text).replaceFirst("$1") : text;
+        String alternatives = ENCLOSED.matches(text) ? ENCLOSED.matcher(text).replaceFirst("$1") : text;
         // An alternative within a group is only a part of an origin.
         while (INNERMOST_GROUP.matcher(alternatives).find()) {
             alternatives = INNERMOST_GROUP.matcher(alternatives).replaceAll("*");

@@ -32,7 +32,7 @@ public final class EmptyLabelMerger {
     private final Function<Command, CompletableFuture<Outcome>> append;
     private final BooleanSupplier leads;
 
-    /** The hashes of the names and groups that could not be merged. They are not proposed again under the same rules. */
+    /** The hashes of the names and groups that could not be merged. Each is logged once under the same rules. */
     private final Set<Long> refused = new HashSet<>();
 
     private long searchedRules;
@@ -76,10 +76,8 @@ public final class EmptyLabelMerger {
         SeriesChoice chosen = new SeriesChoice(key);
         chosen.add(family, Aggregation::hasEmptyLabel);
         if (chosen.count() > 0
-                && !refused.contains(id)
-                && append.apply(chosen.command(Command.SeriesAction.MERGE)).join()
-                        instanceof Outcome.Rejected rejected) {
-            refused.add(id);
+                && append.apply(chosen.command(Command.SeriesAction.MERGE)).join() instanceof Outcome.Rejected rejected
+                && refused.add(id)) {
             logger.atWarn()
                     .addKeyValue("group", key)
                     .addKeyValue("err", rejected.reason())

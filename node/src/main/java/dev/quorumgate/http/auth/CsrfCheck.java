@@ -27,7 +27,7 @@ public final class CsrfCheck {
     }
 
     void check(Context ctx) {
-        // Origin alone is in doubt behind a proxy that changes the host name, so it decides only where no preflight protects.
+        // A proxy may change the host name, so Origin alone decides only where no preflight protects.
         boolean isChecked = ctx.header(SITE) != null || Requests.method(ctx).equals("POST");
         if (isChecked && isForeign(ctx)) {
             throw new RequestException(

@@ -33,13 +33,16 @@ public record Aggregation(boolean isOn, Map<String, GaugeMode> gauges, Set<Strin
 
     /** Returns the key of {@link #gauges} for a metric: its name, or else the longest pattern that matches, except {@link #OTHER_GAUGES}. */
     public Optional<String> gaugeKeyOf(String name) {
-        String best = gauges.containsKey(name) ? name : OTHER_GAUGES;
+        if (gauges.containsKey(name)) {
+            return Optional.of(name);
+        }
+        String best = "";
         for (String key : gauges.keySet()) {
-            if (!best.equals(name) && key.length() > best.length() && isPattern(key) && matches(key, name)) {
+            if (isPattern(key) && key.length() > best.length() && matches(key, name)) {
                 best = key;
             }
         }
-        return best.equals(OTHER_GAUGES) ? Optional.empty() : Optional.of(best);
+        return best.isEmpty() ? Optional.empty() : Optional.of(best);
     }
 
     /** Returns whether a key of {@link #gauges} is a pattern other than {@link #OTHER_GAUGES}. */

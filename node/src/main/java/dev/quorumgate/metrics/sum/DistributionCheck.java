@@ -65,7 +65,7 @@ final class DistributionCheck {
         return pushed;
     }
 
-    /** A histogram may lack its sum, but only in all pushes. */
+    /** A histogram may lack its sum, unless its total has one. */
     private static void requireSum(boolean hasSum, double count, double storedSum) throws NotAddableException {
         if (!hasSum && count > 0 && storedSum != 0) {
             throw new NotAddableException("it has no _sum, unlike earlier pushes, so the average would be wrong");

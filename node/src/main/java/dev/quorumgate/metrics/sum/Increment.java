@@ -27,7 +27,7 @@ public record Increment(MetricFamily family, GaugeMode mode, boolean isGaugeByRu
         PUSH,
         /** See {@link LegacySums}. */
         LEGACY_PUSH,
-        /** Totals that were stored elsewhere. They keep their creation times. */
+        /** Totals that were stored elsewhere. They keep their creation times, and do not replace the last value of a gauge. */
         TOTALS
     }
 
@@ -54,7 +54,7 @@ public record Increment(MetricFamily family, GaugeMode mode, boolean isGaugeByRu
         }
         MetricType type = family.type() == MetricType.UNTYPED ? storedType : family.type();
         MetricFamily added = family.as(type);
-        MetricFamily total = type == MetricType.COUNTER ? KnownCounters.add(stored, added) : null;
+        MetricFamily total = type == MetricType.COUNTER ? KnownCounters.add(stored, added, origin) : null;
         return total != null
                 ? total
                 : merge(stored.as(type), added, new SeriesSum(type, mode, origin, timeNanos), work);

@@ -22,21 +22,29 @@ import org.jspecify.annotations.Nullable;
 public final class Increments {
     private static final int SHOWN_MAX = 80;
 
-    // The work to decode a series and to sort it anew. This belongs to the format of the log.
+    // The work to decode a series and to sort it anew, and to find the key of a gauge. This belongs to the format of
+    // the log.
     private static final int SERIES_STEPS = 15;
     private static final int BYTES_PER_STEP = 8;
+    private static final int NAMES_PER_STEP = 8;
 
     private final Aggregation aggregation;
+    private final long patterns;
     private final LongConsumer work;
     private final SortedMap<String, Increment> byName = new TreeMap<>(CodePointOrder.INSTANCE);
     private Optional<String> hint = Optional.empty();
 
     private Increments(Aggregation aggregation, LongConsumer work) {
         this.aggregation = aggregation;
+        this.patterns = aggregation.gauges().keySet().stream()
+                .filter(Aggregation::isPattern)
+                .count();
         this.work = work;
     }
 
     /**
+     * Returns the increments of a push.
+     *
      * @param storedTypes finds the type with which any group has a name
      * @param work see {@link Increment#addTo}
      */
@@ -72,7 +80,7 @@ public final class Increments {
 
     private void add(MetricFamily family, @Nullable MetricFamily owner) throws NotAddableException {
         String name = family.name();
-        work.accept(aggregation.gauges().size() * (1L + name.length() / BYTES_PER_STEP));
+        work.accept(aggregation.gauges().size() / NAMES_PER_STEP + patterns * (1 + name.length() / BYTES_PER_STEP));
         boolean isNamed = aggregation.gauges().containsKey(name);
         if (owner != null && family.type() == MetricType.GAUGE && !isNamed && areCreationTimes(owner, family)) {
             // Client libraries give both the same HELP text.
@@ -83,6 +91,9 @@ public final class Increments {
                         "was taken for the creation time of a counter, and dropped; name it in 'gauges' of the rule to keep it");
             }
             return;
+        }
+        if (owner != null) {
+            note(name, "is kept, but OpenMetrics reserves this name, so all scrapes use the text format; rename it");
         }
         if (isNamed && GaugeMode.isIgnoredFor(family.type())) {
             note(name, "is a " + family.type().word() + ", so it is added up although 'gauges' of the rule names it");
@@ -100,12 +111,13 @@ public final class Increments {
         List<Increment> each = parts.families().stream()
                 .map(family -> Objects.requireNonNull(byName.get(family.name())))
                 .toList();
-        if (each.stream().anyMatch(part -> part.isGaugeByRule() || part.mode() != GaugeMode.LAST)) {
+        if (each.stream().anyMatch(Increment::isGaugeByRule)) {
             return; // the rule has decided
         }
         if (!parts.areDistribution()) {
             String name = each.get(0).family().name();
-            if (storedTypes.apply(name).orElse(MetricType.UNTYPED) == MetricType.UNTYPED) {
+            if (each.get(0).mode() == GaugeMode.LAST
+                    && storedTypes.apply(name).orElse(MetricType.UNTYPED) == MetricType.UNTYPED) {
                 note(
                         name,
                         "has no type, so it keeps its last value; declare it as a counter to add it up, or as a gauge");

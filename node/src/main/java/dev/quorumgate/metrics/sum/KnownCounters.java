@@ -27,7 +27,8 @@ final class KnownCounters {
     private KnownCounters() {}
 
     /** Returns the new totals; null if the push has a new series, an exemplar, or a number that needs a check. */
-    static @Nullable MetricFamily add(MetricFamily stored, MetricFamily pushed) {
+    static @Nullable MetricFamily add(MetricFamily stored, MetricFamily pushed, Increment.Origin origin) {
+        double totalMax = origin == Increment.Origin.LEGACY_PUSH ? Double.POSITIVE_INFINITY : Amounts.COUNT_MAX;
         byte[] totals = stored.metrics().clone();
         MetricCursor old = new MetricCursor(totals);
         for (MetricCursor added = pushed.cursor(); added.nextMetric(); ) {
@@ -35,7 +36,7 @@ final class KnownCounters {
                 return null;
             }
             double total = number(old) + number(added);
-            if (number(added) < 0 || !(Math.abs(total) < Amounts.COUNT_MAX)) {
+            if (number(added) < 0 || !(Math.abs(total) < totalMax)) {
                 return null;
             }
             DOUBLES.set(totals, old.valueStart() + HEAD_BYTES, total);

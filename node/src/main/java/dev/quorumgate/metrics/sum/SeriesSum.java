@@ -16,6 +16,12 @@ import java.util.Optional;
  */
 record SeriesSum(MetricType type, GaugeMode mode, Increment.Origin origin, long timeNanos) {
     Metric add(Optional<Metric> stored, Metric pushed) throws NotAddableException {
+        if (stored.isPresent()
+                && origin == Increment.Origin.TOTALS
+                && mode == GaugeMode.LAST
+                && !GaugeMode.isIgnoredFor(type)) {
+            return stored.get();
+        }
         Metric.Builder total = Metric.newBuilder();
         switch (type) {
             case COUNTER -> total.setCounter(counter(stored.map(Metric::getCounter), pushed.getCounter()));

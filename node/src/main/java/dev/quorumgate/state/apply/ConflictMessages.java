@@ -47,7 +47,7 @@ final class ConflictMessages {
         List<GroupingKey> twins = untypedFits ? duplicates.ofOtherTypes(named, key, held, false) : List.of();
         return twins.isEmpty()
                 ? otherType(family, contradicting(named, family.type()))
-                : collectedBefore(family, twins.get(0));
+                : collectedBefore(held, twins.get(0));
     }
 
     /** Returns the groups that have the name with another type, preferably with one that contradicts. */
@@ -60,22 +60,22 @@ final class ConflictMessages {
 
     /** Returns the conflict of a group with a series that {@code other} exposed before. */
     String takenFrom(GroupingKey key, GroupingKey other, String name) {
-        return collectedBefore(groups.held(key, name).family(), other);
+        return collectedBefore(groups.held(key, name), other);
     }
 
     private String sharedSeries(SharedFamily named, GroupingKey key, GroupFamily held) {
         for (GroupingKey duplicate : duplicates.ofSameType(named, key, held, false)) {
             GroupFamily other = groups.held(duplicate, named.name());
             if (other.heldSince() < held.heldSince()) {
-                return collectedBefore(held.family(), duplicate);
+                return collectedBefore(held, duplicate);
             }
         }
         throw new IllegalStateException("no group holds a series of '" + named.name() + "' of " + key + " for longer");
     }
 
-    private String collectedBefore(MetricFamily family, GroupingKey holder) {
-        return "collected metric \"" + family.name() + "\" "
-                + Label.format(firstShared(family, groups.held(holder, family.name())))
+    private String collectedBefore(GroupFamily held, GroupingKey holder) {
+        return "collected metric \"" + held.name() + "\" "
+                + Label.format(firstShared(held, groups.held(holder, held.name())))
                 + " was collected before with the same name and label values: group " + holder
                 + " holds this series";
     }
@@ -100,8 +100,10 @@ final class ConflictMessages {
         throw new IllegalStateException("nothing collides with '" + named.name() + "'");
     }
 
-    private List<Label> firstShared(MetricFamily family, GroupFamily other) {
-        SeriesFinder inOther = new SeriesFinder(other);
+    private List<Label> firstShared(GroupFamily one, GroupFamily other) {
+        boolean isSmaller = one.metricCount() <= other.metricCount();
+        MetricFamily family = (isSmaller ? one : other).family();
+        SeriesFinder inOther = new SeriesFinder(isSmaller ? other : one);
         for (MetricCursor metric = family.cursor(); metric.nextMetric(); ) {
             if (inOther.has(metric)) {
                 groups.work().spendExcused(0, inOther.takeWork());

@@ -6,6 +6,7 @@ import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamily;
+import dev.quorumgate.state.view.ImportedKeys;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -14,17 +15,19 @@ import org.jspecify.annotations.Nullable;
 final class ImportCheck {
     private final GroupsDelta delta;
     private final HistoryDelta history;
-    private final @Nullable Group group;
 
-    /** @param key of the group that the import would change */
-    ImportCheck(GroupsDelta delta, HistoryDelta history, GroupingKey key) {
+    ImportCheck(GroupsDelta delta, HistoryDelta history) {
         this.delta = delta;
         this.history = history;
-        this.group = delta.group(key);
     }
 
-    /** Returns why the import has no effect, or what it does to totals; empty if it is simply stored. */
-    Optional<Hint> effectOf(Command.Push push, Command.Times times) {
+    /**
+     * Returns why the import has no effect, or what it does to totals; empty if it is simply stored.
+     *
+     * @param keyOfTotals the group to which pushes with its key are added; empty if they are not added up
+     */
+    Optional<Hint> effectOf(Command.Push push, Command.Times times, Optional<GroupingKey> keyOfTotals) {
+        Group group = delta.group(push.key());
         boolean isPushedSince = group != null && group.pushTimeNanos() > times.pushedAtNanos();
         if (!delta.work().isBounded()) { // the earlier formats have no other reason
             return isPushedSince ? Optional.of(new Hint.PushedSince()) : Optional.empty();
@@ -33,8 +36,8 @@ final class ImportCheck {
             return Optional.of(new Hint.Unchanged());
         }
         boolean isDeleted = history.deletedAtNanos(push.key()) > times.pushedAtNanos() && !times.undoesDeletion();
-        if (hasOwnTotals(push.key())) {
-            return Optional.of(effectOnTotals(push.key(), times, isPushedSince, isDeleted));
+        if (keyOfTotals.isPresent() && meetsTotals(push.key(), keyOfTotals.get(), times)) {
+            return Optional.of(isDeleted ? new Hint.DeletedSince() : effectOnTotals(push.key(), group, times));
         }
         if (isPushedSince) {
             return Optional.of(new Hint.PushedSince());
@@ -44,45 +47,39 @@ final class ImportCheck {
                 : Optional.empty();
     }
 
-    /** Returns whether the group has counts that do not come from the last import. */
-    private boolean hasOwnTotals(GroupingKey key) {
+    /** Returns whether the imported counts are, or are to be, mixed with others. */
+    private boolean meetsTotals(GroupingKey key, GroupingKey keyOfTotals, Command.Times times) {
+        Group group = delta.group(key);
         long imported = history.importOf(key).sequence();
-        return group != null
-                && group.families().size() > 0
-                && (imported == 0 || group.pushSequence() != imported)
-                && delta.tooLong(key).isEmpty()
-                && delta.rules().document().aggregationOf(key, delta.matching()).isPresent();
+        if (!keyOfTotals.equals(key) && (times.addsToTotals() || imported == ImportedKeys.Entry.ADDED)) {
+            return true;
+        }
+        return group != null && group.wasPushed() && (imported == 0 || group.pushSequence() != imported);
     }
 
-    private Hint effectOnTotals(GroupingKey key, Command.Times times, boolean isPushedSince, boolean isDeleted) {
-        if (isDeleted) {
-            return new Hint.DeletedSince();
-        }
+    private Hint effectOnTotals(GroupingKey key, @Nullable Group group, Command.Times times) {
         boolean isImported = history.importOf(key).sequence() != 0;
-        if (isImported && (isPushedSince || times.addsToTotals())) {
-            return Hint.OwnTotals.IMPORTED_BEFORE;
-        }
         if (times.addsToTotals()) {
-            return Hint.OwnTotals.ADDED_TO;
+            return isImported ? Hint.OwnTotals.IMPORTED_BEFORE : Hint.OwnTotals.ADDED_TO;
         }
-        return isPushedSince ? Hint.OwnTotals.KEPT : Hint.OwnTotals.REPLACED;
+        if (group != null && group.pushTimeNanos() <= times.pushedAtNanos()) {
+            return Hint.OwnTotals.REPLACED;
+        }
+        return isImported ? Hint.OwnTotals.IMPORTED_BEFORE : Hint.OwnTotals.KEPT;
     }
 
     /** The times alone are not enough, because an earlier import may have lacked a part of the metrics. */
-    private boolean isSame(Group stored, Command.Push push, Command.Times times) {
+    private boolean isSame(Group group, Command.Push push, Command.Times times) {
         List<MetricFamily> pushed =
                 push.families().stream().filter(each -> each.metricCount() > 0).toList();
-        if (stored.isExpired()
-                || stored.pushTimeNanos() != times.pushedAtNanos()
-                || stored.failure().timeNanos() < times.failedAtNanos()
-                || stored.families().size() != pushed.size()) {
+        if (group.isExpired()
+                || group.pushTimeNanos() != times.pushedAtNanos()
+                || group.failure().timeNanos() < times.failedAtNanos()
+                || group.families().size() != pushed.size()) {
             return false;
         }
-        delta.work().spendExcused(pushed.size(), stored.families().workToUnpack());
+        delta.work().spendExcused(pushed.size(), group.families().workToUnpack());
         pushed.forEach(family -> delta.work().spendExcused(0, family.byteCount()));
-        return stored.families().all().stream()
-                .map(GroupFamily::family)
-                .toList()
-                .equals(pushed);
+        return group.families().all().stream().map(GroupFamily::family).toList().equals(pushed);
     }
 }

@@ -42,7 +42,7 @@ final class PushExecutor {
     private final Totals totals;
     private final long timeNanos;
 
-    /** The first one for the pushes of the current command. */
+    /** The first hint about the pushes of the current command. */
     private Optional<Hint> hint = Optional.empty();
 
     PushExecutor(GroupsDelta delta, HistoryDelta history, long timeNanos) {
@@ -59,8 +59,10 @@ final class PushExecutor {
     }
 
     private Outcome imported(Command.Push push, Command.Times times, Optional<UUID> idempotencyKey, long sequence) {
-        GroupingKey key = times.addsToTotals() ? keyOfTotals(push.key()) : push.key();
-        Optional<Hint> effect = new ImportCheck(delta, history, key).effectOf(push, times);
+        Optional<GroupingKey> keyOfTotals = delta.tooLong(push.key()).isPresent()
+                ? Optional.empty()
+                : ruleOf(push.key()).map(rule -> totals.keyFor(push.key(), rule));
+        Optional<Hint> effect = new ImportCheck(delta, history).effectOf(push, times, keyOfTotals);
         long stored = history.importOf(push.key()).sequence();
         Outcome outcome = Outcome.ACCEPTED;
         if (effect.equals(Optional.of(Hint.OwnTotals.ADDED_TO))) {
@@ -174,9 +176,10 @@ final class PushExecutor {
         }
         GroupingKey key = totals.keyFor(push.key(), aggregation);
         Increments increments = totals.incrementsOf(push.families(), aggregation);
+        Increment.Origin origin = push.imported().isPresent() ? Increment.Origin.TOTALS : Increment.Origin.PUSH;
         List<GroupFamily> written = new ArrayList<>();
         for (Increment increment : increments.all()) {
-            written.add(totals.add(delta.family(key, increment.family().name()), increment, Increment.Origin.PUSH));
+            written.add(totals.add(delta.family(key, increment.family().name()), increment, origin));
         }
         hint = hint.or(() -> increments.hint().map(Hint.Treatment::new));
         return ofTotals(push, key, written.stream().map(GroupFamily::family).toList(), sequence)

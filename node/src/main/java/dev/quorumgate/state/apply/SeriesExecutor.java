@@ -3,6 +3,7 @@ package dev.quorumgate.state.apply;
 import dev.quorumgate.common.text.CodePointOrder;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.metrics.sum.Increment;
 import dev.quorumgate.metrics.sum.Increments;
@@ -16,6 +17,8 @@ import dev.quorumgate.state.view.EntryWork;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamilies;
 import dev.quorumgate.state.view.GroupFamily;
+import dev.quorumgate.state.view.History;
+import dev.quorumgate.state.view.ImportedKeys;
 import dev.quorumgate.state.view.RecentPushers;
 import dev.quorumgate.state.view.Refusal;
 import java.time.Duration;
@@ -53,6 +56,7 @@ final class SeriesExecutor {
     Outcome apply(Command.ChangeSeries command) {
         long id = command.deletion().orElse(sequence);
         GroupsDelta.Savepoint before = delta.savepoint();
+        History historyBefore = history.savepoint();
         int done = 0;
         for (; done < command.series().size() && !delta.work().hasUsed(EntryWork.SLICE_STEPS); done++) {
             MetricFamily chosen = command.series().get(done);
@@ -60,6 +64,7 @@ final class SeriesExecutor {
             Refusal refusal = stored == null ? null : change(command.action(), stored, chosen);
             if (refusal != null) {
                 delta.restore(before);
+                history.restore(historyBefore);
                 return new Outcome.Rejected(refusal.cause(), refusal.reason(), 0);
             }
         }
@@ -107,6 +112,7 @@ final class SeriesExecutor {
 
     private @Nullable Refusal merge(GroupFamily stored, MetricFamily chosen, Aggregation aggregation) {
         GroupingKey target = totals.keyFor(key, aggregation);
+        PushCheck check = new PushCheck(delta, true, StoreLimits.UNLIMITED);
         MetricFamily moved = remove(stored, chosen, time -> true).family();
         if (moved.metricCount() == 0) {
             return null;
@@ -114,7 +120,7 @@ final class SeriesExecutor {
         try {
             Increment increment = Increments.relabelled(Increment.of(moved, aggregation), aggregation, totals::spend);
             GroupFamily sum = totals.add(delta.family(target, stored.name()), increment, Increment.Origin.TOTALS);
-            return new PushCheck(delta, true, StoreLimits.UNLIMITED).change(target, () -> moveTo(target, sum));
+            return check.change(target, () -> moveTo(target, sum));
         } catch (NotAddableException e) {
             return new Refusal(Outcome.Cause.NOT_ADDABLE, String.valueOf(e.getMessage()));
         }
@@ -125,6 +131,9 @@ final class SeriesExecutor {
         Group source = group();
         if (!target.equals(key) && source.families().size() == 0) {
             delta.remove(source);
+        }
+        if (!target.equals(key) && history.importOf(key).sequence() != 0) {
+            history.imported(key, ImportedKeys.Entry.ADDED); // so that a repeated import is not merged again
         }
         Group present = delta.group(target);
         Group next = present != null && present.wasPushed()
@@ -178,9 +187,10 @@ final class SeriesExecutor {
         return fits;
     }
 
-    /** The type changes only if a push has replaced the family during the deletion. */
+    /** A push during the deletion can give the family a type, or replace it by one of another type. */
     private GroupFamily union(GroupFamily earlier, GroupFamily later) {
-        return earlier.metadata().type() == later.metadata().type()
+        MetricType type = later.metadata().type();
+        return earlier.metadata().type() == type || (earlier.metadata().type() == MetricType.UNTYPED && type.isPlain())
                 ? later.with(totals.seriesOf(earlier).with(totals.seriesOf(later), totals::spend))
                 : later;
     }

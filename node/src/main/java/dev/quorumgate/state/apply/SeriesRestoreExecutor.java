@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Takes deleted series out of the trash, until the command has to pause. The result is as if they had not been deleted: totals that were
- * pushed meanwhile are added to them, and any other push replaces them. For one use.
+ * pushed meanwhile are added to them, and any other push of their metric replaces them. For one use.
  */
 final class SeriesRestoreExecutor {
     // What is restored at a time, if the group has the family.
@@ -52,7 +52,7 @@ final class SeriesRestoreExecutor {
         DeletedGroup deleted = history.deletedSeries(command.key(), command.deletion());
         Group group = delta.group(command.key());
         if (deleted == null) {
-            return outcome();
+            return new Outcome.Rejected(Outcome.Cause.INCONSISTENT, "the series are no longer in the trash", 0);
         }
         if (group == null || !group.wasPushed()) {
             return new Outcome.Rejected(
@@ -125,7 +125,7 @@ final class SeriesRestoreExecutor {
                 series.among(old, totals::spend).family(present.metadata()).joined();
         Optional<Aggregation> aggregation = aggregation();
         MetricFamily sum = aggregation.isPresent()
-                ? Increment.of(since, aggregation.get()).addTo(old, Increment.Origin.TOTALS, timeNanos, totals::spend)
+                ? Increment.of(since, aggregation.get()).addTo(old, Increment.Origin.PUSH, timeNanos, totals::spend)
                 : old;
         return new GroupFamily(
                 sum.metadata(),

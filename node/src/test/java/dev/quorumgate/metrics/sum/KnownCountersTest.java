@@ -26,7 +26,7 @@ class KnownCountersTest {
         Metric stored = TextFormat.parse("counter {value: 1.5 created_timestamp {seconds: 5}}", Metric.class);
         Metric pushed = TextFormat.parse("counter {" + counter + "}", Metric.class);
 
-        assertThat(KnownCounters.add(family(stored), family(pushed)))
+        assertThat(KnownCounters.add(family(stored), family(pushed), Increment.Origin.PUSH))
                 .isEqualTo(
                         isShortcut
                                 ? family(new SeriesSum(MetricType.COUNTER, GaugeMode.LAST, Increment.Origin.PUSH, 0)

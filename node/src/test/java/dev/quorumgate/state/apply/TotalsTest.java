@@ -10,6 +10,7 @@ import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.view.Groups;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
@@ -34,6 +35,7 @@ class TotalsTest {
             `` | x_bucket{le="1"} 1;x_bucket{le="+Inf"} 2;x_sum 3 | # TYPE x histogram;x_bucket{le="1.0"} 1;x_sum 1;x_count 1 | x_bucket{le="1"} 2;x_bucket{le="+Inf"} 3;x_sum 4;x_count 3
             `` | x{quantile="0.5"} 4;x_sum 2;x_count 1 | x{quantile="0.5"} 3;x_sum 2;x_count 1 | x{quantile="0.5"} 3;x_count 2;x_sum 4
             gauges: {'x_*': last} | x_sum 2;x_count 1 | x_sum 5;x_count 2 | x_count 2;x_sum 5
+            gauges: max | x_sum 2;x_count 1 | x_sum 5;x_count 2 | x_sum 7;x_count 3
             `` | file_count 4 | file_count 3 | file_count 3
             `` | # TYPE o_total counter;o_total 1;# TYPE o_created gauge;o_created 7 | o_total 1 | o_created 7;o_total 2
             `` | # TYPE o_total counter;o_total 1;# TYPE o_created gauge;o_created 1.7e9 | o_total 1 | o_total 2
@@ -124,7 +126,8 @@ class TotalsTest {
         totals.mergeEmptyLabels();
 
         assertThat(replica.view().byKey().size()).isEqualTo(1);
-        assertThat(replica.view().byKey().get(KEY).pushTimeNanos()).isEqualTo(1);
+        assertThat(Objects.requireNonNull(replica.view().byKey().get(KEY)).pushTimeNanos())
+                .isEqualTo(1);
         totals.push(KEY, "x_sum 1;x_count 1;g1 1");
         assertThat(totals.samples()).containsExactly("c_total 10", "d_total 1", "g1 2", "x_count 2", "x_sum 2");
     }
@@ -160,6 +163,22 @@ class TotalsTest {
         totals.pass(1);
         assertThat(imported(Long.MAX_VALUE, true)).isEmpty();
         assertThat(totals.samples()).containsExactly("c_total 100");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"zone, '', false", "session, 7, true"})
+    void anImportThatEndsInAnotherGroupCountsOnce(String label, String value, boolean adds) {
+        GroupingKey source = TestPushes.key("a", label, value);
+        totals.rule("aggregate: true, drop_labels: session");
+        totals.push(KEY, "c_total 1;level 9");
+
+        for (boolean isAdded : List.of(adds, false, true)) {
+            replica.run(TotalsReplica.post(source, "c_total 100;level 5")
+                    .importedWith(new Command.Times(5, 0, false, isAdded)));
+            totals.mergeEmptyLabels();
+        }
+
+        assertThat(totals.samples()).containsExactly("c_total 101", "level 9");
     }
 
     private Optional<Hint> imported(long pushedAtNanos, boolean adds) {

@@ -97,7 +97,9 @@ class GroupStoreTest {
         try (GroupStore store = GroupStore.open(folder.resolve("checkpoint"), CLUSTER)) {
             ImportedKeys imports = store.load().groups().history().imports();
             assertThat(imports.byKeyHash().size()).isEqualTo(2);
-            assertThat(imports.byKeyHash().get(key.hash64()).deletedAtNanos()).isEqualTo(100);
+            assertThat(Objects.requireNonNull(imports.byKeyHash().get(key.hash64()))
+                            .deletedAtNanos())
+                    .isEqualTo(100);
         }
     }
 

@@ -80,7 +80,7 @@ final class ImportReport {
         if (kept > 0) {
             warnings.add("warning: the totals of " + kept
                     + " groups lack the imported counts, because they were pushed here since;"
-                    + " --add-to-totals adds those counts");
+                    + " --add-to-totals adds those counts, so do not use it if an earlier version has imported them");
         }
         if (replaced > 0) {
             warnings.add("warning: the totals of " + replaced + " groups " + (isDryRun ? "would be" : "were")
