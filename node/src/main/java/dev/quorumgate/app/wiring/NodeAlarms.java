@@ -32,6 +32,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -86,7 +87,7 @@ public final class NodeAlarms implements PeerNotifications, Closeable {
             }
 
             @Override
-            public long giveWay() {
+            public LongSupplier giveWay() {
                 return readMemory.giveWay(
                         node.latest(),
                         node.marked().map(view -> new ReadMemory.HeldView(view, node::forgetMarked)).stream()

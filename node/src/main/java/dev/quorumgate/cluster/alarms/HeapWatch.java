@@ -50,8 +50,8 @@ public final class HeapWatch implements Closeable {
         /** Lets caches grow by at most this number of bytes. */
         void limitGrowth(long room);
 
-        /** Frees what it can. Returns the number of bytes that the next collection may still find. */
-        long giveWay();
+        /** Frees what it can. After the next collection, the result supplies the number of bytes that reads still held. */
+        LongSupplier giveWay();
     }
 
     private final LongSupplier usedBytes;
@@ -150,8 +150,7 @@ public final class HeapWatch implements Closeable {
             raise(used);
         } else if (inVain > 0) {
             inVain++;
-            heldByReads = reads.giveWay();
-            collectAll();
+            collectWithoutReads();
         } else {
             hasGrown = series.getAsLong() > GROWN * seriesAtCollection;
             if (hasGrown || looksSinceCollection >= (used < NEARLY_OVERFLOWING * maxBytes ? CALM : HURRY)) {
@@ -166,13 +165,18 @@ public final class HeapWatch implements Closeable {
             board.clear(Alarm.Kind.NOMEMORY, self);
         } else if (looksSinceCollection >= pause) {
             pause = Math.min(2 * pause, PAUSE_MAX);
-            heldByReads = reads.giveWay();
-            collectAll();
+            collectWithoutReads();
             long left = usedBytes.getAsLong() - heldByReads;
             if (left >= roomyBytes) {
                 raise(left); // with the new figure, which shows an operator how much more to delete
             }
         }
+    }
+
+    private void collectWithoutReads() {
+        LongSupplier held = reads.giveWay();
+        collectAll();
+        heldByReads = held.getAsLong();
     }
 
     private void collectAll() {

@@ -4,13 +4,16 @@ import dev.quorumgate.gateway.scrape.ScrapeCache;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.state.view.ReplacedBytes;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,6 +55,13 @@ public final class ReadMemory {
      */
     public record HeldView(Groups view, Runnable release) {}
 
+    /** A view, with the size of everything that has been replaced since. */
+    private record OldView(WeakReference<Groups> view, long replacedBytes) {
+        long keptBytes() {
+            return view.refersTo(null) ? 0 : replacedBytes;
+        }
+    }
+
     public ReadMemory(long heapBytes) {
         this.cache = new ScrapeCache(heapBytes / CACHE_PART);
         this.oldViewBytesMax = heapBytes / OLD_VIEWS_PART;
@@ -78,42 +88,46 @@ public final class ReadMemory {
      * Empties the cache, and releases the oldest views until the others keep little.
      *
      * @param others the views that are held apart from responses
-     * @return the estimated memory of the readers that remain. A released one counts only if it has not ended in time
+     * @return the estimated memory that readers held at the latest full collection. A released view counts until it has been collected,
+     *     because the thread of an aborted response refers to it for a moment longer
      */
-    public long giveWay(Groups latest, List<HeldView> others) {
+    public LongSupplier giveWay(Groups latest, List<HeldView> others) {
         cache.giveWay();
         List<HeldView> newestFirst = Stream.concat(responses.keySet().stream(), others.stream())
                 .sorted(Comparator.comparingLong(each -> -each.view.position().appliedIndex()))
                 .toList();
         long deadline = System.nanoTime() + ABORT_TIMEOUT.toNanos();
+        List<OldView> views = new ArrayList<>();
         long replaced = 0;
-        long remaining = 0;
         Groups newer = latest;
         for (HeldView held : newestFirst) {
             replaced += ReplacedBytes.between(held.view, newer);
             newer = held.view;
-            if (replaced <= oldViewBytesMax || !release(held, deadline)) {
-                remaining = replaced;
+            views.add(new OldView(new WeakReference<>(held.view), replaced));
+            if (replaced > oldViewBytesMax) {
+                release(held, deadline);
             }
         }
-        return remaining + (long) RESPONSE_BYTES * responses.size();
+        return () -> views.stream().mapToLong(OldView::keptBytes).max().orElse(0)
+                + (long) RESPONSE_BYTES * responses.size();
     }
 
-    /** Returns whether the view is no longer in use by the deadline. */
-    private boolean release(HeldView held, long deadlineNanos) {
+    /** Waits for the end of a response, so that the next collection is likely to free its view. */
+    private void release(HeldView held, long deadlineNanos) {
         CountDownLatch ended = responses.get(held);
         held.release.run();
         if (ended == null) {
-            return true;
+            return;
         }
         logger.atWarn()
                 .addKeyValue("index", held.view.position().appliedIndex())
                 .log("ended a slow read, because the memory is nearly full and many of its groups have been replaced");
         try {
-            return ended.await(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+            if (!ended.await(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+                logger.debug("an aborted response has not ended yet");
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return false;
         }
     }
 }

@@ -6,6 +6,7 @@ import dev.quorumgate.cluster.model.Alarm;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 
 /** Goal: the alarm is raised when groups fill the heap, and not for garbage. Method: the test sets how much of the heap is in use. */
@@ -26,10 +27,10 @@ class HeapWatchTest {
         }
 
         @Override
-        public long giveWay() {
+        public LongSupplier giveWay() {
             garbage += cached;
             cached = 0;
-            return heldByReads;
+            return () -> heldByReads;
         }
     };
     private final HeapWatch watch = new HeapWatch(

@@ -10,6 +10,8 @@ import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.view.Groups;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 
 /** Goal: only memory that readers still hold is excused from the alarm. */
@@ -23,24 +25,34 @@ class ReadMemoryTest {
     @Test
     void aViewThatIsKeptCounts() {
         assertThat(new ReadMemory(64 << 20)
-                        .giveWay(CommandExecutor.tried(old, push("b")).next(), held))
+                        .giveWay(CommandExecutor.tried(old, push("b")).next(), held).getAsLong())
                 .isGreaterThan(VALUE_BYTES);
         assertThat(isReleased).isFalse();
     }
 
+    /** The thread of an aborted response may still refer to its view during the collection. */
     @Test
-    void aViewThatIsReleasedDoesNotCount() {
-        assertThat(new ReadMemory(1 << 20)
-                        .giveWay(CommandExecutor.tried(old, push("b")).next(), held))
-                .isZero();
+    void aReleasedViewCountsUntilItIsCollected() {
+        AtomicReference<Groups> reader =
+                new AtomicReference<>(CommandExecutor.tried(old, push("b")).next());
+        LongSupplier kept = new ReadMemory(1 << 20)
+                .giveWay(
+                        CommandExecutor.tried(reader.get(), push("c")).next(),
+                        List.of(new ReadMemory.HeldView(reader.get(), () -> isReleased.set(true))));
         assertThat(isReleased).isTrue();
+        assertThat(kept.getAsLong()).isGreaterThan(VALUE_BYTES);
+
+        reader.set(Groups.EMPTY);
+        System.gc();
+
+        assertThat(kept.getAsLong()).isZero();
     }
 
     @Test
     void groupsInTheTrashAreNotTheFaultOfAReader() {
         Groups deleted = CommandExecutor.tried(old, new Command.Wipe()).next();
 
-        assertThat(new ReadMemory(1 << 20).giveWay(deleted, held)).isLessThan(VALUE_BYTES);
+        assertThat(new ReadMemory(1 << 20).giveWay(deleted, held).getAsLong()).isLessThan(VALUE_BYTES);
         assertThat(isReleased).isFalse();
     }
 
