@@ -3,8 +3,10 @@ package dev.quorumgate.cluster.alarms;
 import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.common.concurrent.OwnerThread;
 import dev.quorumgate.common.text.ByteCount;
+import dev.quorumgate.state.view.Groups;
 import java.io.Closeable;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Checks the heap, several times a second if it is scarce, and raises {@link Alarm.Kind#NOMEMORY} before this node would run out of memory
@@ -32,7 +34,7 @@ public final class HeapWatch implements Closeable {
     private static final double ROOMY = 0.75;
     private static final double NEARLY_OVERFLOWING = 0.9;
 
-    /** The store grows if it has this many times the series that it had at the last full collection. */
+    /** The store grows if it has this many times the size that it had at the last full collection. */
     private static final double GROWN = 1.01;
 
     private static final int COLLECTIONS_IN_VAIN = 2;
@@ -55,7 +57,7 @@ public final class HeapWatch implements Closeable {
     }
 
     private final LongSupplier usedBytes;
-    private final LongSupplier series;
+    private final LongSupplier storeSize;
     private final long maxBytes;
 
     /** The alarm is raised at this size. */
@@ -73,7 +75,7 @@ public final class HeapWatch implements Closeable {
     private int pause = CALM;
     private int inVain;
     private boolean hasGrown;
-    private long seriesAtCollection;
+    private long sizeAtCollection;
     private long lastUsed = -1;
 
     /** What reads held at the collection after the previous check. */
@@ -83,19 +85,19 @@ public final class HeapWatch implements Closeable {
      * Created by {@link #start}.
      *
      * @param usedBytes size in use after the latest garbage collection
-     * @param series number of stored series
+     * @param storeSize size of the groups; only asked for when the heap is nearly full
      * @param collect runs a full collection
      */
     HeapWatch(
             LongSupplier usedBytes,
-            LongSupplier series,
+            LongSupplier storeSize,
             long maxBytes,
             Runnable collect,
             Reads reads,
             String self,
             AlarmBoard board) {
         this.usedBytes = usedBytes;
-        this.series = series;
+        this.storeSize = storeSize;
         this.maxBytes = maxBytes;
         this.fullBytes = (long) (FULL * maxBytes);
         this.roomyBytes = (long) (ROOMY * maxBytes);
@@ -106,9 +108,9 @@ public final class HeapWatch implements Closeable {
     }
 
     /** Starts to watch the heap of this process. */
-    public static HeapWatch start(LongSupplier series, Reads reads, String self, AlarmBoard board) {
+    public static HeapWatch start(Supplier<Groups> latest, Reads reads, String self, AlarmBoard board) {
         HeapGauge heap = HeapGauge.ofThisProcess();
-        HeapWatch watch = new HeapWatch(heap::usedBytes, series, heap.maxBytes(), heap::collect, reads, self, board);
+        HeapWatch watch = new HeapWatch(heap::usedBytes, () -> StoreSize.of(latest.get()), heap.maxBytes(), heap::collect, reads, self, board);
         watch.thread.every(watch::periodMillis, watch::check);
         return watch;
     }
@@ -152,7 +154,7 @@ public final class HeapWatch implements Closeable {
             inVain++;
             collectWithoutReads();
         } else {
-            hasGrown = series.getAsLong() > GROWN * seriesAtCollection;
+            hasGrown = storeSize.getAsLong() > GROWN * sizeAtCollection;
             if (hasGrown || looksSinceCollection >= (used < NEARLY_OVERFLOWING * maxBytes ? CALM : HURRY)) {
                 inVain++;
                 collectAll();
@@ -181,7 +183,7 @@ public final class HeapWatch implements Closeable {
 
     private void collectAll() {
         looksSinceCollection = 0;
-        seriesAtCollection = series.getAsLong();
+        sizeAtCollection = storeSize.getAsLong();
         collect.run();
     }
 

@@ -16,7 +16,7 @@ class HeapWatchTest {
     private long used;
     private long garbage;
     private int collections;
-    private long series;
+    private long storeSize;
     private long cached;
     private long heldByReads;
     private final List<Long> offered = new ArrayList<>();
@@ -34,7 +34,7 @@ class HeapWatchTest {
         }
     };
     private final HeapWatch watch = new HeapWatch(
-            () -> used + garbage + cached + heldByReads, () -> series, 100, this::collect, reads, "n1", board);
+            () -> used + garbage + cached + heldByReads, () -> storeSize, 100, this::collect, reads, "n1", board);
 
     @Test
     void isRaisedWhenTwoCollectionsFreeNothing() {
@@ -93,11 +93,11 @@ class HeapWatchTest {
     @Test
     void doesNotWaitForTheNextCollectionWhileTheStoreGrows() {
         used = 70;
-        series = 7000;
+        storeSize = 7000;
         garbage = 12;
         check(2);
         used = 80;
-        series = 8000;
+        storeSize = 8000;
 
         check(2);
         assertThat(watch.periodMillis()).isEqualTo(50);
@@ -109,7 +109,7 @@ class HeapWatchTest {
 
     @Test
     void checksLessOftenOnlyWhileMuchOfTheHeapIsFree() {
-        HeapWatch large = new HeapWatch(() -> used, () -> series, 1000L << 20, this::collect, reads, "n1", board);
+        HeapWatch large = new HeapWatch(() -> used, () -> storeSize, 1000L << 20, this::collect, reads, "n1", board);
         used = 500L << 20;
         assertThat(large.periodMillis()).isEqualTo(1000);
 
@@ -120,7 +120,7 @@ class HeapWatchTest {
     @Test
     void waitsHalfAMinuteBetweenCollectionsAlsoWithFewerChecks() {
         HeapWatch large =
-                new HeapWatch(() -> used + garbage, () -> series, 1000L << 20, this::collect, reads, "n1", board);
+                new HeapWatch(() -> used + garbage, () -> storeSize, 1000L << 20, this::collect, reads, "n1", board);
         garbage = 850L << 20;
         large.check();
         for (int second = 0; second < 30; second++) {
