@@ -129,8 +129,8 @@ public final class NodeAlarms implements PeerNotifications, Closeable {
                         self.name(), config.storage(), config.storageReserveBytes(), board, ownerOf(node, faults)));
         disk = Optional.of(watch);
 
-        heap = Optional.of(watches.opened(
-                "heap watch", HeapWatch.start(node::latest, reads(node), self.name(), board)));
+        heap = Optional.of(
+                watches.opened("heap watch", HeapWatch.start(node::latest, reads(node), self.name(), board)));
         syncs = Optional.of(watches.opened("sync watch", SyncWatch.start(node::statistics, self.name(), board)));
         LeaderWatch leaderWatch = new LeaderWatch(self, board, config.raft().electionTimeout(), System::nanoTime);
         leaders = Optional.of(leaderWatch);

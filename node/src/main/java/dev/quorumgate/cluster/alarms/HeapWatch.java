@@ -110,7 +110,8 @@ public final class HeapWatch implements Closeable {
     /** Starts to watch the heap of this process. */
     public static HeapWatch start(Supplier<Groups> latest, Reads reads, String self, AlarmBoard board) {
         HeapGauge heap = HeapGauge.ofThisProcess();
-        HeapWatch watch = new HeapWatch(heap::usedBytes, () -> StoreSize.of(latest.get()), heap.maxBytes(), heap::collect, reads, self, board);
+        HeapWatch watch = new HeapWatch(
+                heap::usedBytes, () -> StoreSize.of(latest.get()), heap.maxBytes(), heap::collect, reads, self, board);
         watch.thread.every(watch::periodMillis, watch::check);
         return watch;
     }

@@ -108,8 +108,8 @@ public final class ReadMemory {
                 release(held, deadline);
             }
         }
-        return () -> views.stream().mapToLong(OldView::keptBytes).max().orElse(0)
-                + (long) RESPONSE_BYTES * responses.size();
+        return () ->
+                views.stream().mapToLong(OldView::keptBytes).max().orElse(0) + (long) RESPONSE_BYTES * responses.size();
     }
 
     /** Waits for the end of a response, so that the next collection is likely to free its view. */

@@ -16,8 +16,8 @@ class StoreSizeTest {
 
     @Test
     void aLongHistogramCountsByItsBuckets() {
-        Groups after = push(
-                before, "b", "# TYPE h histogram\n" + lines("h_bucket{le=\"%d\"} 1\n") + "h_sum 1\nh_count 1\n");
+        Groups after =
+                push(before, "b", "# TYPE h histogram\n" + lines("h_bucket{le=\"%d\"} 1\n") + "h_sum 1\nh_count 1\n");
 
         assertThat(after.pushedSeriesCount()).isEqualTo(1001);
         assertThat(StoreSize.of(after)).isGreaterThan(StoreSize.of(before) + 10_000);
@@ -35,6 +35,7 @@ class StoreSizeTest {
     }
 
     private static Groups push(Groups view, String job, String body) {
-        return CommandExecutor.tried(view, TestRules.put(TestPushes.key(job), body)).next();
+        return CommandExecutor.tried(view, TestRules.put(TestPushes.key(job), body))
+                .next();
     }
 }

@@ -25,7 +25,8 @@ class ReadMemoryTest {
     @Test
     void aViewThatIsKeptCounts() {
         assertThat(new ReadMemory(64 << 20)
-                        .giveWay(CommandExecutor.tried(old, push("b")).next(), held).getAsLong())
+                        .giveWay(CommandExecutor.tried(old, push("b")).next(), held)
+                        .getAsLong())
                 .isGreaterThan(VALUE_BYTES);
         assertThat(isReleased).isFalse();
     }
