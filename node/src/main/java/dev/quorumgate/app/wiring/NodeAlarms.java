@@ -32,6 +32,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -86,7 +87,7 @@ public final class NodeAlarms implements PeerNotifications, Closeable {
             }
 
             @Override
-            public long giveWay() {
+            public LongSupplier giveWay() {
                 return readMemory.giveWay(
                         node.latest(),
                         node.marked().map(view -> new ReadMemory.HeldView(view, node::forgetMarked)).stream()
@@ -128,8 +129,8 @@ public final class NodeAlarms implements PeerNotifications, Closeable {
                         self.name(), config.storage(), config.storageReserveBytes(), board, ownerOf(node, faults)));
         disk = Optional.of(watch);
 
-        heap = Optional.of(watches.opened(
-                "heap watch", HeapWatch.start(() -> node.latest().seriesCount(), reads(node), self.name(), board)));
+        heap = Optional.of(
+                watches.opened("heap watch", HeapWatch.start(node::latest, reads(node), self.name(), board)));
         syncs = Optional.of(watches.opened("sync watch", SyncWatch.start(node::statistics, self.name(), board)));
         LeaderWatch leaderWatch = new LeaderWatch(self, board, config.raft().electionTimeout(), System::nanoTime);
         leaders = Optional.of(leaderWatch);
