@@ -2,10 +2,13 @@
 @import dev.quorumgate.http.pages.view.Format
 @import dev.quorumgate.http.pages.view.Frame
 @import dev.quorumgate.http.pages.view.GroupRow
+@import java.util.List
 @param Frame frame
 @param GroupRow group
 @param FamilyView family
 @param boolean open
+@param boolean mayDelete
+<%-- A page may have 500 of these buttons, so the style sheet replaces their usual attributes. --%>
 <details class="family" data-key="${family.name()}" open="${open}">
 <summary><span class="name mono">${Format.cut(family.name(), 500)}</span> <span class="type">${family.type()}</span>
 @if(family.only().isPresent())
@@ -25,7 +28,7 @@
 @endif
 @elseif(!family.series().isEmpty())
 <table class="series">
-<thead><tr><th scope="col">Labels</th>@if(family.hasBars() && family.series().get(0).distribution().isEmpty())<th scope="col" class="barred"><span class="unseen">Bar</span></th>@endif<th scope="col" class="n">Value</th></tr></thead>
+<thead><tr><th scope="col">Labels</th>@if(family.hasBars() && family.series().get(0).distribution().isEmpty())<th scope="col" class="barred"><span class="unseen">Bar</span></th>@endif<th scope="col" class="n">Value</th>@if(mayDelete)<td></td>@endif</tr></thead>
 <tbody>
 @for(var series : family.series())
 <tr data-key="${series.key()}">
@@ -38,6 +41,10 @@
 @endif
 <td class="n mono value" title="${series.exact()}">${series.value()}@if(family.time(series).isPresent())<br>@template.time(frame = frame, time = family.time(series).get())@endif</td>
 @endif
+@if(mayDelete)
+!{var selector = family.selector(series.labels());}
+<td>@if(selector.isPresent())<button data-delete-series="${selector.get()}">Delete</button>@endif</td>
+@endif
 </tr>
 @endfor
 </tbody>
@@ -45,6 +52,9 @@
 @endif
 @if(family.hiddenCount() > 0)
 <p class="muted">${Format.count(family.hiddenCount())} more series are not shown; see the exposition text.</p>
+@endif
+@if(mayDelete && family.selector(List.of()).isPresent())
+<button data-delete-metric="${family.selector(List.of()).get()}">Delete metric…</button>
 @endif
 </div>
 </details>

@@ -3,7 +3,8 @@
 @import dev.quorumgate.http.pages.view.GroupView
 @param Frame frame
 @param GroupView group
-<section id="opened" class="opened">
+!{var mayDelete = group.row().address().path().isPresent() && frame.mayDelete(group.row().key());}
+<section id="opened" class="opened" data-path="${mayDelete ? group.row().address().path().get() : null}">
 @if(group.lastFailure().isPresent())
 <div class="notice ${group.row().failure().isPresent() ? "error" : "past"}"><strong>${group.row().failure().isPresent() ? "The last push was refused" : "An earlier push was refused"}</strong> @template.time(frame = frame, time = group.lastFailure().get().time())@if(!group.lastFailure().get().source().isEmpty()), from <span class="mono">${group.lastFailure().get().source()}</span>@endif${group.row().failure().isPresent() ? "" : "; the latest one succeeded"}<pre class="reason">${group.lastFailure().get().reason()}</pre></div>
 @endif
@@ -30,10 +31,18 @@
 <p class="empty">There are no metrics in this group.</p>
 @endif
 @for(var family : group.families())
-@template.family(frame = frame, family = family, group = group.row(), open = group.isSmall())
+@template.family(frame = frame, family = family, group = group.row(), open = group.isSmall(), mayDelete = mayDelete)
 @endfor
 @if(group.hiddenFamilies() > 0)
 <p class="muted">${Format.count(group.hiddenFamilies(), "more metric")} not shown. <a href="${group.row().address().text()}">All of them, as text</a></p>
+@endif
+@if(mayDelete && !group.families().isEmpty())
+<details class="extra" data-key="/series" data-script hidden><summary>Delete series that match</summary>
+<form class="matching" data-delete-matching>
+<input type="text" name="match" required maxlength="10000" aria-label="PromQL selector of the series" placeholder="views_total{release=&quot;1.0&quot;}" autocomplete="off" autocapitalize="off" spellcheck="false">
+<button type="submit" class="danger">Delete…</button>
+</form>
+</details>
 @endif
 <details class="extra" data-key="/text"><summary>Exposition text</summary>
 @if(!group.text().isEmpty())

@@ -8,9 +8,9 @@
 @template.layout(frame = frame, title = "Trash", content = @`
 @template.search(frame = frame, search = page.search())
 <div class="found">
-<p><strong>${Format.count(page.groups(), "deleted group")}</strong> can be restored</p>
+<p><strong>${Format.count(page.groups(), "deleted group")}</strong>@if(page.series() > 0) and <strong>${Format.count(page.series())} deleted series</strong>@endif can be restored</p>
 @if(page.paging().total() > 1 && page.mayRestoreAll())
-<button type="button" data-script hidden data-restore-all="${page.restoring("")}" data-count="${Long.toString(page.groups())}">Restore all ${Format.count(page.groups())}…</button>
+<button type="button" data-script hidden data-restore-all="${page.restoring("")}" data-count="${Long.toString(page.groups())}" data-series="${Long.toString(page.series())}">Restore all${page.series() > 0 ? "" : " " + Format.count(page.groups())}…</button>
 @endif
 </div>
 @if(page.rows().isEmpty())
@@ -26,18 +26,21 @@
 @for(var labels : row.named())
 <div>@template.labels(labels = labels, most = GroupsPage.VALUE_LENGTH_MAX, search = page.search(), list = "trash")</div>
 @endfor
+@if(row.series() > 0)
+<span class="muted">${Format.count(row.series())} series of <span class="mono">${row.metricNames()}</span></span>
+@endif
 @if(row.groups() > row.named().size())
 <span class="muted">and ${Format.count(row.groups() - row.named().size())} more</span>
 @endif
 </th>
 <td>@template.time(frame = frame, time = row.time())</td>
 <td data-label="Id" class="n">${row.id()}</td>
-<td class="act">@if(row.restorable() > 0)<button type="button" data-script hidden data-restore="${page.restoring(row.id())}">Restore ${Format.count(row.restorable(), "group")}</button>@endif</td>
+<td class="act">@if(row.restorable() > 0)<button type="button" data-script hidden data-restore="${page.restoring(Long.toString(row.id()))}">Restore ${row.series() > 0 ? Format.count(row.series()) + " series" : Format.count(row.restorable(), "group")}</button>@endif</td>
 </tr>
 @endfor
 </tbody>
 </table>
 @template.paging(paging = page.paging(), address = Links.to("trash", "q", page.search()))
 @endif
-<p class="note">Deleted and expired groups stay here for 24 hours, as long as there is room. They come back with their old push times. In a shell: <code>quorumgate group restore</code>.</p>
+<p class="note">Deleted and expired groups and deleted series stay here for 24 hours, as long as there is room. Groups come back with their old push times. In a shell: <code>quorumgate group restore</code>.</p>
 `)

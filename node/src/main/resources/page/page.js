@@ -287,7 +287,7 @@ async function change(method, address, done) {
     throw new Error(`Not ${done}: the cluster has no leader right now. Try again.`);
   }
   const answer = await fetch(at(address), { method, signal: AbortSignal.timeout(CHANGE_PATIENCE_MS) }).catch(() => {
-    throw new Error(`No response. The groups may or may not have been ${done}; check the list before you try again.`);
+    throw new Error(`No response. They may or may not have been ${done}; check the page before you try again.`);
   });
   const body = await answer.json().catch(() => ({}));
   if (!answer.ok) throw Object.assign(new Error(body.detail || `The node refused it (${answer.status}).`), { matching: body.matching });
@@ -296,8 +296,12 @@ async function change(method, address, done) {
 }
 
 const groups = (count) => `${count.toLocaleString("en-US")} ${count === 1 ? "group" : "groups"}`;
-const undo = ({ deleted, not_restorable: lost = 0 }) => [
-  lost ? ` The trash had no room for ${groups(lost)}.` : "",
+const series = (count) => `${count.toLocaleString("en-US")} series`;
+const groupsAndSeries = (ofGroups, ofSeries) =>
+  [ofGroups || !ofSeries ? groups(ofGroups) : "", ofSeries ? series(ofSeries) : ""].filter(Boolean).join(" and ");
+const shownText = (element) => element.textContent.replace(/\s+/g, " ").trim();
+const undo = ({ deleted, not_restorable: lost = 0 }, counted = groups) => [
+  lost ? ` The trash had no room for ${counted(lost)}.` : "",
   lost < deleted ? Object.assign(document.createElement("a"), { href: "trash", textContent: "Undo…" }) : "",
 ];
 const searchIn = (address) => new URL(at(address)).searchParams.get("search");
@@ -305,7 +309,7 @@ const searchIn = (address) => new URL(at(address)).searchParams.get("search");
 function deleteOne(button) {
   const row = button.closest("tr.group, .title");
   const address = `api/v2/groups${button.dataset.delete}`;
-  const subject = row.querySelector(".labels").textContent.replace(/\s+/g, " ").trim();
+  const subject = shownText(row.querySelector(".labels"));
   const text = "Its metrics disappear from the next scrape. The group returns if the job pushes again.";
   confirmed(() => ({ action: "Delete this group", subject, text }), async () => {
     const result = await change("DELETE", address, "deleted");
@@ -334,12 +338,53 @@ function deleteAll(button) {
   });
 }
 
+const SERIES_RETURN = "The rest of the group stays. A series returns if it is pushed again, and a total then starts from zero.";
+const seriesAddress = (part, match) => `api/v2/series${part.closest(".opened").dataset.path}?match=${encodeURIComponent(match)}`;
+
+async function deleteSeries(address) {
+  const result = await change("DELETE", address, "deleted");
+  return [`${series(result.deleted)} deleted.`, ...undo(result, series)];
+}
+
+function deleteMetric(button) {
+  const address = seriesAddress(button, button.dataset.deleteMetric);
+  const subject = shownText(button.closest(".family").querySelector(".name"));
+  confirmed(() => ({ action: "Delete this metric", subject, text: SERIES_RETURN }), () => deleteSeries(address));
+}
+
+function deleteOneSeries(button) {
+  const address = `${seriesAddress(button, button.dataset.deleteSeries)}&exact=true`;
+  const subject = `${shownText(button.closest(".family").querySelector(".name"))} ${shownText(button.closest("tr").cells[0])}`;
+  confirmed(() => ({ action: "Delete this series", subject, text: SERIES_RETURN }), () => deleteSeries(address));
+}
+
+async function deleteMatchingSeries(form) {
+  const subject = form.elements.match.value;
+  const address = seriesAddress(form, subject);
+  let { matching: count } = await change("DELETE", `${address}&dry_run=true`, "deleted");
+  if (count === 0) return showToast("No series of this group match.");
+  const text = `${SERIES_RETURN} If their number has changed meanwhile, nothing is deleted.`;
+  confirmed(() => ({ action: `Delete ${series(count)}`, subject, text, count }), () =>
+    deleteSeries(`${address}&expected_count=${count}`).catch((failure) => {
+      count = failure.matching ?? count;
+      throw failure;
+    }));
+}
+
+document.addEventListener("submit", (event) => {
+  if (!event.target.hasAttribute("data-delete-matching")) return;
+  event.preventDefault();
+  deleteMatchingSeries(event.target).catch((failure) => showToast(failure.message));
+});
+
 async function restore(address) {
-  const { restored, pushed_again: newer, skipped, reason } = await change("POST", address, "restored");
+  const result = await change("POST", address, "restored");
+  const { restored, pushed_again: newer, skipped, reason } = result;
   return [
-    `${groups(restored)} restored.`,
-    newer ? ` ${groups(newer)} already had a newer push.` : "",
+    `${groupsAndSeries(restored, result.series_restored)} restored.`,
+    newer || result.series_pushed_again ? ` ${groupsAndSeries(newer, result.series_pushed_again)} already had a newer push.` : "",
     skipped ? ` ${groups(skipped)} skipped. ${reason}` : "",
+    result.series_skipped ? ` ${series(result.series_skipped)} skipped: ${result.series_reason}` : "",
   ];
 }
 
@@ -353,7 +398,7 @@ async function restoreOne(button) {
 function restoreAll(button) {
   const address = button.dataset.restoreAll;
   const question = {
-    action: `Restore ${groups(Number(button.dataset.count))}`,
+    action: `Restore ${groupsAndSeries(Number(button.dataset.count), Number(button.dataset.series))}`,
     subject: searchIn(address) || "All groups in the trash",
     text: "This includes groups that jobs have deleted themselves.",
   };
@@ -395,6 +440,8 @@ document.addEventListener("click", (event) => {
   if (button.hasAttribute("data-open")) opened.has(row.dataset.key) ? close(row.dataset.key) : open(row.dataset.key);
   else if (button.hasAttribute("data-delete")) deleteOne(button);
   else if (button.hasAttribute("data-delete-all")) deleteAll(button);
+  else if (button.hasAttribute("data-delete-metric")) deleteMetric(button);
+  else if (button.hasAttribute("data-delete-series")) deleteOneSeries(button);
   else if (button.hasAttribute("data-restore")) restoreOne(button);
   else if (button.hasAttribute("data-restore-all")) restoreAll(button);
   else if (button.hasAttribute("data-copy")) copy(button);

@@ -22,6 +22,7 @@ import dev.quorumgate.http.query.GroupRoutesV2;
 import dev.quorumgate.http.query.JobRoutesV2;
 import dev.quorumgate.http.query.NodeRoutesV2;
 import dev.quorumgate.http.query.OpenApi;
+import dev.quorumgate.http.query.SeriesRoutesV2;
 import dev.quorumgate.http.query.TrashRoutesV2;
 import dev.quorumgate.http.scrape.ScrapeHandler;
 import dev.quorumgate.http.server.Counted;
@@ -154,6 +155,7 @@ public final class NodeApi {
     private void apiV2(RoutesConfig routes) {
         MultiPushHandler push = new MultiPushHandler(node.pushes(), limits.bodies(), reads, monitor);
         GroupRoutesV2 groups = new GroupRoutesV2(reads, node.commands(), settings.names(), web.adminApi());
+        SeriesRoutesV2 series = new SeriesRoutesV2(reads, node.commands(), settings.names());
         JobRoutesV2 jobs = new JobRoutesV2(reads, node.cluster().survey());
         TrashRoutesV2 trash = new TrashRoutesV2(reads, node.commands(), settings.rules());
         NodeRoutesV2 self = new NodeRoutesV2(
@@ -170,6 +172,7 @@ public final class NodeApi {
         for (String key : GROUPING_KEYS) {
             routes.get("/api/v2/groups" + key, groups::one, Counted.as("api/v2/group"));
             routes.delete("/api/v2/groups" + key, groups::deleteOne, Counted.as("api/v2/group"), SAME_SITE);
+            routes.delete("/api/v2/series" + key, series::delete, Counted.as("api/v2/series"), SAME_SITE);
         }
         routes.get("/api/v2/jobs", jobs::jobs, Counted.as("api/v2/jobs"));
         routes.get("/api/v2/refused-pushes", jobs::refusedPushes, Counted.as("api/v2/refused-pushes"));

@@ -189,12 +189,37 @@ class AdminServiceTest {
         command("group delete --yes " + all);
     }
 
-    /** The output of a command, with its messages. */
+    @Test
+    void deletesSeriesAndSaysHowToUndoIt() {
+        push(List.of(label("job", "web")), "m{r=\"1\"} 1\nm{r=\"2\"} 2\nn 3\n", false);
+        String delete = "group delete-series --job web --match ";
+
+        assertThat(command(delete + "m", 6)).last().asString().contains("--expect=2");
+        assertThat(command(delete + "m --expect 1", 6)).first().asString().contains("2 series match");
+        assertThat(command(delete + "other", 3)).last().asString().contains("no series");
+        assertThat(command(delete + "m -g zone=eu", 3)).last().asString().contains("there is no group");
+        assertThat(command(delete + "{}", 2)).first().asString().contains("needs a metric name");
+        assertThat(command(delete + "n")).first().asString().matches("deleted +1");
+        List<String> deleted = command(delete + "m --expect 2");
+
+        assertThat(command("group restore --dry-run --match job=web"))
+                .anyMatch(line -> line.matches(".* 2 +\\{job=\"web\"} +m"));
+        assertThat(command(deleted.get(deleted.size() - 1).replaceFirst(".*: quorumgate ", "")))
+                .anyMatch(line -> line.matches("series restored +2"));
+        assertThat(command("group get --job web")).hasSize(3);
+        command("group delete --match job=\"web\"");
+    }
+
     private static List<String> command(String line) {
+        return command(line, 0);
+    }
+
+    /** The output of a command, with its messages. */
+    private static List<String> command(String line, int expectedCode) {
         StringWriter text = new StringWriter();
         PrintWriter out = new PrintWriter(text);
         int exitCode = Cli.run(List.of((line + " --timeout=2m --endpoints=" + endpoint).split(" ")), out, out);
-        assertThat(exitCode).as(text.toString()).isZero();
+        assertThat(exitCode).as(text.toString()).isEqualTo(expectedCode);
         return text.toString().lines().toList();
     }
 

@@ -80,6 +80,11 @@ class VerbsTest {
                 new Verb("group list --sort size", "(?s)GROUP +PUSHED .*job=\"etl\"", "groups/0/series", "\\d+"),
                 new Verb("group get --job etl -g zone=eu", "m\\{.*\\} 1", "exposition", "(?s).*m\\{.*\\} 1\n.*"),
                 new Verb("group delete --match {job=\"etl\"} --dry-run", "(?s)GROUP .*job=\"etl\"", "matching", "1"),
+                new Verb(
+                        "group delete-series --job etl -g zone=eu --match m --dry-run",
+                        "(?s)METRIC +LABELS.*m +\\{",
+                        "metrics/0/matching",
+                        "1"),
                 new Verb("push - --job etl -g zone=eu", "accepted +yes", "accepted", "true"),
                 new Verb("import NODE --dry-run", "unchanged +1 group", "dry_run", "true"),
                 new Verb("wipe --dry-run", "groups +1", "groups", "1"),
@@ -191,6 +196,7 @@ class VerbsTest {
         expect(cli, 2, "expected one of list", "member");
         expect(cli, 2, "matchers, at character", "group list --match {job= " + PATIENT);
         expect(cli, 3, "there is no group", "group get --job nobody");
+        expect(cli, 3, "there is no group", "group delete-series --job none --match m");
         expect(cli, 3, "there is no member 'n9'", "member remove n9");
         expect(cli, 3, "there is no member 'n9'", "member replace n9");
         expect(cli, 3, "was not heard of|serve --cluster.node-id=n4", "member add n4=127.0.0.1:1:2 --wait 200ms");

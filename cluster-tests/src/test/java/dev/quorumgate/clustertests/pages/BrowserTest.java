@@ -144,6 +144,53 @@ class BrowserTest {
 
     @Tag("long")
     @Test
+    void deletesSeriesAndUndoesIt(TestRun run) throws Exception {
+        Gateway gateway = run.cluster().nodes(1).start().leader().gateway();
+        String odd = "<b>\\\"&+#\\\\</b>";
+        gateway.push(
+                "/job/web",
+                "m{r=\"" + odd + "\"} 1\nm{r=\"" + odd + "\",x=\"1\"} 2\nm{r=\"2\"} 3\nn{r=\"2\"} 4\no 5\n");
+        String before = gateway.scrapePushed().text();
+        Browser browser = Browser.open(run);
+        browser.go(gateway.url() + "/group?job=web");
+        browser.awaitScript();
+        assertThat(browser.violations()).isEmpty();
+
+        browser.click("[data-key=m] tr:nth-of-type(2) [data-delete-series]");
+        browser.await("dialog .subject", "m r=\"<b>");
+        browser.click("dialog .sure");
+        browser.await("#toast", "1 series deleted.");
+        browser.awaitCount("[data-key=m] tbody tr", 2);
+
+        browser.click("[data-key=o] [data-delete-metric]");
+        browser.click("dialog .sure");
+        browser.awaitCount("[data-key=o]", 0);
+        browser.awaitCount("dialog", 0);
+
+        browser.click("[data-key='/series'] summary");
+        browser.type(".matching input", "{r=2}", Keys.ENTER);
+        browser.await("#toast", "a value in quotes");
+        browser.retype(".matching input", "{r=\"2\"}");
+        browser.click(".matching button");
+        browser.await("dialog h2", "Delete 2 series?");
+        browser.type("dialog input", "2");
+        browser.click("dialog .sure");
+        browser.await("#toast", "2 series deleted.");
+        assertThat(gateway.scrapePushed().text()).contains("x=\"1\"} 2").doesNotContain("r=\"2\"");
+
+        browser.click("#toast a");
+        browser.await(".trash", "2 series of m, n");
+        browser.awaitScript();
+        browser.click(".trash tr:first-of-type [data-restore]");
+        browser.await("#toast", "2 series restored.");
+        browser.click("[data-restore-all]");
+        browser.click("dialog .sure");
+        browser.await("#main", "The trash is empty.");
+        assertThat(gateway.scrapePushed().text()).isEqualTo(before);
+    }
+
+    @Tag("long")
+    @Test
     void showsHostileTextAsText(TestRun run) throws Exception {
         Gateway gateway = run.cluster().nodes(1).start().leader().gateway();
         List<String> hostile = List.of(

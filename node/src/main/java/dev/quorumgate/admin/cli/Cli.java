@@ -13,6 +13,7 @@ import dev.quorumgate.admin.cli.base.ServerErrors;
 import dev.quorumgate.admin.cli.base.VerbGroup;
 import dev.quorumgate.admin.cli.complete.CompletionVerb;
 import dev.quorumgate.admin.cli.doctor.DoctorVerb;
+import dev.quorumgate.admin.cli.group.GroupDeleteSeriesVerb;
 import dev.quorumgate.admin.cli.group.GroupDeleteVerb;
 import dev.quorumgate.admin.cli.group.GroupGetVerb;
 import dev.quorumgate.admin.cli.group.GroupListVerb;
@@ -164,11 +165,12 @@ public final class Cli {
             case "group" ->
                 VerbGroup.of(
                         name,
-                        "List, show, delete and restore groups.",
+                        "List, show, delete and restore groups and their series.",
                         List.of(
                                 new GroupListVerb(),
                                 new GroupGetVerb(),
                                 new GroupDeleteVerb(),
+                                new GroupDeleteSeriesVerb(),
                                 new GroupRestoreVerb()));
             case "rules" ->
                 VerbGroup.of(

@@ -23,6 +23,8 @@ import dev.quorumgate.proto.admin.CreateSnapshotReply;
 import dev.quorumgate.proto.admin.CreateSnapshotRequest;
 import dev.quorumgate.proto.admin.DeleteGroupsReply;
 import dev.quorumgate.proto.admin.DeleteGroupsRequest;
+import dev.quorumgate.proto.admin.DeleteSeriesReply;
+import dev.quorumgate.proto.admin.DeleteSeriesRequest;
 import dev.quorumgate.proto.admin.DiagnoseReply;
 import dev.quorumgate.proto.admin.DiagnoseRequest;
 import dev.quorumgate.proto.admin.GetGroupReply;
@@ -94,6 +96,7 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase i
     private final Verification verification;
     private final AlarmCalls alarms;
     private final GroupCalls groups;
+    private final SeriesCalls series;
     private final TrashCalls trash;
     private final JobCalls jobs;
     private final RulesCalls rules;
@@ -128,6 +131,7 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase i
         verification = new Verification(admin);
         alarms = new AlarmCalls(admin, forwarding, verification);
         groups = new GroupCalls(admin, access);
+        series = new SeriesCalls(access);
         trash = new TrashCalls(access);
         jobs = new JobCalls(admin, access.reader());
         diagnosis = new DiagnoseCalls(admin, forwarding, access.reader(), surroundings);
@@ -301,6 +305,11 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase i
     @Override
     public void deleteGroups(DeleteGroupsRequest request, StreamObserver<DeleteGroupsReply> observer) {
         budget.answer(observer, deadline -> groups.delete(request, deadline));
+    }
+
+    @Override
+    public void deleteSeries(DeleteSeriesRequest request, StreamObserver<DeleteSeriesReply> observer) {
+        budget.answer(observer, deadline -> series.delete(request, deadline));
     }
 
     @Override

@@ -32,6 +32,7 @@ import dev.quorumgate.state.select.SelectorParser;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.Groups;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.util.List;
@@ -96,12 +97,16 @@ final class GroupCalls {
         Groups view = view(deadline);
         Group group = view.byKey().get(key);
         if (group == null) {
-            throw Errors.notFound("there is no group " + key
-                    + (view.hasJob(key.job())
-                            ? "; the job has others: 'group list' shows their labels, and -g NAME=VALUE selects one"
-                            : ""));
+            throw noGroup(view, key);
         }
         return group;
+    }
+
+    static StatusRuntimeException noGroup(Groups view, GroupingKey key) {
+        return Errors.notFound("there is no group " + key
+                + (view.hasJob(key.job())
+                        ? "; the job has others: 'group list' shows their labels, and -g NAME=VALUE selects one"
+                        : ""));
     }
 
     DeleteGroupsReply delete(DeleteGroupsRequest request, CallDeadline deadline) throws Exception {

@@ -1,14 +1,24 @@
 package dev.quorumgate.gateway.query;
 
 import dev.quorumgate.state.select.GroupSelector;
+import dev.quorumgate.state.select.InvalidParameterException;
 import dev.quorumgate.state.select.Selection;
 import dev.quorumgate.state.select.TooMuchToMatchException;
 import dev.quorumgate.state.view.Group;
 import java.util.List;
 
-/** Selects groups for a read. A selection by patterns remembers megabytes of results, so only one selection runs at a time. */
+/** Selects groups or series for a read. A selection by patterns remembers megabytes of results, so only one selection runs at a time. */
 final class Selections {
     private Selections() {}
+
+    /** Work that uses a {@link Selection}. */
+    interface Selecting<T> {
+        T run() throws TooMuchToMatchException, InvalidParameterException;
+    }
+
+    static synchronized <T> T alone(Selecting<T> work) throws TooMuchToMatchException, InvalidParameterException {
+        return work.run();
+    }
 
     /** Removes the groups that a selector does not match. */
     static void retain(List<Group> groups, GroupSelector selector) throws TooMuchToMatchException {

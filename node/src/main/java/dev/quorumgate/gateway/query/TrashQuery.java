@@ -7,11 +7,13 @@ import dev.quorumgate.state.select.Selection;
 import dev.quorumgate.state.select.TooMuchToMatchException;
 import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.state.view.Trash;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalLong;
@@ -20,7 +22,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Selects deleted groups that can be restored.
+ * Selects deleted groups and series that can be restored.
  *
  * @param deletion id of one deletion
  * @param maxAgeSeconds only deletions that are at most this old
@@ -31,6 +33,28 @@ public record TrashQuery(Search search, OptionalLong deletion, OptionalLong maxA
 
     /** The number of deletions in an answer to a program. */
     public static final int LISTED_MAX = 100;
+
+    private static final int METRICS_NAMED_MAX = 10;
+
+    /**
+     * The series that one request has deleted from a group. They are selected and restored together.
+     *
+     * @param metrics the first names of their metrics
+     */
+    public record SeriesDeletion(long id, long timeNanos, GroupingKey group, long series, List<String> metrics) {
+        private static SeriesDeletion of(DeletedGroup deleted) {
+            return new SeriesDeletion(
+                    deleted.deletion(),
+                    deleted.deletedAtNanos(),
+                    deleted.key(),
+                    deleted.families().stream()
+                            .mapToLong(GroupFamily::metricCount)
+                            .sum(),
+                    deleted.group().familyNames().stream()
+                            .limit(METRICS_NAMED_MAX)
+                            .toList());
+        }
+    }
 
     /** The selected groups that one request has deleted, in the order of their keys. */
     public record Deletion(long id, long timeNanos, List<GroupingKey> groups) {}
@@ -51,8 +75,13 @@ public record TrashQuery(Search search, OptionalLong deletion, OptionalLong maxA
      *
      * @param deletions the latest first
      * @param pushedAgain number of selected groups that are left out, because they have a newer push
+     * @param seriesDeletions the latest first
      */
-    public record Found(List<Deletion> deletions, int pushedAgain) {
+    public record Found(List<Deletion> deletions, int pushedAgain, List<SeriesDeletion> seriesDeletions) {
+        public long series() {
+            return seriesDeletions.stream().mapToLong(SeriesDeletion::series).sum();
+        }
+
         public List<GroupingKey> groups() {
             return deletions.stream().flatMap(each -> each.groups.stream()).toList();
         }
@@ -81,7 +110,17 @@ public record TrashQuery(Search search, OptionalLong deletion, OptionalLong maxA
                 }
             }
         }
-        return new Found(List.copyOf(byId.values()), pushedAgain);
+        List<SeriesDeletion> series = new ArrayList<>();
+        for (Leaf<Long, DeletedGroup> leaf : view.history().trash().series()) {
+            for (int i = 0; i < leaf.size(); i++) {
+                DeletedGroup part = leaf.value(i);
+                if (isCandidate(part, nowNanos) && selection.chooses(part.key()) && words.matches(part.group())) {
+                    series.add(SeriesDeletion.of(part));
+                }
+            }
+        }
+        Collections.reverse(series);
+        return new Found(List.copyOf(byId.values()), pushedAgain, series);
     }
 
     private boolean isCandidate(DeletedGroup group, long nowNanos) {

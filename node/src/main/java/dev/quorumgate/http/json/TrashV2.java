@@ -1,6 +1,7 @@
 package dev.quorumgate.http.json;
 
 import dev.quorumgate.gateway.query.TrashQuery;
+import dev.quorumgate.gateway.query.TrashRestore;
 import dev.quorumgate.state.command.Outcome;
 import java.time.ZoneOffset;
 import tools.jackson.core.JsonGenerator;
@@ -19,19 +20,42 @@ public final class TrashV2 {
             found.deletions().stream().limit(TrashQuery.LISTED_MAX).forEach(deletion -> write(json, deletion, times));
             json.writeEndArray();
             json.writeNumberProperty("group_count", found.groups().size());
+            json.writeName("series_deletions").writeStartArray();
+            found.seriesDeletions().stream()
+                    .limit(TrashQuery.LISTED_MAX)
+                    .forEach(deletion -> write(json, deletion, times));
+            json.writeEndArray();
+            json.writeNumberProperty("series_count", found.series());
             json.writeEndObject();
         });
     }
 
-    public static JsonDocument restored(Outcome.Restored result, int pushedAgain) {
+    public static JsonDocument restored(TrashRestore restore, int pushedAgain) {
+        Outcome.Restored result = restore.groups();
         return JsonDocument.of(json -> {
             json.writeStartObject();
             json.writeNumberProperty("restored", result.groups());
             json.writeNumberProperty("pushed_again", pushedAgain);
             json.writeNumberProperty("skipped", result.skipped());
             json.writeStringProperty("reason", result.reason());
+            json.writeNumberProperty("series_restored", restore.series());
+            json.writeNumberProperty("series_pushed_again", restore.seriesPushedAgain());
+            json.writeNumberProperty("series_skipped", restore.seriesSkipped());
+            json.writeStringProperty("series_reason", restore.seriesReason());
             json.writeEndObject();
         });
+    }
+
+    private static void write(JsonGenerator json, TrashQuery.SeriesDeletion deletion, Timestamps times) {
+        json.writeStartObject();
+        json.writeNumberProperty("id", deletion.id());
+        json.writeStringProperty("time", times.format(deletion.timeNanos()));
+        json.writeNumberProperty("series_count", deletion.series());
+        MetricJson.writeLabels(json, deletion.group().labels());
+        json.writeName("metrics").writeStartArray();
+        deletion.metrics().forEach(json::writeString);
+        json.writeEndArray();
+        json.writeEndObject();
     }
 
     private static void write(JsonGenerator json, TrashQuery.Deletion deletion, Timestamps times) {

@@ -95,7 +95,7 @@ final class ListPages {
         String search = search(ctx);
         TrashQuery query = new TrashQuery(Search.of(search), OptionalLong.empty(), OptionalLong.empty());
         TrashPage page = TrashPage.of(search, query.find(data.groups(), data.now()), offset(ctx), frame::mayDelete);
-        if (!PageAnswer.isKnown(ctx, frame, data, List.of(page.groups()))) {
+        if (!PageAnswer.isKnown(ctx, frame, data, List.of(page.groups(), page.series()))) {
             PageAnswer.send(ctx, 200, Pages.trash(frame, page));
         }
     }

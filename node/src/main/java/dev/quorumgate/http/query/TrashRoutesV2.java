@@ -3,6 +3,8 @@ package dev.quorumgate.http.query;
 import dev.quorumgate.gateway.query.Parameters;
 import dev.quorumgate.gateway.query.Search;
 import dev.quorumgate.gateway.query.TrashQuery;
+import dev.quorumgate.gateway.query.TrashRestore;
+import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.CommandAppender;
 import dev.quorumgate.gateway.request.Reason;
 import dev.quorumgate.gateway.request.RequestException;
@@ -11,8 +13,6 @@ import dev.quorumgate.http.server.JsonAnswer;
 import dev.quorumgate.http.server.LinearizableReads;
 import dev.quorumgate.http.server.QueryParameters;
 import dev.quorumgate.http.server.Requests;
-import dev.quorumgate.state.command.Command;
-import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.PushRules;
 import dev.quorumgate.state.select.InvalidParameterException;
 import dev.quorumgate.state.select.TooMuchToMatchException;
@@ -21,7 +21,7 @@ import io.javalin.http.Context;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 
-/** Lists and restores deleted groups. */
+/** Lists and restores deleted groups and series. */
 public final class TrashRoutesV2 {
 
     private static final String ALL = "all";
@@ -56,9 +56,9 @@ public final class TrashRoutesV2 {
     }
 
     private CompletableFuture<Void> restore(Context ctx, TrashQuery.Found found) {
-        return log.append(Requests.client(ctx), Command.Restore.of(found.groups(), rules))
-                .thenAccept(result ->
-                        JsonAnswer.send(ctx, TrashV2.restored((Outcome.Restored) result, found.pushedAgain())));
+        Client client = Requests.client(ctx);
+        return TrashRestore.run(found, rules, command -> log.append(client, command))
+                .thenAccept(result -> JsonAnswer.send(ctx, TrashV2.restored(result, found.pushedAgain())));
     }
 
     private static TrashQuery.Found find(Groups groups, TrashQuery query) {

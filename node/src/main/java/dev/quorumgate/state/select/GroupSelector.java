@@ -5,13 +5,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Selects the groups whose grouping labels all matchers match. Without matchers, it selects every group. Immutable. */
 public final class GroupSelector {
     public static final GroupSelector ALL = new GroupSelector(List.of());
 
-    private static final int MATCHERS_MAX = 20;
+    public static final int MATCHERS_MAX = 20;
 
     /** Represents any job. No real job has this name. It consists of letters only, so that wide patterns match it. */
     private static final GroupingKey ANY_JOB = GroupingKey.of(Map.of(GroupingKey.JOB, "xqzxqzxqz"));
@@ -47,6 +48,11 @@ public final class GroupSelector {
 
     public List<LabelMatcher> matchers() {
         return matchers;
+    }
+
+    /** Returns the selector with some of the matchers. */
+    public GroupSelector only(Predicate<LabelMatcher> isKept) {
+        return new GroupSelector(matchers.stream().filter(isKept).toList());
     }
 
     /** Returns the same matchers, with patterns after all others. */

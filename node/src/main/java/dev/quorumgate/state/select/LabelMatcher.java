@@ -5,13 +5,14 @@ import com.google.re2j.PatternSyntaxException;
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.MatchResult;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A condition on one grouping label, as in PromQL: an absent label counts as empty, and a pattern must match the whole value.
+ * A condition on one label, as in PromQL: an absent label counts as empty, and a pattern must match the whole value.
  * Immutable.
  *
  * <p>Patterns are those of RE2. A match takes time in proportion to the value. The library has its own Unicode tables, so nodes
@@ -156,7 +157,11 @@ public final class LabelMatcher {
 
     /** Returns the value of the label in a key. */
     public String valueIn(GroupingKey key) {
-        for (Label label : key.labels()) {
+        return valueIn(key.labels());
+    }
+
+    String valueIn(List<Label> labels) {
+        for (Label label : labels) {
             if (label.name().equals(name)) {
                 return label.value();
             }

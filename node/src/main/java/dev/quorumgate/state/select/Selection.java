@@ -3,6 +3,7 @@ package dev.quorumgate.state.select;
 import dev.quorumgate.common.tree.Leaf;
 import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Label;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -63,9 +64,14 @@ public final class Selection {
 
     /** Returns whether the group with this key is selected. */
     public boolean chooses(GroupingKey key) throws TooMuchToMatchException {
+        return chooses(key.labels());
+    }
+
+    /** Returns whether a group or a series with these labels is selected. */
+    public boolean chooses(List<Label> labels) throws TooMuchToMatchException {
         groups++;
         for (int i = 0; i < matchers.size(); i++) {
-            if (!matches(i, matchers.get(i).valueIn(key))) {
+            if (!matches(i, matchers.get(i).valueIn(labels))) {
                 return false;
             }
         }

@@ -3,6 +3,7 @@ package dev.quorumgate.state.select;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -13,6 +14,10 @@ public final class SelectorParser {
     /** The parameter with matchers, which can be repeated. */
     public static final String PARAMETER = "match";
 
+    /** The label that stands for the name of a metric. */
+    public static final String METRIC_NAME = "__name__";
+
+    private static final Pattern BARE_METRIC_NAME = Pattern.compile("[A-Za-z_:][\\w:]*+");
     private static final int LENGTH_MAX = 10_000;
 
     private static final Pattern MATCHER_START = Pattern.compile("([A-Za-z_]\\w*+|\"[^\"]*+\")\\s*+(=|!=|!~)");
@@ -44,9 +49,55 @@ public final class SelectorParser {
     public static GroupSelector selector(List<String> texts) throws InvalidParameterException {
         List<LabelMatcher> matchers = new ArrayList<>();
         for (String text : texts) {
-            matchers.addAll(new SelectorParser(text, false).matchers());
+            matchers.addAll(new SelectorParser(text, false).matchers(false));
         }
         return selectorOf(matchers);
+    }
+
+    /**
+     * Parses a selector of series: <code>m</code>, <code>m{a="x"}</code>, <code>{a="x"}</code> or <code>{"my.metric",a="x"}</code>. A metric
+     * name becomes a matcher for {@link #METRIC_NAME}. An empty text has no matchers.
+     */
+    public static GroupSelector series(String text) throws InvalidParameterException {
+        return selectorOf(new SelectorParser(text.strip(), false).nameAndMatchers());
+    }
+
+    private List<LabelMatcher> nameAndMatchers() throws InvalidParameterException {
+        Matcher name = BARE_METRIC_NAME.matcher(text);
+        if (!name.lookingAt() || MATCHER_START.matcher(text).lookingAt()) {
+            return text.isEmpty() ? List.of() : matchers(true);
+        }
+        List<LabelMatcher> matchers = new ArrayList<>(List.of(metricNamed(name.group())));
+        position = name.end();
+        skipBlanks();
+        if (text.startsWith("{", position)) {
+            matchers.addAll(matchers(true));
+        } else if (position < text.length()) {
+            throw expected("'{' or the end; a name with other characters needs quotes, as in {\"my.metric\"}");
+        }
+        return matchers;
+    }
+
+    private LabelMatcher quotedNameOrMatcher() throws InvalidParameterException {
+        skipBlanks();
+        int start = position;
+        if (isQuote()) {
+            String name = string();
+            skipBlanks();
+            if (position == text.length() || ",}".indexOf(text.charAt(position)) >= 0) {
+                return metricNamed(name);
+            }
+            position = start;
+        }
+        return matcher();
+    }
+
+    private static LabelMatcher metricNamed(String name) throws InvalidParameterException {
+        try {
+            return LabelMatcher.of(METRIC_NAME, LabelMatcher.Operator.EQUAL, name);
+        } catch (InvalidSelectorException e) {
+            throw new InvalidParameterException(PARAMETER, String.valueOf(e.getMessage()));
+        }
     }
 
     /** Parses the text of a search: matchers and words, separated by blanks or commas. */
@@ -97,11 +148,11 @@ public final class SelectorParser {
         }
     }
 
-    private List<LabelMatcher> matchers() throws InvalidParameterException {
+    private List<LabelMatcher> matchers(boolean ofSeries) throws InvalidParameterException {
         List<LabelMatcher> matchers = new ArrayList<>();
         boolean braces = takes("{");
         while (!(braces && takes("}"))) {
-            matchers.add(matcher());
+            matchers.add(ofSeries ? quotedNameOrMatcher() : matcher());
             boolean more = takes(",");
             if (!more && braces && !takes("}")) {
                 throw expected("',' or '}'");

@@ -104,6 +104,9 @@ class AccessTest {
         "etl, PUT, /metrics/job/payroll, push",
         "etl, DELETE, /metrics/job/payroll/zone/eu, delete",
         "etl, DELETE, /api/v2/groups/job/payroll/zone/eu, delete",
+        "etl, DELETE, /api/v2/series/job/payroll/zone/eu?match=shared, delete",
+        "etl, DELETE, /api/v2/series/job/payroll/zone/eu?match=shared&dry_run=true, delete",
+        "prometheus, DELETE, /api/v2/series/job/payroll/zone/eu?match=shared, delete",
         "etl, GET, /api/v2/groups/job/payroll/zone/eu, scrape",
         "etl, GET, /metrics?collect[]=node, scrape",
         "etl, PUT, /api/v1/admin/wipe, admin",
@@ -123,6 +126,35 @@ class AccessTest {
         assertThat(reply.text().replace("\\", "")).contains("user \"" + user + "\" lacks the right \"" + right + "\"");
         assertThat(server.log.latest().position().stateHash()).isEqualTo(before);
         assertThat(server.ask(method, path, "", as("ops")).status()).isIn(200, 202);
+    }
+
+    @Test
+    void seriesAreDeletedShownAndRestoredOnlyInPermittedGroups() throws IOException {
+        String payroll = "/api/v2/series/job/payroll/zone/eu?match=shared";
+        try (Logs logs = Logs.open(Level.INFO, AuditLog.class)) {
+            server.delete(payroll, as("etl"));
+            server.delete(payroll, as("ops"));
+            server.delete("/api/v2/series/job/etl-1/zone/eu?match=shared", as("etl"));
+            server.post("/api/v2/trash/restore?search=zone=eu", "", as("etl"));
+
+            assertThat(logs.events().stream()
+                            .map(event ->
+                                    event.getKeyValuePairs().toString().replaceAll("\"|source=\\S+ |, detail.*", "")))
+                    .containsExactly(
+                            "[action=delete-series, user=etl, result=denied, count=0",
+                            "[action=delete-series, user=ops, result=done, count=1",
+                            "[action=delete-series, user=etl, result=done, count=1",
+                            "[action=restore-series, user=etl, result=done, count=1");
+        }
+        assertThat(server.get("/api/v2/trash", as("etl")).text()).doesNotContain("payroll");
+        assertThat(server.get("/group?job=etl-1&zone=eu", as("etl")).text()).contains("data-delete-metric");
+        assertThat(server.get("/group?job=etl-1&zone=eu", as("prometheus")).text())
+                .doesNotContain("data-delete");
+
+        server.rules("access: [{user: guest, may: [delete]}]");
+        assertThat(server.delete(payroll.replace("shared", "payroll") + "&dry_run=true", as("guest"))
+                        .text())
+                .contains("\"matching\":1,\"metrics\":[],\"series\":[]");
     }
 
     @Test

@@ -73,6 +73,7 @@ class OpenApiTest extends SharedServer {
     void describesEachAnswer() throws IOException {
         askAboutGroups();
         askForDeletions();
+        askForDeletionsOfSeries();
         askForPushes();
         askAboutJobs();
         askAboutTheTrash();
@@ -207,6 +208,24 @@ class OpenApiTest extends SharedServer {
         server.log.healReads();
     }
 
+    private void askForDeletionsOfSeries() throws IOException {
+        server.log.clear();
+        String path = "/series/job/{job}";
+        server.put("/metrics/job/s", "m 1\nn 1\n");
+        ask("DELETE", path, "s?match=m&dry_run=true", "", 200);
+        ask("DELETE", path, "s?match=m&exact=true&expected_count=1", "", 200);
+        ask("GET", "/trash", "", "", 200);
+        ask("DELETE", path, "s", "", 400);
+        ask("DELETE", path, "none?match=m", "", 404);
+        ask("DELETE", path, "s?match=n&expected_count=2", "", 409);
+        check("DELETE", path, server.delete(BASE + "/series/job/s?match=n", "Sec-Fetch-Site: cross-site"), 403);
+        for (Map.Entry<Integer, RuntimeException> failure : appendFailures().entrySet()) {
+            server.log.failAppends(failure.getValue());
+            ask("DELETE", path, "s?match=n", "", failure.getKey());
+        }
+        server.log.clear();
+    }
+
     private void askAboutTheTrash() throws IOException {
         ask("GET", "/groups", "?search=often", "", 200);
         ask("DELETE", "/groups", "?search=often&expected_count=1", "", 200);
@@ -286,8 +305,8 @@ class OpenApiTest extends SharedServer {
     }
 
     private JsonNode ask(String method, String path, String query, String body, int status) throws IOException {
-        String target = path.equals("/groups/job/{job}") ? "/groups/job/" + query + body : path + query;
-        String sent = path.equals("/groups/job/{job}") ? "" : body;
+        String target = path.endsWith("{job}") ? path.replace("{job}", query + body) : path + query;
+        String sent = path.endsWith("{job}") ? "" : body;
         for (String parameter : target.substring(target.indexOf('?') + 1).split("&", -1)) {
             if (target.contains("?") && status != 400) {
                 asked.add(method.toLowerCase(Locale.ROOT) + " " + path + " "

@@ -7,6 +7,7 @@ import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.admin.cli.base.OnlineVerb;
 import dev.quorumgate.admin.cli.base.Texts;
 import dev.quorumgate.admin.cli.output.Cell;
+import dev.quorumgate.admin.cli.output.OutputFormat;
 import dev.quorumgate.admin.cli.output.Report;
 import dev.quorumgate.proto.admin.ListDeletionsReply;
 import dev.quorumgate.proto.admin.RestoreGroupsReply;
@@ -20,14 +21,15 @@ import picocli.CommandLine.Option;
 /** {@code group restore}. */
 @Command(
         name = "restore",
-        description = "Bring back groups that were deleted or wiped in the last 24 hours, with their old push times."
-                + " Groups that were pushed again stay as they are. If a group conflicts with others or exceeds a limit,"
-                + " it is skipped, and the exit code is 6.")
+        description =
+                "Bring back groups that were deleted or wiped in the last 24 hours, with their old push times."
+                        + " Groups that were pushed again stay as they are. If a group conflicts with others or exceeds a limit,"
+                        + " it is skipped, and the exit code is 6. Series that were deleted from the selected groups come back as well.")
 public final class GroupRestoreVerb extends OnlineVerb {
     @Option(
             names = "--deletion",
             paramLabel = "ID",
-            description = "Only the groups of this deletion. --dry-run shows the ids.")
+            description = "Only the groups or series of this deletion. --dry-run shows the ids.")
     private Optional<Long> deletion = Optional.empty();
 
     @Option(
@@ -43,7 +45,7 @@ public final class GroupRestoreVerb extends OnlineVerb {
             description = "Only groups that were deleted within this time, such as 10m.")
     private Duration since = Duration.ZERO;
 
-    @Option(names = "--all", description = "All deleted groups.")
+    @Option(names = "--all", description = "All deleted groups and series.")
     private boolean isAll;
 
     @Option(names = "--dry-run", description = "List the deletions, and restore nothing.")
@@ -71,6 +73,13 @@ public final class GroupRestoreVerb extends OnlineVerb {
                 say("these are the latest " + found.getDeletionsCount() + " deletions, with " + listed + " of "
                         + found.getGroups() + " groups; --match finds older ones");
             }
+            long listedSeries = found.getSeriesDeletionsList().stream()
+                    .mapToLong(ListDeletionsReply.SeriesDeletion::getSeries)
+                    .sum();
+            if (listedSeries < found.getSeries()) {
+                say("these are the latest " + found.getSeriesDeletionsCount()
+                        + " deletions of series; --match finds older ones");
+            }
             return ExitCode.DONE;
         }
         RestoreGroupsReply reply = endpoints
@@ -79,20 +88,28 @@ public final class GroupRestoreVerb extends OnlineVerb {
                         .setFilter(filter)
                         .setAll(isAll)
                         .build());
-        if (reply.getRestored() + reply.getSkipped() + reply.getPushedAgain() == 0) {
+        long series = reply.getSeriesRestored() + reply.getSeriesSkipped() + reply.getSeriesPushedAgain();
+        if (reply.getRestored() + reply.getSkipped() + reply.getPushedAgain() + series == 0) {
             throw new CliException(
                     ExitCode.NOT_FOUND,
                     "no such group can be restored; 'group restore --dry-run' lists those that can");
         }
-        show(new Report()
+        Report report = new Report()
                 .fact("restored", Cell.of(reply.getRestored()))
                 .fact("pushed_again", Cell.of(reply.getPushedAgain()))
                 .fact("skipped", Cell.of(reply.getSkipped()))
-                .fact("reason", Cell.of(reply.getReason())));
-        return reply.getSkipped() == 0 ? ExitCode.DONE : ExitCode.REFUSED;
+                .fact("reason", Cell.of(reply.getReason()));
+        if (series > 0 || format() != OutputFormat.TABLE) {
+            report.fact("series_restored", Cell.of(reply.getSeriesRestored()))
+                    .fact("series_pushed_again", Cell.of(reply.getSeriesPushedAgain()))
+                    .fact("series_skipped", Cell.of(reply.getSeriesSkipped()))
+                    .fact("series_reason", Cell.of(reply.getSeriesReason()));
+        }
+        show(report);
+        return reply.getSkipped() + reply.getSeriesSkipped() == 0 ? ExitCode.DONE : ExitCode.REFUSED;
     }
 
-    private static Report report(ListDeletionsReply reply) {
+    private Report report(ListDeletionsReply reply) {
         Report report = new Report().fact("restorable", Cell.of(reply.getGroups()));
         Report.Section deletions = report.section("deletions")
                 .number("id", "DELETION")
@@ -105,6 +122,23 @@ public final class GroupRestoreVerb extends OnlineVerb {
                     Texts.time(each.getTimeNanos()),
                     Cell.of(each.getGroups()),
                     Texts.group(each.getFirstGroupList()));
+        }
+        if (reply.getSeries() > 0 || format() != OutputFormat.TABLE) {
+            report.fact("series_restorable", Cell.of(reply.getSeries()));
+        }
+        Report.Section series = report.section("series_deletions")
+                .number("id", "DELETION")
+                .column("time")
+                .number("series")
+                .column("group")
+                .column("first_metric");
+        for (ListDeletionsReply.SeriesDeletion each : reply.getSeriesDeletionsList()) {
+            series.row(
+                    Cell.of(each.getId()),
+                    Texts.time(each.getTimeNanos()),
+                    Cell.of(each.getSeries()),
+                    Texts.group(each.getGroupList()),
+                    Cell.of(each.getMetrics(0)));
         }
         return report;
     }

@@ -4,6 +4,7 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.Groups;
 import java.time.Instant;
@@ -36,6 +37,9 @@ public record FamilyView(
     private static final double TIME_MIN = 1e9;
 
     private static final double TIME_MAX = 4e9;
+    /** Each series of a page has its selector, so long ones would make the page large. */
+    private static final int SELECTOR_LENGTH_MAX = 500;
+
     private static final String INSTANCE = "instance";
 
     /**
@@ -102,6 +106,12 @@ public record FamilyView(
     /** The address of the graph of this metric for a group. */
     public String graph(String prometheus, GroupRow group) {
         return Links.graph(prometheus, name, type.equals("summary") || type.endsWith("histogram"), group.labels());
+    }
+
+    /** The selector of this metric with these labels; empty if it is too long for a button. */
+    public Optional<String> selector(List<Label> labels) {
+        return Optional.of(Links.selector(name, labels))
+                .filter(text -> text.length() <= SELECTOR_LENGTH_MAX && labels.size() < GroupSelector.MATCHERS_MAX);
     }
 
     public boolean hasBars() {

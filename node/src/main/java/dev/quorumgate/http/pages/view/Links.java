@@ -50,7 +50,7 @@ public final class Links {
         return to(prometheus + "/graph", "g0.expr", query, "g0.tab", "0", "g0.range_input", "1w");
     }
 
-    private static String selector(String metric, List<Label> labels) {
+    static String selector(String metric, List<Label> labels) {
         String start = NameRules.LEGACY.allowsLabel(metric) ? metric + "{" : "{__name__=" + Search.quoted(metric) + ",";
         return labels.stream()
                 .map(label -> Search.labelName(label.name()) + "=" + Search.quoted(label.value()))

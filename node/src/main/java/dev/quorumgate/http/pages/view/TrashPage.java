@@ -5,46 +5,90 @@ import dev.quorumgate.gateway.query.TrashQuery;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * The deletions that can be undone, the latest first.
  *
  * @param search as it was typed
  * @param groups number of groups on all pages
+ * @param series number of series on all pages that were deleted from groups
  */
-public record TrashPage(String search, List<Row> rows, Paging paging, long groups, boolean mayRestoreAll) {
+public record TrashPage(String search, List<Row> rows, Paging paging, long groups, long series, boolean mayRestoreAll) {
     private static final int NAMED_MAX = 2;
 
-    /** A deletion, with the labels of its first groups. */
-    public record Row(String id, Instant time, int groups, List<List<Label>> named, long restorable) {
+    /**
+     * A deletion, with the labels of its first groups.
+     *
+     * @param metrics the first metrics from which series were deleted; empty if whole groups were deleted
+     * @param restorable number of groups or series that the user may restore
+     */
+    public record Row(
+            long id,
+            Instant time,
+            int groups,
+            List<List<Label>> named,
+            long series,
+            List<String> metrics,
+            long restorable) {
         static Row of(TrashQuery.Deletion deletion, Predicate<GroupingKey> mayRestore) {
             return new Row(
-                    Long.toString(deletion.id()),
+                    deletion.id(),
                     Format.instant(deletion.timeNanos()),
                     deletion.groups().size(),
                     deletion.groups().stream()
                             .limit(NAMED_MAX)
                             .map(GroupRow::firstLabels)
                             .toList(),
+                    0,
+                    List.of(),
                     deletion.groups().stream().filter(mayRestore).count());
+        }
+
+        static Row of(TrashQuery.SeriesDeletion deletion, Predicate<GroupingKey> mayRestore) {
+            return new Row(
+                    deletion.id(),
+                    Format.instant(deletion.timeNanos()),
+                    1,
+                    List.of(GroupRow.firstLabels(deletion.group())),
+                    deletion.series(),
+                    deletion.metrics(),
+                    mayRestore.test(deletion.group()) ? deletion.series() : 0);
+        }
+
+        public String metricNames() {
+            return metrics.stream()
+                            .limit(NAMED_MAX)
+                            .map(name -> Format.label(name, 80))
+                            .collect(Collectors.joining(", "))
+                    + (metrics.size() > NAMED_MAX ? " and others" : "");
         }
     }
 
     public static TrashPage of(String search, TrashQuery.Found found, long offset, Predicate<GroupingKey> mayRestore) {
-        Paging paging = new Paging(offset, found.deletions().size());
+        SortedMap<Long, Supplier<Row>> latestFirst = new TreeMap<>(Comparator.reverseOrder());
+        found.deletions().forEach(each -> latestFirst.put(each.id(), () -> Row.of(each, mayRestore)));
+        found.seriesDeletions().forEach(each -> latestFirst.put(each.id(), () -> Row.of(each, mayRestore)));
+        Paging paging = new Paging(offset, latestFirst.size());
         return new TrashPage(
                 search,
-                paging.of(found.deletions()).stream()
-                        .map(deletion -> Row.of(deletion, mayRestore))
+                paging.of(List.copyOf(latestFirst.values())).stream()
+                        .map(Supplier::get)
                         .toList(),
                 paging,
                 found.groups().size(),
-                found.groups().stream().allMatch(mayRestore));
+                found.series(),
+                found.groups().stream().allMatch(mayRestore)
+                        && found.seriesDeletions().stream().allMatch(each -> mayRestore.test(each.group())));
     }
 
-    /** Returns the request that restores the groups found in a deletion; in all deletions for an empty id. */
+    /** Returns the request that restores the groups or series found in a deletion; in all deletions for an empty id. */
     public String restoring(String id) {
         return Links.to(
                 "api/v2/trash/restore",

@@ -1,0 +1,186 @@
+package dev.quorumgate.gateway.query;
+
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Label;
+import dev.quorumgate.metrics.model.MetricCursor;
+import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.metrics.model.MetricType;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.SeriesChoice;
+import dev.quorumgate.state.command.TimeFamilies;
+import dev.quorumgate.state.select.GroupSelector;
+import dev.quorumgate.state.select.InvalidParameterException;
+import dev.quorumgate.state.select.LabelMatcher;
+import dev.quorumgate.state.select.Selection;
+import dev.quorumgate.state.select.SelectorParser;
+import dev.quorumgate.state.select.TooMuchToMatchException;
+import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.GroupFamily;
+import dev.quorumgate.state.view.Groups;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Chooses series of one group by a PromQL selector, for a deletion. A histogram or summary with its labels counts as one series. */
+public final class SeriesQuery {
+    private static final int METRICS_NAMED_MAX = 100;
+    private static final int SERIES_NAMED_MAX = 20;
+    private static final Label NO_INSTANCE = new Label("instance", "");
+
+    private final GroupingKey key;
+    private final GroupSelector ofNames;
+    private final GroupSelector ofLabels;
+    private final Set<String> labelNames;
+    private final boolean isExact;
+
+    /** A metric, with the number of its series that match and of all its series. */
+    public record Metric(String name, int matching, int seriesCount) {}
+
+    /** A series with all its labels. */
+    public record Series(String name, List<Label> labels) {}
+
+    /**
+     * The series that match.
+     *
+     * @param metrics the first metrics that have such series
+     * @param series the first of the series
+     */
+    public record Found(long count, List<Metric> metrics, List<Series> series, Command deletion) {}
+
+    private SeriesQuery(GroupingKey key, GroupSelector selector, boolean isExact) {
+        this.key = key;
+        this.ofNames = selector.only(matcher -> matcher.name().equals(SelectorParser.METRIC_NAME));
+        this.ofLabels = selector.only(matcher -> !matcher.name().equals(SelectorParser.METRIC_NAME));
+        this.labelNames = ofLabels.matchers().stream().map(LabelMatcher::name).collect(Collectors.toSet());
+        this.isExact = isExact;
+    }
+
+    /**
+     * Parses a selector.
+     *
+     * @param isExact whether a series must have the labels that the selector names, and no others beside those of its group. PromQL
+     *     cannot express that, nor distinguish an empty label from a missing one
+     */
+    public static SeriesQuery of(GroupingKey key, String selector, boolean isExact) throws InvalidParameterException {
+        GroupSelector parsed = SelectorParser.series(selector);
+        if (parsed.matchers().stream().allMatch(matcher -> matcher.matches(""))) {
+            throw invalid("the selector needs a metric name, or a matcher that does not match the empty value, as in"
+                    + " views_total or {release=\"1.0\"}");
+        }
+        SeriesQuery query = new SeriesQuery(key, parsed, isExact);
+        if (query.metricName().filter(TimeFamilies::reserves).isPresent()) {
+            throw invalid(query.metricName().orElseThrow()
+                    + " is kept by the gateway for each group, and is deleted only with the whole group");
+        }
+        return query;
+    }
+
+    /** Returns the series that match; empty if there is no such group. */
+    public Optional<Found> find(Groups view) throws InvalidParameterException {
+        for (GroupingKey reading : key.readings()) {
+            Group group = view.byKey().get(reading);
+            if (group != null) {
+                refusePartOfDistribution(group);
+                try {
+                    return Optional.of(Selections.alone(() -> find(group)));
+                } catch (TooMuchToMatchException e) {
+                    throw invalid("the patterns take too long to match the series of this group; use simpler patterns,"
+                            + " or add a metric name or an equality, which are looked at first");
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Found find(Group group) throws TooMuchToMatchException, InvalidParameterException {
+        Selection byName = new Selection(ofNames, Selection.STEPS_MAX);
+        Selection byLabels = new Selection(ofLabels, Selection.STEPS_MAX);
+        boolean isWhole = labelNames.isEmpty() && !isExact;
+        SeriesChoice choice = new SeriesChoice(group.key());
+        List<Metric> metrics = new ArrayList<>();
+        List<Series> series = new ArrayList<>();
+        for (String name : group.familyNames()) {
+            if (!byName.chooses(List.of(new Label(SelectorParser.METRIC_NAME, name)))) {
+                continue;
+            }
+            MetricFamily family = group.metrics(name);
+            refuseMatcherOnParts(family);
+            BitSet chosen = new BitSet();
+            int position = 0;
+            for (MetricCursor metric = family.cursor(); metric.nextMetric(); position++) {
+                List<Label> labels = metric.labels();
+                if ((!isExact || hasExactly(labels, group.key())) && byLabels.chooses(labels)) {
+                    chosen.set(position);
+                    if (series.size() < SERIES_NAMED_MAX) {
+                        series.add(new Series(name, labels));
+                    }
+                }
+            }
+            if (isWhole) {
+                choice.addAll(family);
+            } else {
+                int[] next = {0};
+                choice.add(family, any -> chosen.get(next[0]++));
+            }
+            if (!chosen.isEmpty() && metrics.size() < METRICS_NAMED_MAX) {
+                metrics.add(new Metric(name, chosen.cardinality(), family.metricCount()));
+            }
+        }
+        return new Found(choice.count(), metrics, series, choice.command(Command.SeriesAction.DELETE));
+    }
+
+    private boolean hasExactly(List<Label> labels, GroupingKey group) {
+        int named = 0;
+        for (Label label : labels) {
+            if (labelNames.contains(label.name())) {
+                named++;
+            } else if (!group.has(label.name()) && !label.equals(NO_INSTANCE)) {
+                return false;
+            }
+        }
+        return named == labelNames.size();
+    }
+
+    /** Users copy names such as {@code x_bucket} from Prometheus, which would match nothing here. */
+    private void refusePartOfDistribution(Group group) throws InvalidParameterException {
+        String name = metricName().orElse("");
+        String whole = name.replaceFirst("_(bucket|g?sum|g?count)$", "");
+        GroupFamily family = group.families().get(whole);
+        if (family != null
+                && group.families().get(name) == null
+                && partLabel(family.metadata().type()).isPresent()) {
+            throw invalid(name + " is a part of " + whole + ", and cannot be deleted alone; select " + whole);
+        }
+    }
+
+    /** The stored series lack this label, so {@code le!="1"} would delete all buckets. */
+    private void refuseMatcherOnParts(MetricFamily family) throws InvalidParameterException {
+        Optional<String> label = partLabel(family.type()).filter(labelNames::contains);
+        if (label.isPresent()) {
+            throw invalid("single buckets or quantiles of " + family.name()
+                    + " cannot be deleted; remove the matcher for " + label.get() + ", or name another metric");
+        }
+    }
+
+    private static Optional<String> partLabel(MetricType type) {
+        return switch (type) {
+            case HISTOGRAM, GAUGE_HISTOGRAM -> Optional.of("le");
+            case SUMMARY -> Optional.of("quantile");
+            case COUNTER, GAUGE, UNTYPED -> Optional.empty();
+        };
+    }
+
+    private Optional<String> metricName() {
+        return ofNames.matchers().stream()
+                .filter(matcher -> matcher.operator() == LabelMatcher.Operator.EQUAL)
+                .map(LabelMatcher::value)
+                .findFirst();
+    }
+
+    private static InvalidParameterException invalid(String why) {
+        return new InvalidParameterException(SelectorParser.PARAMETER, why);
+    }
+}

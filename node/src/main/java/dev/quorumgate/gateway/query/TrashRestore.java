@@ -1,0 +1,50 @@
+package dev.quorumgate.gateway.query;
+
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.command.PushRules;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * The result of restoring what a {@link TrashQuery} has found.
+ *
+ * @param seriesSkipped number of series in the deletions that were refused, and stay in the trash
+ * @param seriesReason why the first of these deletions was refused; empty if there is none
+ * @param seriesPushedAgain number of series that were not restored, because a newer push has replaced their metric
+ */
+public record TrashRestore(
+        Outcome.Restored groups, long series, long seriesSkipped, String seriesReason, long seriesPushedAgain) {
+    /**
+     * Restores the groups first, because series need their group. Deletions of series are undone from the latest to the earliest.
+     *
+     * @param append carries out a command with all its steps
+     */
+    public static CompletableFuture<TrashRestore> run(
+            TrashQuery.Found found, PushRules rules, Function<Command, CompletableFuture<Outcome>> append) {
+        CompletableFuture<TrashRestore> result = append.apply(Command.Restore.of(found.groups(), rules))
+                .thenApply(groups -> new TrashRestore((Outcome.Restored) groups, 0, 0, "", 0));
+        for (TrashQuery.SeriesDeletion deletion : found.seriesDeletions()) {
+            Command command =
+                    new Command.RestoreSeries(deletion.group(), deletion.id(), rules.checked(), rules.store());
+            result = result.thenCompose(
+                    soFar -> append.apply(command).thenApply(outcome -> soFar.plus(deletion, outcome)));
+        }
+        return result;
+    }
+
+    private TrashRestore plus(TrashQuery.SeriesDeletion deletion, Outcome outcome) {
+        if (outcome instanceof Outcome.Rejected rejected) {
+            String reason = "deletion " + deletion.id() + " in " + deletion.group() + ": " + rejected.reason();
+            return new TrashRestore(
+                    groups,
+                    series,
+                    seriesSkipped + deletion.series(),
+                    seriesSkipped > 0 ? seriesReason : reason,
+                    seriesPushedAgain);
+        }
+        Outcome.SeriesChanged changed = (Outcome.SeriesChanged) outcome;
+        return new TrashRestore(
+                groups, series + changed.series(), seriesSkipped, seriesReason, seriesPushedAgain + changed.lost());
+    }
+}

@@ -1,0 +1,51 @@
+package dev.quorumgate.http.json;
+
+import dev.quorumgate.gateway.query.SeriesQuery;
+import dev.quorumgate.state.command.Outcome;
+import java.util.List;
+
+/** Writes the results of deleting series for {@code /api/v2}. */
+public final class SeriesV2 {
+    private SeriesV2() {}
+
+    /** @param mayRead whether the client may see the names and labels */
+    public static JsonDocument wouldDelete(SeriesQuery.Found found, boolean mayRead) {
+        return JsonDocument.of(json -> {
+            json.writeStartObject();
+            json.writeBooleanProperty("dry_run", true);
+            json.writeNumberProperty("matching", found.count());
+            json.writeName("metrics").writeStartArray();
+            for (SeriesQuery.Metric metric : mayRead ? found.metrics() : List.<SeriesQuery.Metric>of()) {
+                json.writeStartObject();
+                json.writeStringProperty("name", metric.name());
+                json.writeNumberProperty("matching", metric.matching());
+                json.writeNumberProperty("series_count", metric.seriesCount());
+                json.writeEndObject();
+            }
+            json.writeEndArray();
+            json.writeName("series").writeStartArray();
+            for (SeriesQuery.Series series : mayRead ? found.series() : List.<SeriesQuery.Series>of()) {
+                json.writeStartObject();
+                json.writeStringProperty("name", series.name());
+                MetricJson.writeLabels(json, series.labels());
+                json.writeEndObject();
+            }
+            json.writeEndArray();
+            json.writeEndObject();
+        });
+    }
+
+    public static JsonDocument deleted(Outcome.SeriesChanged result) {
+        return JsonDocument.of(json -> {
+            json.writeStartObject();
+            json.writeNumberProperty("deleted", result.series());
+            if (result.series() > result.lost()) {
+                json.writeNumberProperty("deletion", result.deletion());
+            }
+            if (result.lost() > 0) {
+                json.writeNumberProperty("not_restorable", result.lost());
+            }
+            json.writeEndObject();
+        });
+    }
+}

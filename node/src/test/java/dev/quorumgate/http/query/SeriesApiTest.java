@@ -1,0 +1,237 @@
+package dev.quorumgate.http.query;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.quorumgate.http.Reply;
+import dev.quorumgate.http.TestServer;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Goal: a selector deletes exactly its series from exactly one group, and a restore undoes that. Each series has its own value. */
+class SeriesApiTest {
+    private static final String GROUP = "/job/web";
+    private static final String METRICS = """
+            # TYPE views_total counter
+            views_total{release="0.9"} 1
+            views_total{release="1.0"} 2
+            views_total{page="a",release="1.0"} 3
+            a:b{release="1.0"} 4
+            {"my.metric","my.label"="x"} 5
+            # TYPE h histogram
+            h_bucket{le="+Inf"} 6
+            h_sum 6
+            h_count 6
+            """;
+    private static final String AGGREGATED = "rules: [{match: '{}', aggregate: true}]";
+
+    private static TestServer server;
+
+    @BeforeAll
+    static void start() throws IOException {
+        server = TestServer.with().utf8Names().start().live();
+    }
+
+    @AfterAll
+    static void stop() {
+        server.close();
+    }
+
+    @BeforeEach
+    void push() throws IOException {
+        server.log.clear();
+        server.live();
+        assertThat(server.put("/metrics" + GROUP, METRICS).status()).isEqualTo(200);
+    }
+
+    @ParameterizedTest(name = "{0}{1}")
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            views_total                       | ``          | 3 | 4 5 6
+            views_total {release=~"0\\\\..*"} | ``          | 1 | 2 3 4 5 6
+            {release="1.0"}                   | ``          | 3 | 1 5 6
+            release="1.0",page!="a"           | ``          | 2 | 1 3 5 6
+            views_total{release="1.0"}        | &exact=true | 1 | 1 3 4 5 6
+            views_total{page=""}              | ``          | 2 | 3 4 5 6
+            a:b{}                             | ``          | 1 | 1 2 3 5 6
+            {__name__=~"a.*",job="web"}       | ``          | 1 | 1 2 3 5 6
+            {"my.label"="x", "my.metric"}     | ``          | 1 | 1 2 3 4 6
+            h                                 | &exact=true | 1 | 1 2 3 4 5
+            {__name__=~".+"}                  | ``          | 6 | ``
+            """)
+    void deletesAndRestores(String selector, String more, int count, String left) throws IOException {
+        String before = text();
+        server.put("/metrics" + GROUP + "/zone/eu", "# TYPE views_total counter\nviews_total{release=\"1.0\"} 7\n");
+
+        JsonNode tried = json(delete(selector, more + "&dry_run=true"));
+        assertThat(tried.get("matching").asInt()).isEqualTo(count);
+        assertThat(tried.get("series")).hasSize(count);
+        assertThat(text()).isEqualTo(before);
+
+        JsonNode deleted = json(delete(selector, more + "&expected_count=" + count));
+        assertThat(deleted.get("deleted").asInt()).isEqualTo(count);
+        assertThat(values()).isEqualTo(left);
+        assertThat(server.get("/metrics").text()).contains("zone=\"eu\"} 7");
+
+        assertThat(restore("deletion=" + deleted.get("deletion"))
+                        .get("series_restored")
+                        .asInt())
+                .isEqualTo(count);
+        assertThat(text()).isEqualTo(before);
+    }
+
+    @ParameterizedTest(name = "selector {0}")
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            ``                                     | needs a metric name
+            {}                                     | needs a metric name
+            {release!="1.0"}                       | does not match the empty value
+            push_time_seconds                      | only with the whole group
+            {__name__="push_failure_time_seconds"} | only with the whole group
+            my.metric                              | needs quotes
+            views_total{release=1}                 | a value in quotes
+            views_total{release="1.0"} or h        | nothing after
+            {release=~"("}                         | not a valid RE2
+            h_bucket                               | is a part of h
+            h{le!="1"}                             | single buckets
+            """)
+    void refusesASelectorWithTheCause(String selector, String cause) throws IOException {
+        Reply reply = delete(selector, "");
+
+        assertThat(reply.status()).isEqualTo(400);
+        assertThat(reply.text()).contains(cause);
+        assertThat(values()).isEqualTo("1 2 3 4 5 6");
+    }
+
+    @Test
+    void limitsTheWorkOfPatterns() throws IOException {
+        server.post("/metrics" + GROUP, "m{a=\"" + "a".repeat(200_000) + "\"} 1\n");
+
+        assertThat(delete("m{a=~\"(?:a?){480}z\"}", "").text()).contains("too long to match the series");
+    }
+
+    @Test
+    void findsTheGroupWithTheLabelsThatAScrapeShows() throws IOException {
+        assertThat(delete("none", "").text()).isEqualToIgnoringWhitespace("{\"deleted\":0}");
+        assertThat(server.delete("/api/v2/series/job/web/instance@base64/=?match=h")
+                        .text())
+                .contains("\"deleted\":1");
+    }
+
+    @Test
+    void anExactSelectorDistinguishesAnEmptyLabelFromAMissingOne() throws IOException {
+        server.put("/metrics" + GROUP, "m 1\nm{a=\"\"} 2\nn 3\nn{a=\"\"} 4\n");
+
+        delete("m{a=\"\"}", "&exact=true");
+        delete("n", "&exact=true");
+
+        assertThat(values()).isEqualTo("1 4");
+    }
+
+    @Test
+    void theTrashKeepsSeriesApartFromGroups() throws IOException {
+        delete("{release=\"0.9\"}", "");
+        delete("{release=\"1.0\"}", "");
+
+        JsonNode trash = json(server.get("/api/v2/trash"));
+
+        assertThat(trash.get("deletions")).isEmpty();
+        assertThat(trash.get("group_count").asInt()).isZero();
+        assertThat(trash.findValuesAsText("series_count")).containsExactly("3", "1", "4");
+        assertThat(trash.at("/series_deletions/0/metrics").toString()).isEqualTo("[\"a:b\",\"views_total\"]");
+        assertThat(json(server.get("/api/v2/trash?search=0.9"))
+                        .get("series_count")
+                        .asInt())
+                .isEqualTo(1);
+        assertThat(json(server.get("/api/v2/trash?search=job=other")).get("series_deletions"))
+                .isEmpty();
+        assertThat(server.get("/trash").text()).contains("Restore 3 series", "a:b, views_total");
+    }
+
+    @Test
+    void seriesNeedTheirGroupWhichIsRestoredFirst() throws IOException {
+        JsonNode id = json(delete("views_total", "")).get("deletion");
+        server.delete("/metrics" + GROUP);
+
+        JsonNode refused = restore("deletion=" + id);
+        assertThat(refused.get("series_skipped").asInt()).isEqualTo(3);
+        assertThat(refused.get("series_reason").asText()).contains("restore it first");
+        assertThat(refused.get("skipped").asInt()).isZero();
+
+        assertThat(restore("search=job=web").get("restored").asInt()).isEqualTo(1);
+        assertThat(values()).isEqualTo("1 2 3 4 5 6");
+    }
+
+    @Test
+    void aNewerPushStaysAndTotalsAreAdded() throws IOException {
+        String push = "# TYPE views_total counter\nviews_total{release=\"0.9\"} 10\n";
+        delete("views_total", "");
+        server.post("/metrics" + GROUP, push);
+        assertThat(restore("all=true").get("series_pushed_again").asInt()).isEqualTo(3);
+
+        server.rules(AGGREGATED);
+        delete("views_total", "");
+        server.post("/metrics" + GROUP, push);
+        restore("all=true");
+
+        assertThat(values()).isEqualTo("20 4 5 6");
+    }
+
+    @Tag("long")
+    @Test
+    void deletesAndRestoresHalfOfAHundredThousandSeries() throws IOException {
+        server.rules(AGGREGATED);
+        for (int part = 0; part < 20; part++) {
+            String body = IntStream.range(part * 5000, (part + 1) * 5000)
+                    .mapToObj(i -> "many_total{i=\"" + i + "\"} 1\n")
+                    .collect(Collectors.joining("", "# TYPE many_total counter\n", ""));
+            assertThat(server.post("/metrics" + GROUP, body).status()).isEqualTo(200);
+        }
+        int before = text().hashCode();
+
+        assertThat(json(delete("{i=~\".*[02468]\"}", "")).get("deleted").asInt())
+                .isEqualTo(50_000);
+        assertThat(json(delete("many_total", "")).get("deleted").asInt()).isEqualTo(50_000);
+
+        assertThat(restore("all=true").get("series_restored").asInt()).isEqualTo(100_000);
+        assertThat(text().hashCode()).isEqualTo(before);
+    }
+
+    private static Reply delete(String selector, String more) throws IOException {
+        return server.delete(
+                "/api/v2/series" + GROUP + "?match=" + URLEncoder.encode(selector, StandardCharsets.UTF_8) + more);
+    }
+
+    private static JsonNode restore(String query) throws IOException {
+        return json(server.post("/api/v2/trash/restore?" + query, ""));
+    }
+
+    private static JsonNode json(Reply reply) throws IOException {
+        assertThat(reply.status()).as(reply.text()).isEqualTo(200);
+        return new ObjectMapper().readTree(reply.text());
+    }
+
+    private static String text() throws IOException {
+        return server.get("/group.txt?job=web").text();
+    }
+
+    private static String values() throws IOException {
+        List<String> values = text().lines()
+                .filter(line -> !line.startsWith("#") && !line.startsWith("push_"))
+                .map(line -> line.substring(line.lastIndexOf(' ') + 1))
+                .distinct()
+                .sorted()
+                .toList();
+        return String.join(" ", values);
+    }
+}
