@@ -8,7 +8,11 @@ import java.util.List;
 public final class SeriesV2 {
     private SeriesV2() {}
 
-    /** @param mayRead whether the client may see the names and labels */
+    /**
+     * Returns the series that a deletion would remove.
+     *
+     * @param mayRead whether the client may see the names and labels
+     */
     public static JsonDocument wouldDelete(SeriesQuery.Found found, boolean mayRead) {
         return JsonDocument.of(json -> {
             json.writeStartObject();
