@@ -10,7 +10,6 @@ import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.view.Groups;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 
@@ -34,16 +33,15 @@ class ReadMemoryTest {
     /** The thread of an aborted response may still refer to its view during the collection. */
     @Test
     void aReleasedViewCountsUntilItIsCollected() {
-        AtomicReference<Groups> reader =
-                new AtomicReference<>(CommandExecutor.tried(old, push("b")).next());
+        Groups[] reader = {CommandExecutor.tried(old, push("b")).next()};
         LongSupplier kept = new ReadMemory(1 << 20)
                 .giveWay(
-                        CommandExecutor.tried(reader.get(), push("c")).next(),
-                        List.of(new ReadMemory.HeldView(reader.get(), () -> isReleased.set(true))));
+                        CommandExecutor.tried(reader[0], push("c")).next(),
+                        List.of(new ReadMemory.HeldView(reader[0], () -> isReleased.set(true))));
         assertThat(isReleased).isTrue();
         assertThat(kept.getAsLong()).isGreaterThan(VALUE_BYTES);
 
-        reader.set(Groups.EMPTY);
+        reader[0] = Groups.EMPTY;
         System.gc();
 
         assertThat(kept.getAsLong()).isZero();
