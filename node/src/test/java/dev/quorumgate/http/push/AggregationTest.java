@@ -24,7 +24,7 @@ class AggregationTest extends SharedServer {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             counter   | m 1;m{a="2"} 2                         | m{a="1"} 4;m{a="2"} 0.5     | m 1;m{a="1"} 4;m{a="2"} 2.5
-            counter   | m 1;# TYPE m_created gauge;m_created 7 | m 1                         | m 2
+            counter   | m 1;# TYPE m_created gauge;m_created 2e9 | m 1                       | m 2
             gauge     | m 5;high 5;low 5;all 5                 | m 3;high 3;low 3;all 3      | all 8;high 5;low 3;m 3
             gauge     | high NaN;low 1                         | high 2;low NaN              | high 2;low 1
             untyped   | m 5;n_total 5;other 1                  | m 3;n_total 3               | m 3;n_total 8;other 1
@@ -49,7 +49,7 @@ class AggregationTest extends SharedServer {
                 "c NaN | would be NaN",
                 "all +Inf | would be Infinity",
                 "c{clearmode=\"replace\"} 1 | clearmode is not supported",
-                "# TYPE h histogram;h_bucket{le=\"2\"} 1 | the buckets [2.0] and stored with [1.0]"
+                "# TYPE h histogram;h_bucket{le=\"2\"} 1;h_count 1 | the buckets [2.0] and stored with [1.0]"
             })
     void refusesAWholePushWithTheReason(String body, String reason) throws IOException {
         push("a_total 1;b_total 1;# TYPE c counter;c 1;# TYPE h histogram;h_bucket{le=\"1\"} 1;h_count 1");
@@ -63,11 +63,13 @@ class AggregationTest extends SharedServer {
     }
 
     @Test
-    void aMetricThatIsFullStillCounts() throws IOException {
+    void onlyTheRulesLimitTheSizeOfAMetricAndAFullOneStillCounts() throws IOException {
+        server.rules("rules: [{match: '{}', aggregate: true, max_series: 2}]");
         String series = "c_total{a=\"" + "x".repeat(600_000);
         assertThat(push(series + "1\"} 1").status()).isEqualTo(200);
 
-        assertThat(push(series + "2\"} 1").status()).isEqualTo(413);
+        assertThat(push(series + "2\"} 1").status()).isEqualTo(200);
+        assertThat(push(series + "3\"} 1").status()).isEqualTo(413);
         assertThat(push(series + "1\"} 1").status()).isEqualTo(200);
     }
 
