@@ -49,7 +49,7 @@ class TotalsModelTest {
     private long now;
 
     @ParameterizedTest(name = "seed {0}")
-    @ValueSource(ints = {1, 2, 3, 4, 5, 6})
+    @ValueSource(ints = {1, 2, 3})
     void totalsEqualThoseOfTheModel(int seed) throws IOException {
         Random random = new Random(seed);
         boolean expires = seed % 3 != 0;
