@@ -11,7 +11,7 @@ import java.util.List;
 final class DistributionCheck {
     private DistributionCheck() {}
 
-    /** Returns the histogram with its count, which the bucket +Inf can stand in for. */
+    /** Returns the checked histogram. A missing count is taken from the bucket +Inf. */
     static Histogram completed(Histogram pushed, double storedSum) throws NotAddableException {
         List<Bucket> buckets = new ArrayList<>(pushed.getBucketList());
         buckets.sort(Comparator.comparingDouble(Bucket::getUpperBound));

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * pushed meanwhile are added to them, and any other push of their metric replaces them. For one use.
  */
 final class SeriesRestoreExecutor {
-    // What is restored at a time, if the group has the family.
+    // These limit one step of a restore, if the group has the family.
     private static final int SERIES_MAX = 256;
     private static final int BYTES_MAX = 64 << 10;
 

@@ -12,7 +12,7 @@ public final class ImportedKeys {
     static final ImportedKeys EMPTY = new ImportedKeys(SortedTree.empty(Comparator.naturalOrder()), 0);
 
     /**
-     * What has happened to one group.
+     * The last deletion and the last import of one group.
      *
      * @param deletedAtNanos the time of its last deletion here, in Unix nanoseconds; 0 for never
      * @param sequence that of the last import that stored it, or {@link #ADDED}; 0 if there was none

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Goal: a push to an aggregated group gives the right totals, or the answer says what is wrong with it. */
+/** Goal: a push to an aggregated group gives the right totals, or is refused with the reason. */
 class TotalsTest {
     private static final GroupingKey KEY = TestPushes.key("a");
 
