@@ -62,10 +62,9 @@ public final class IdleSettings {
     }
 
     private boolean matchesOnlyOthers(String pattern) {
-        Aggregation alone = new Aggregation(true, Map.of(pattern, GaugeMode.LAST), Set.of());
         Set<Boolean> areIgnored = new HashSet<>();
         view.byName().forEachEntry((name, stored) -> {
-            if (alone.gaugeKeyOf(name).isPresent()) {
+            if (Aggregation.matches(pattern, name)) {
                 areIgnored.add(GaugeMode.isIgnoredFor(stored.type()));
             }
         });

@@ -50,7 +50,8 @@ public record Aggregation(boolean isOn, Map<String, GaugeMode> gauges, Set<Strin
         return key.length() > 1 && key.indexOf('*') >= 0;
     }
 
-    private static boolean matches(String pattern, String name) {
+    /** Returns whether a metric name matches a pattern. */
+    public static boolean matches(String pattern, String name) {
         String[] pieces = pattern.split("\\*", -1);
         String last = pieces[pieces.length - 1];
         int at = name.startsWith(pieces[0]) ? pieces[0].length() : -1;

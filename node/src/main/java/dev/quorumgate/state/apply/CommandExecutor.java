@@ -1,5 +1,6 @@
 package dev.quorumgate.state.apply;
 
+import java.util.function.Supplier;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.LogFormat;
@@ -120,7 +121,7 @@ public final class CommandExecutor implements Command.Cases<Outcome> {
         return outcomes;
     }
 
-    /** A command that is deferred or denied has no effect, however far it got. */
+    /** A command without effect is taken back, however far it got. */
     private Outcome applyOrTakeBack(Command command) {
         GroupsDelta.Savepoint groupsBefore = delta.savepoint();
         History historyBefore = history.savepoint();
@@ -129,17 +130,24 @@ public final class CommandExecutor implements Command.Cases<Outcome> {
             delta.work().beginCommand();
             delta.work().spend(COMMAND_STEPS, 0);
             outcome = execute(command);
-            if (!(outcome instanceof Outcome.Deferred) && !Outcome.Rejected.isDenial(outcome)) {
+            if (hasEffect(command, outcome)) {
                 return outcome;
             }
         } catch (EntryWork.ExceededException e) {
             outcome = delta.work().isLight()
                     ? new Outcome.Deferred()
-                    : new Outcome.Rejected(Refusal.TOO_MUCH_WORK.cause(), Refusal.TOO_MUCH_WORK.reason(), 0);
+                    : Refusal.TOO_MUCH_WORK.ofPushAt(0);
         }
         delta.restore(groupsBefore);
         history.restore(historyBefore);
         return outcome;
+    }
+
+    /** A refused push has an effect, because it records its failure. */
+    private static boolean hasEffect(Command command, Outcome outcome) {
+        Command inner = command instanceof Command.Request request ? request.command() : command;
+        boolean isOfSeries = inner instanceof Command.ChangeSeries || inner instanceof Command.RestoreSeries;
+        return !(outcome instanceof Outcome.Deferred) && !Outcome.Rejected.isDenial(outcome) && !(isOfSeries && outcome instanceof Outcome.Rejected);
     }
 
     private Outcome execute(Command command) {
@@ -164,7 +172,8 @@ public final class CommandExecutor implements Command.Cases<Outcome> {
 
     @Override
     public Outcome push(Command.Push push) {
-        return pushes.one(push, idempotencyKey, sequence);
+        Supplier<Outcome> asPush = () -> pushes.one(push, idempotencyKey, sequence);
+        return push.imported().isEmpty() ? asPush.get() : new ImportExecutor(delta, history, push, timeNanos).apply(asPush, sequence);
     }
 
     @Override

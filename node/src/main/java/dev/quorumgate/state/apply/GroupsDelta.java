@@ -1,5 +1,6 @@
 package dev.quorumgate.state.apply;
 
+import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.common.tree.TreePath;
 import dev.quorumgate.metrics.model.FamilyMetadata;
@@ -377,5 +378,10 @@ final class GroupsDelta {
     private void spendOnGroup(GroupingKey key, boolean comesOrGoes) {
         work.spendExcused(
                 GROUP_STEPS + (comesOrGoes ? NEW_GROUP_STEPS + 2L * key.labels().size() : 0), key.encoded().length);
+    }
+
+    /** Returns how pushes with this key are added up; empty if they replace each other. */
+    Optional<Aggregation> aggregationOf(GroupingKey key) {
+        return rules().document().aggregationOf(key, matching());
     }
 }

@@ -55,17 +55,13 @@ final class SeriesExecutor {
 
     Outcome apply(Command.ChangeSeries command) {
         long id = command.deletion().orElse(sequence);
-        GroupsDelta.Savepoint before = delta.savepoint();
-        History historyBefore = history.savepoint();
         int done = 0;
         for (; done < command.series().size() && !delta.work().hasUsed(EntryWork.SLICE_STEPS); done++) {
             MetricFamily chosen = command.series().get(done);
             GroupFamily stored = delta.family(key, chosen.name());
             Refusal refusal = stored == null ? null : change(command.action(), stored, chosen);
             if (refusal != null) {
-                delta.restore(before);
-                history.restore(historyBefore);
-                return new Outcome.Rejected(refusal.cause(), refusal.reason(), 0);
+return refusal.ofPushAt(0);
             }
         }
         Outcome outcome = new Outcome.SeriesChanged(id, changed, deleted.isEmpty() || moveToTrash(id) ? 0 : changed);
@@ -92,9 +88,7 @@ final class SeriesExecutor {
                 yield null;
             }
             case MERGE ->
-                delta.rules()
-                        .document()
-                        .aggregationOf(key, delta.matching())
+                delta.aggregationOf(key)
                         .map(aggregation -> merge(stored, chosen, aggregation.keepingLabels()))
                         .orElse(null);
         };
@@ -122,7 +116,7 @@ final class SeriesExecutor {
             GroupFamily sum = totals.add(delta.family(target, stored.name()), increment, Increment.Origin.TOTALS);
             return check.change(target, () -> moveTo(target, sum));
         } catch (NotAddableException e) {
-            return new Refusal(Outcome.Cause.NOT_ADDABLE, String.valueOf(e.getMessage()));
+            return Refusal.because(e);
         }
     }
 

@@ -58,7 +58,6 @@ final class SeriesRestoreExecutor {
             return new Outcome.Rejected(
                     Outcome.Cause.INCONSISTENT, "the group was deleted or has expired since; restore it first", 0);
         }
-        GroupsDelta.Savepoint before = delta.savepoint();
         GroupFamilies left = deleted.group().families();
         Deque<String> names = new ArrayDeque<>(left.names());
         while (!names.isEmpty() && !delta.work().hasUsed(EntryWork.SLICE_STEPS)) {
@@ -69,8 +68,7 @@ final class SeriesRestoreExecutor {
                     present == null || isReplaced(family, present) ? series : series.first(SERIES_MAX, BYTES_MAX);
             Refusal refusal = restore(family.with(some), present);
             if (refusal != null) {
-                delta.restore(before);
-                return new Outcome.Rejected(refusal.cause(), refusal.reason(), 0);
+return refusal.ofPushAt(0);
             }
             delta.work().spendExcused(0, left.workToUnpack());
             left = some.size() == series.size()
@@ -91,7 +89,7 @@ final class SeriesRestoreExecutor {
     }
 
     private Optional<Aggregation> aggregation() {
-        return delta.rules().document().aggregationOf(command.key(), delta.matching());
+        return delta.aggregationOf(command.key());
     }
 
     private boolean isReplaced(GroupFamily deleted, GroupFamily present) {
@@ -109,7 +107,7 @@ final class SeriesRestoreExecutor {
         try {
             next = totals.compact(present == null ? deleted.renewed(delta.renewal()) : combined(deleted, present));
         } catch (NotAddableException e) {
-            return new Refusal(Outcome.Cause.NOT_ADDABLE, String.valueOf(e.getMessage()));
+            return Refusal.because(e);
         }
         restored += deleted.metricCount();
         Group group = Objects.requireNonNull(delta.group(command.key()));

@@ -41,6 +41,13 @@ final class Totals {
         return delta.group(twin) == null ? key : twin;
     }
 
+    /** Returns the same key by the present rules; empty if pushes with this key are not added up, or in a format that drops no labels. */
+    Optional<GroupingKey> keyFor(GroupingKey pushed) {
+        return !work.isBounded() || delta.tooLong(pushed).isPresent()
+                ? Optional.empty()
+                : delta.aggregationOf(pushed).map(rule -> keyFor(pushed, rule));
+    }
+
     Increments incrementsOf(List<MetricFamily> pushed, Aggregation aggregation) throws NotAddableException {
         return Increments.of(
                 pushed,

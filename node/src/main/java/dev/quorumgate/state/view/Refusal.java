@@ -1,5 +1,6 @@
 package dev.quorumgate.state.view;
 
+import dev.quorumgate.metrics.sum.NotAddableException;
 import dev.quorumgate.state.command.Outcome;
 
 /** Why a push is refused. {@code reason} is the text for the client. */
@@ -9,6 +10,15 @@ public record Refusal(Outcome.Cause cause, String reason) {
             "the request needs so much work that it would delay all other pushes; send fewer groups or metrics at a time. The work grows"
                     + " with the number of metric names, the number of series that are added up, the regular expressions in the"
                     + " rules, and the other groups of the job that could have the same series");
+
+    /** Returns the outcome of a command whose push at this position is refused. Other commands have the position 0. */
+    public Outcome.Rejected ofPushAt(int position) {
+        return new Outcome.Rejected(cause, reason, position);
+    }
+
+    public static Refusal because(NotAddableException e) {
+        return new Refusal(e.isTooLarge() ? Outcome.Cause.TOO_LARGE : Outcome.Cause.NOT_ADDABLE, String.valueOf(e.getMessage()));
+    }
 
     /** Returns the refusal for too much work. A light command is not refused, but deferred as a whole, so its exception is thrown again. */
     public static Refusal because(EntryWork.ExceededException exceeded, EntryWork work) {

@@ -1,0 +1,112 @@
+package dev.quorumgate.state.apply;
+
+import dev.quorumgate.state.view.ImportedKeys;
+import java.util.List;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.view.Refusal;
+import java.util.function.Supplier;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.view.GroupFamily;
+import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.state.view.Group;
+import java.util.Optional;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.command.Hint;
+import org.jspecify.annotations.Nullable;
+
+/** Applies an imported push. The later event wins: the push to the other gateway, or a push or deletion here. For one use. */
+final class ImportExecutor {
+    private final GroupsDelta delta;
+    private final HistoryDelta history;
+    private final Command.Push push;
+    private final Command.Times times;
+    private final long timeNanos;
+    private final @Nullable Group group;
+
+    /** See {@link ImportedKeys.Entry#sequence}. */
+    private final long earlierImport;
+
+    ImportExecutor(GroupsDelta delta, HistoryDelta history, Command.Push push, long timeNanos) {
+        this.delta = delta;
+        this.history = history;
+        this.push = push;
+        this.times = push.imported().orElseThrow().notAfter(timeNanos);
+        this.timeNanos = timeNanos;
+        this.group = delta.group(push.key());
+        this.earlierImport = history.importOf(push.key()).sequence();
+    }
+
+    /** @param asPush stores the group like any other push */
+    Outcome apply(Supplier<Outcome> asPush, long sequence) {
+        Optional<Hint> effect = effect();
+        long stored = earlierImport;
+        Outcome outcome = Outcome.ACCEPTED;
+        if (effect.equals(Optional.of(Hint.OwnTotals.ADDED_TO))) {
+            Refusal refusal = new PushWriter(delta, timeNanos).write(push, true, sequence);
+            outcome = refusal == null ? outcome : refusal.ofPushAt(0);
+            stored = ImportedKeys.Entry.ADDED;
+        } else if (effect.isEmpty() || effect.get() == Hint.OwnTotals.REPLACED) {
+            outcome = asPush.get();
+            stored = sequence;
+        }
+        if (!(outcome instanceof Outcome.Accepted)) {
+            return outcome;
+        }
+        if (delta.work().isBounded()) {
+            history.imported(push.key(), stored);
+        }
+        return effect.isPresent() ? new Outcome.Accepted(0, effect) : outcome;
+    }
+
+    /** Returns why the import has no effect, or what it does to totals; empty if it is simply stored. */
+    private Optional<Hint> effect() {
+        boolean isPushedSince = group != null && group.pushTimeNanos() > times.pushedAtNanos();
+        if (!delta.work().isBounded()) { // the earlier formats have no other reason
+            return isPushedSince ? Optional.of(new Hint.PushedSince()) : Optional.empty();
+        }
+        if (group != null && isSame(group)) {
+            return Optional.of(new Hint.Unchanged());
+        }
+        boolean isDeleted = history.deletedAtNanos(push.key()) > times.pushedAtNanos() && !times.undoesDeletion();
+        if (new Totals(delta, timeNanos).keyFor(push.key()).filter(this::meetsTotals).isPresent()) {
+            return Optional.of(isDeleted ? new Hint.DeletedSince() : effectOnTotals());
+        }
+        if (isPushedSince) {
+            return Optional.of(new Hint.PushedSince());
+        }
+        return isDeleted && (group == null || !group.wasPushed()) ? Optional.of(new Hint.DeletedSince()) : Optional.empty();
+    }
+
+    /** Returns whether the imported counts are, or are to be, mixed with others. */
+    private boolean meetsTotals(GroupingKey keyOfTotals) {
+        if (!keyOfTotals.equals(push.key()) && (times.addsToTotals() || earlierImport == ImportedKeys.Entry.ADDED)) {
+            return true;
+        }
+        return group != null && group.wasPushed() && (earlierImport == 0 || group.pushSequence() != earlierImport);
+    }
+
+    private Hint effectOnTotals() {
+        if (times.addsToTotals()) {
+            return earlierImport != 0 ? Hint.OwnTotals.IMPORTED_BEFORE : Hint.OwnTotals.ADDED_TO;
+        }
+        if (group != null && group.pushTimeNanos() <= times.pushedAtNanos()) {
+            return Hint.OwnTotals.REPLACED;
+        }
+        return earlierImport != 0 ? Hint.OwnTotals.IMPORTED_BEFORE : Hint.OwnTotals.KEPT;
+    }
+
+    /** The times alone are not enough, because an earlier import may have lacked a part of the metrics. */
+    private boolean isSame(Group group) {
+        List<MetricFamily> pushed =
+                push.families().stream().filter(each -> each.metricCount() > 0).toList();
+        if (group.isExpired()
+                || group.pushTimeNanos() != times.pushedAtNanos()
+                || group.failure().timeNanos() < times.failedAtNanos()
+                || group.families().size() != pushed.size()) {
+            return false;
+        }
+        delta.work().spendExcused(pushed.size(), group.families().workToUnpack());
+        pushed.forEach(family -> delta.work().spendExcused(0, family.byteCount()));
+        return group.families().all().stream().map(GroupFamily::family).toList().equals(pushed);
+    }
+}

@@ -1,0 +1,106 @@
+package dev.quorumgate.state.apply;
+
+import java.util.List;
+import dev.quorumgate.state.view.EntryWork;
+import java.util.function.Function;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.sum.Increment;
+import dev.quorumgate.state.view.Refusal;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.metrics.sum.LegacySums;
+import dev.quorumgate.state.view.GroupFamily;
+import dev.quorumgate.metrics.sum.Aggregation;
+import dev.quorumgate.metrics.model.MetricFamily;
+import java.util.Optional;
+import java.util.ArrayList;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.command.Hint;
+import dev.quorumgate.metrics.sum.Increments;
+import dev.quorumgate.metrics.sum.NotAddableException;
+import org.jspecify.annotations.Nullable;
+
+/** Writes the pushes of one command. It replaces metrics, or adds to them if a rule says so, in a {@link PushTransaction}. For one use. */
+final class PushWriter {
+    private final GroupsDelta delta;
+    private final Totals totals;
+    private final long timeNanos;
+    private final List<GroupingKey> changed = new ArrayList<>();
+    private boolean hasAdded;
+    private Optional<Hint> hint = Optional.empty();
+
+    PushWriter(GroupsDelta delta, long timeNanos) {
+        this.delta = delta;
+        this.totals = new Totals(delta, timeNanos);
+        this.timeNanos = timeNanos;
+    }
+
+    /** Returns the group that each push has changed. It differs from the key of the push if labels were dropped. */
+    List<GroupingKey> changed() {
+        return changed;
+    }
+
+    boolean hasAdded() {
+        return hasAdded;
+    }
+
+    /** Returns the first hint about the pushes. */
+    Optional<Hint> hint() {
+        return hint;
+    }
+
+    /**
+     * Writes one push, or returns why it is refused.
+     *
+     * @param mayAdd false if it replaces metrics whatever the rules say
+     */
+    @Nullable
+    Refusal write(Command.Push push, boolean mayAdd, long sequence) {
+        Optional<String> tooLong = delta.tooLong(push.key());
+        if (tooLong.isPresent()) {
+            return new Refusal(Outcome.Cause.TOO_LARGE, tooLong.get());
+        }
+        try {
+            Optional<Aggregation> aggregation = mayAdd ? delta.aggregationOf(push.key()) : Optional.empty();
+            push.families().forEach(family -> delta.work().allowFor(family, aggregation.isPresent()));
+            if (!changed.isEmpty()) {
+                delta.work().beginFurtherGroup();
+            }
+            if (aggregation.isPresent()) {
+                hasAdded = true;
+                return delta.work().isBounded()
+                        ? add(push, aggregation.get(), sequence)
+                        : addAsInFormat6(push, aggregation.get(), sequence);
+            }
+            changed.add(push.key());
+            return new PushTransaction(delta, push, sequence, timeNanos).apply();
+        } catch (NotAddableException e) {
+            return Refusal.because(e);
+        } catch (EntryWork.ExceededException e) {
+            return Refusal.because(e, delta.work());
+        }
+    }
+
+    private @Nullable Refusal add(Command.Push push, Aggregation aggregation, long sequence) throws NotAddableException {
+        GroupingKey key = totals.keyFor(push.key(), aggregation);
+        Increments increments = totals.incrementsOf(push.families(), aggregation);
+        Increment.Origin origin = push.imported().isPresent() ? Increment.Origin.TOTALS : Increment.Origin.PUSH;
+        List<GroupFamily> written = new ArrayList<>();
+        for (Increment increment : increments.all()) {
+            written.add(totals.add(delta.family(key, increment.family().name()), increment, origin));
+        }
+        hint = hint.or(() -> increments.hint().map(Hint.Treatment::new));
+        return ofTotals(push, key, written.stream().map(GroupFamily::family).toList(), sequence).apply(written);
+    }
+
+    private @Nullable Refusal addAsInFormat6(Command.Push push, Aggregation aggregation, long sequence) throws NotAddableException {
+        Function<String, Optional<MetricFamily>> stored = name -> Optional.ofNullable(delta.family(push.key(), name)).map(GroupFamily::family);
+        return ofTotals(push, push.key(), LegacySums.add(aggregation, push.families(), stored, timeNanos), sequence).apply();
+    }
+
+    /** Client libraries use PUT by default, which must not remove the metrics of other senders. */
+    private PushTransaction ofTotals(Command.Push push, GroupingKey key, List<MetricFamily> families, long sequence) {
+        changed.add(key);
+        Command.Push post = new Command.Push(key, families, Command.Scope.NAMED_FAMILIES, push.checked(), push.limits(), push.source(), Optional.empty());
+        return new PushTransaction(delta, post, sequence, timeNanos);
+    }
+}
