@@ -35,7 +35,7 @@ final class SeriesCalls {
             return matching(found);
         }
         Outcome.SeriesChanged deleted =
-                (Outcome.SeriesChanged) deadline.await(groups.append(Operators.current(), found.deletion()));
+                SeriesQuery.deletedBy(deadline.await(groups.append(Operators.current(), found.deletion())));
         return DeleteSeriesReply.newBuilder()
                 .setSeries(deleted.series())
                 .setDeletion(deleted.series() > deleted.lost() ? deleted.deletion() : 0)

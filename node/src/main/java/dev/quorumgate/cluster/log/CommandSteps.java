@@ -80,10 +80,8 @@ public final class CommandSteps {
             }
         } else if (outcome instanceof Outcome.Rejected rejected
                 && (itemsDone > 0 || soFar instanceof Outcome.SeriesChanged)) {
-            return CompletableFuture.completedFuture(new Outcome.Rejected(
-                    rejected.cause(),
-                    rejected.reason() + "; before that, it was carried out for " + progress(),
-                    rejected.position()));
+            Outcome.Rejected refusal = new Outcome.Rejected(rejected.cause(), rejected.reason() + "; before that, it was carried out for " + progress(), rejected.position());
+            return CompletableFuture.completedFuture(soFar instanceof Outcome.SeriesChanged changed ? new Outcome.Stopped(changed, refusal) : refusal);
         } else {
             return CompletableFuture.completedFuture(outcome);
         }

@@ -97,6 +97,8 @@ public final class AuditLog {
             write(actor, action, DONE, restored.groups());
         } else if (outcome instanceof Outcome.SeriesChanged changed && changed.series() > 0) {
             write(actor, action, DONE, changed.series());
+        } else if (outcome instanceof Outcome.Stopped stopped) {
+            write(actor, action, DONE, stopped.soFar().series());
         } else if (outcome instanceof Outcome.Accepted accepted
                 && (accepted.deletedGroups() > 0 || command instanceof Command.Wipe)) {
             write(actor, action, DONE, accepted.deletedGroups());

@@ -1,5 +1,7 @@
 package dev.quorumgate.gateway.query;
 
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricCursor;
@@ -78,6 +80,14 @@ public final class SeriesQuery {
         return query;
     }
 
+    /** Returns the result of {@link Found#deletion}, or throws its refusal as a {@link RequestException}. */
+    public static Outcome.SeriesChanged deletedBy(Outcome outcome) {
+        if (outcome instanceof Outcome.SeriesChanged deleted) {
+            return deleted;
+        }
+        throw RequestException.of(outcome instanceof Outcome.Stopped stopped ? stopped.refusal() : (Outcome.Rejected) outcome);
+    }
+
     /** Returns the series that match; empty if there is no such group. */
     public Optional<Found> find(Groups view) throws InvalidParameterException {
         for (GroupingKey reading : key.readings()) {
@@ -85,7 +95,8 @@ public final class SeriesQuery {
             if (group != null) {
                 refusePartOfDistribution(group);
                 try {
-                    return Optional.of(Selections.alone(() -> find(group)));
+                    boolean hasPatterns = ofNames.programSize() + ofLabels.programSize() > 0;
+                    return Optional.of(hasPatterns ? Selections.alone(() -> find(group)) : find(group));
                 } catch (TooMuchToMatchException e) {
                     throw invalid("the patterns take too long to match the series of this group; use simpler patterns,"
                             + " or add a metric name or an equality, which are looked at first");

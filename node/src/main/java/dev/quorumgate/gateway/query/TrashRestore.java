@@ -34,17 +34,20 @@ public record TrashRestore(
     }
 
     private TrashRestore plus(TrashQuery.SeriesDeletion deletion, Outcome outcome) {
+        if (outcome instanceof Outcome.Stopped stopped) {
+            Outcome.SeriesChanged done = stopped.soFar();
+            return plus(deletion, done).skipping(deletion, deletion.series() - done.series() - done.lost(), stopped.refusal());
+        }
         if (outcome instanceof Outcome.Rejected rejected) {
-            String reason = "deletion " + deletion.id() + " in " + deletion.group() + ": " + rejected.reason();
-            return new TrashRestore(
-                    groups,
-                    series,
-                    seriesSkipped + deletion.series(),
-                    seriesSkipped > 0 ? seriesReason : reason,
-                    seriesPushedAgain);
+            return skipping(deletion, deletion.series(), rejected);
         }
         Outcome.SeriesChanged changed = (Outcome.SeriesChanged) outcome;
         return new TrashRestore(
                 groups, series + changed.series(), seriesSkipped, seriesReason, seriesPushedAgain + changed.lost());
+    }
+
+    private TrashRestore skipping(TrashQuery.SeriesDeletion deletion, long count, Outcome.Rejected refusal) {
+        String reason = "deletion " + deletion.id() + " in " + deletion.group() + ": " + refusal.reason();
+        return new TrashRestore(groups, series, seriesSkipped + count, seriesSkipped > 0 ? seriesReason : reason, seriesPushedAgain);
     }
 }

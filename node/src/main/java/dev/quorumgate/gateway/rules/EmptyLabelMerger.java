@@ -1,5 +1,9 @@
 package dev.quorumgate.gateway.rules;
 
+import java.util.List;
+import java.util.ArrayList;
+import dev.quorumgate.metrics.model.MetricCursor;
+import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.MetricFamily;
@@ -26,17 +30,23 @@ public final class EmptyLabelMerger {
     /** The number of calls from one search to the next while the rules stay the same: half a minute. */
     private static final int CALLS_PER_SEARCH = 60;
 
+    private static final int CALLS_PER_RETRY = 120 * CALLS_PER_SEARCH;
+
+    /** The next search goes on where this number of refused commands has ended one. */
+    private static final int REFUSALS_PER_SEARCH = 100;
+
     private static final Logger logger = LoggerFactory.getLogger(EmptyLabelMerger.class);
 
     private final Supplier<Groups> latest;
     private final Function<Command, CompletableFuture<Outcome>> append;
     private final BooleanSupplier leads;
 
-    /** The hashes of the names and groups that could not be merged. Each is logged once under the same rules. */
+    /** The hashes of the series that could not be merged. They are tried again after an hour, or under other rules. */
     private final Set<Long> refused = new HashSet<>();
 
     private long searchedRules;
     private int calls;
+    private int refusals;
 
     /** @param append carries out a command with all its steps */
     public EmptyLabelMerger(
@@ -53,12 +63,13 @@ public final class EmptyLabelMerger {
             searchedRules = 0;
             return;
         }
-        if (view.rules().version() != searchedRules) {
+        if (view.rules().version() != searchedRules || calls == CALLS_PER_RETRY) {
             searchedRules = view.rules().version();
             refused.clear();
             calls = 0;
         }
         if (calls++ % CALLS_PER_SEARCH == 0) {
+            refusals = 0;
             try {
                 view.byKey().forEachEntry((key, group) -> {
                     if (view.rules().document().aggregationOf(key).isPresent()) {
@@ -72,17 +83,39 @@ public final class EmptyLabelMerger {
     }
 
     private void merge(GroupingKey key, MetricFamily family) {
-        long id = Hash64.mix(key.hash64(), Hash64.of(family.name()));
+        long ofFamily = Hash64.mix(key.hash64(), Hash64.of(family.name()));
+        List<Long> ids = new ArrayList<>();
+        for (MetricCursor metric = family.cursor(); metric.nextMetric(); ) {
+            if (Aggregation.hasEmptyLabel(metric) && !refused.contains(idOf(ofFamily, metric))) {
+                ids.add(idOf(ofFamily, metric));
+            }
+        }
+        if (!ids.isEmpty()) {
+            merge(key, family, ofFamily, ids);
+        }
+    }
+
+    /** Halves a refused command until it has found the series at fault, so that they do not hold up the others. */
+    private void merge(GroupingKey key, MetricFamily family, long ofFamily, List<Long> ids) {
+        Set<Long> wanted = Set.copyOf(ids);
         SeriesChoice chosen = new SeriesChoice(key);
-        chosen.add(family, Aggregation::hasEmptyLabel);
-        if (chosen.count() > 0
-                && append.apply(chosen.command(Command.SeriesAction.MERGE)).join() instanceof Outcome.Rejected rejected
-                && refused.add(id)) {
+        chosen.add(family, metric -> wanted.contains(idOf(ofFamily, metric)));
+        Outcome outcome = append.apply(chosen.command(Command.SeriesAction.MERGE)).join();
+        if (!((outcome instanceof Outcome.Stopped stopped ? stopped.refusal() : outcome) instanceof Outcome.Rejected rejected)) {
+            return;
+        }
+        if (ids.size() > 1 && ++refusals <= REFUSALS_PER_SEARCH) {
+            merge(key, family, ofFamily, ids.subList(0, ids.size() / 2));
+            merge(key, family, ofFamily, ids.subList(ids.size() / 2, ids.size()));
+        } else if (ids.size() == 1 && refused.add(ids.get(0))) {
             logger.atWarn()
                     .addKeyValue("group", key)
                     .addKeyValue("err", rejected.reason())
-                    .log(
-                            "cannot merge a total with an empty label, so Prometheus may show a part of it; delete that series");
+                    .log("cannot merge a total with an empty label, so Prometheus may show a part of it; delete that series");
         }
+    }
+
+    private static long idOf(long ofFamily, MetricCursor metric) {
+        return Hash64.mix(ofFamily, Hash64.of(Label.format(metric.labels())));
     }
 }

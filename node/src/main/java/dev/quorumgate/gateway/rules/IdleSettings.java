@@ -1,5 +1,7 @@
 package dev.quorumgate.gateway.rules;
 
+import dev.quorumgate.state.rules.Right;
+import dev.quorumgate.state.rules.Grant;
 import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.metrics.sum.GaugeMode;
 import dev.quorumgate.state.rules.Rule;
@@ -29,6 +31,7 @@ public final class IdleSettings {
         IdleSettings idle = new IdleSettings(view);
         for (int i = 0; i < next.list().size(); i++) {
             idle.check(next.list().get(i), " of rule " + (i + 1) + " ");
+            idle.checkAccess(next.list().get(i), next.access(), i + 1);
         }
         return idle.warnings;
     }
@@ -48,6 +51,16 @@ public final class IdleSettings {
                                     "drop_labels" + ofRule + "removes " + matcher.name()
                                             + ", so the totals are in a group that the rule does not match; its expiry and limits do not apply there"));
         });
+    }
+
+    /** The right to push is checked with the labels that the client sends. */
+    private void checkAccess(Rule rule, List<Grant> access, int number) {
+        Set<String> dropped = rule.aggregation().map(Aggregation::droppedLabels).orElse(Set.of());
+        for (Grant grant : access) {
+            grant.selector().matchers().stream()
+                    .filter(matcher -> dropped.contains(matcher.name()) && !matcher.matches("") && grant.gives(Right.PUSH))
+                    .forEach(matcher -> warnings.add("drop_labels of rule " + number + " removes " + matcher.name() + ", so user \"" + grant.user() + "\" adds to totals outside its own groups"));
+        }
     }
 
     private void checkGauge(String key, String subject) {

@@ -8,18 +8,14 @@ import java.util.List;
 public final class SeriesV2 {
     private SeriesV2() {}
 
-    /**
-     * Returns the series that a deletion would remove.
-     *
-     * @param mayRead whether the client may see the names and labels
-     */
-    public static JsonDocument wouldDelete(SeriesQuery.Found found, boolean mayRead) {
+    /** Returns the series that a deletion would remove. */
+    public static JsonDocument wouldDelete(SeriesQuery.Found found) {
         return JsonDocument.of(json -> {
             json.writeStartObject();
             json.writeBooleanProperty("dry_run", true);
             json.writeNumberProperty("matching", found.count());
             json.writeName("metrics").writeStartArray();
-            for (SeriesQuery.Metric metric : mayRead ? found.metrics() : List.<SeriesQuery.Metric>of()) {
+            for (SeriesQuery.Metric metric : found.metrics()) {
                 json.writeStartObject();
                 json.writeStringProperty("name", metric.name());
                 json.writeNumberProperty("matching", metric.matching());
@@ -28,7 +24,7 @@ public final class SeriesV2 {
             }
             json.writeEndArray();
             json.writeName("series").writeStartArray();
-            for (SeriesQuery.Series series : mayRead ? found.series() : List.<SeriesQuery.Series>of()) {
+            for (SeriesQuery.Series series : found.series()) {
                 json.writeStartObject();
                 json.writeStringProperty("name", series.name());
                 MetricJson.writeLabels(json, series.labels());

@@ -52,12 +52,15 @@ public final class SeriesRoutesV2 {
         if (parameters.isOn(DRY_RUN)) {
             ctx.future(() -> reads.answer(ctx, Right.DELETE, (groups, out) -> {
                 Access.refuse(Requests.permissions(ctx, groups).denial(Right.DELETE, key));
-                boolean mayRead = Requests.permissions(ctx, groups).may(Right.SCRAPE, key);
-                JsonAnswer.stream(ctx, SeriesV2.wouldDelete(find(groups, key, query, expected), mayRead), out);
+                Access.refuse(Requests.permissions(ctx, groups).denial(Right.SCRAPE, key));
+                JsonAnswer.stream(ctx, SeriesV2.wouldDelete(find(groups, key, query, expected)), out);
             }));
         } else {
             ctx.future(() -> reads.find(ctx, ACTION, groups -> {
                         requireRight(ctx, groups, key, selector);
+                        if (expected.isPresent()) { // a wrong count would reveal series, and leave no trace
+                            Access.refuse(Requests.permissions(ctx, groups).denial(Right.SCRAPE, key));
+                        }
                         return find(groups, key, query, expected);
                     })
                     .thenCompose(found -> delete(ctx, found))
@@ -78,7 +81,7 @@ public final class SeriesRoutesV2 {
     private CompletableFuture<Outcome.SeriesChanged> delete(Context ctx, SeriesQuery.Found found) {
         return found.count() == 0
                 ? CompletableFuture.completedFuture(new Outcome.SeriesChanged(0, 0, 0))
-                : log.append(Requests.client(ctx), found.deletion()).thenApply(Outcome.SeriesChanged.class::cast);
+                : log.append(Requests.client(ctx), found.deletion()).thenApply(SeriesQuery::deletedBy);
     }
 
     private static SeriesQuery.Found find(Groups groups, GroupingKey key, SeriesQuery query, OptionalLong expected) {

@@ -62,7 +62,7 @@ final class SeriesRestoreExecutor {
         Deque<String> names = new ArrayDeque<>(left.names());
         while (!names.isEmpty() && !delta.work().hasUsed(EntryWork.SLICE_STEPS)) {
             GroupFamily family = Objects.requireNonNull(left.get(names.element()));
-            GroupFamily present = delta.family(command.key(), family.name());
+            GroupFamily present = successorOf(family);
             SeriesTree series = totals.seriesOf(family);
             SeriesTree some =
                     present == null || isReplaced(family, present) ? series : series.first(SERIES_MAX, BYTES_MAX);
@@ -90,6 +90,12 @@ return refusal.ofPushAt(0);
 
     private Optional<Aggregation> aggregation() {
         return delta.aggregationOf(command.key());
+    }
+
+    /** Returns the stored family of that name; null if there is none, or only an older push that the undo of an earlier deletion brought back. */
+    private @Nullable GroupFamily successorOf(GroupFamily deleted) {
+        GroupFamily present = delta.family(command.key(), deleted.name());
+        return present != null && present.pushedAtNanos() < deleted.pushedAtNanos() && aggregation().isEmpty() ? null : present;
     }
 
     private boolean isReplaced(GroupFamily deleted, GroupFamily present) {

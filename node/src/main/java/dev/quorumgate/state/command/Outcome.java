@@ -90,6 +90,9 @@ public sealed interface Outcome {
         }
     }
 
+    /** A command with series was refused after some of its steps. Only {@code CommandSteps} returns it, so the log has no form of it. */
+    record Stopped(SeriesChanged soFar, Rejected refusal) implements Outcome {}
+
     /** The batch was sent again so late that it is unknown whether it was applied before. It was not applied now. */
     record Forgotten() implements Outcome {}
 

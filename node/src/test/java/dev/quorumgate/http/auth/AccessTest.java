@@ -152,9 +152,9 @@ class AccessTest {
                 .doesNotContain("data-delete");
 
         server.rules("access: [{user: guest, may: [delete]}]");
-        assertThat(server.delete(payroll.replace("shared", "payroll") + "&dry_run=true", as("guest"))
-                        .text())
-                .contains("\"matching\":1,\"metrics\":[],\"series\":[]");
+        for (String question : List.of("&dry_run=true", "&expected_count=7")) {
+            assertThat(server.delete(payroll + question, as("guest")).text()).contains("lacks the right", "scrape");
+        }
     }
 
     @Test

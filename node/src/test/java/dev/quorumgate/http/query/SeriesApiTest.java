@@ -187,6 +187,36 @@ class SeriesApiTest {
         assertThat(values()).isEqualTo("20 4 5 6");
     }
 
+    @Test
+    void undoingTheOlderOfTwoDeletionsFirstKeepsTheNewerValue() throws IOException {
+        long older = json(delete("a:b", "")).get("deletion").asLong();
+        server.post("/metrics" + GROUP, "a:b 7\n");
+        long newer = json(delete("a:b", "")).get("deletion").asLong();
+
+        restore("deletion=" + older);
+        restore("deletion=" + newer);
+
+        assertThat(values()).isEqualTo("1 2 3 5 6 7");
+    }
+
+    @Test
+    void aRestoreThatMeetsALimitCountsItsSeriesSoFar() throws IOException {
+        server.rules(AGGREGATED);
+        for (int part = 0; part < 6; part++) {
+            String body = IntStream.range(part * 5000, (part + 1) * 5000).mapToObj(i -> "many_total{i=\"" + i + "\"} 1\n").collect(Collectors.joining());
+            assertThat(server.post("/metrics" + GROUP, body).status()).isEqualTo(200);
+        }
+        delete("many_total{i!=\"0\"}", "");
+        server.rules("rules: [{match: '{}', aggregate: true, max_series: 29000}]");
+
+        JsonNode result = restore("all=true");
+
+        long restored = text().lines().filter(line -> line.startsWith("many_total")).count() - 1;
+        assertThat(restored).isBetween(1L, 29_000L);
+        assertThat(result.get("series_restored").asLong()).isEqualTo(restored);
+        assertThat(result.get("series_skipped").asLong()).isEqualTo(29_999 - restored);
+    }
+
     @Tag("long")
     @Test
     void deletesAndRestoresHalfOfAHundredThousandSeries() throws IOException {

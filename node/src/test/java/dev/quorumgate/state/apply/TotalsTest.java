@@ -181,6 +181,23 @@ class TotalsTest {
         assertThat(totals.samples()).containsExactly("c_total 101", "level 9");
     }
 
+    @Test
+    void aTotalThatCannotBeMergedDoesNotHoldUpTheOthers() {
+        String histogram = "h_bucket{L,le=\"B\"} 1;h_bucket{L,le=\"+Inf\"} 1;h_count{L} 1;h_sum{L} 1;";
+        StringBuilder text = new StringBuilder("# TYPE h histogram;");
+        for (String series : List.of("p=\"1\" 1", "c=\"\",p=\"1\" 2", "p=\"2\" 1", "c=\"\",p=\"2\" 1")) {
+            String[] labelsAndBound = series.split(" ", 2);
+            text.append(histogram.replace("L", labelsAndBound[0]).replace("B", labelsAndBound[1]));
+        }
+        totals.replica.run(TestRules.set("rules: []"));
+        assertThat(totals.push(KEY, text.toString())).isEqualTo(Outcome.ACCEPTED);
+        totals.rule("aggregate: true");
+
+        totals.mergeEmptyLabels();
+
+        assertThat(totals.samples()).filteredOn(line -> line.startsWith("h_count")).containsExactlyInAnyOrder("h_count{p=\"1\"} 1", "h_count{c=\"\",p=\"1\"} 1", "h_count{p=\"2\"} 2");
+    }
+
     private Optional<Hint> imported(long pushedAtNanos, boolean adds) {
         Command push =
                 TotalsReplica.post(KEY, "c_total 100").importedWith(new Command.Times(pushedAtNanos, 0, false, adds));

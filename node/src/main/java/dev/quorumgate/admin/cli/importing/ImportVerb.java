@@ -1,5 +1,8 @@
 package dev.quorumgate.admin.cli.importing;
 
+import dev.quorumgate.proto.admin.StatusRequest;
+import dev.quorumgate.proto.admin.StatusReply;
+import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.admin.cli.base.CliException;
 import dev.quorumgate.admin.cli.base.DurationConverter;
 import dev.quorumgate.admin.cli.base.Endpoints;
@@ -98,6 +101,9 @@ public final class ImportVerb extends OnlineVerb {
         AdminServiceBlockingStub cluster = endpoints.stubWithoutDeadline();
         Source source =
                 address.isPresent() ? UrlSource.open(address.get(), timeout()) : new FileSource(Path.of(origin));
+        if (addsToTotals) {
+            requireVersionThatAdds(endpoints);
+        }
         ImportWarnings losses = new ImportWarnings();
         try (Transfer transfer = new Transfer(
                 request -> cluster.withDeadlineAfter(timeout().toNanos(), TimeUnit.NANOSECONDS)
@@ -126,6 +132,15 @@ public final class ImportVerb extends OnlineVerb {
                 say(report.unlisted() + " more groups are not listed; -o json lists all");
             }
             return report.count(Transfer.Result.REFUSED) > 0 ? ExitCode.FAILED : ExitCode.DONE;
+        }
+    }
+
+    /** An older node would overlook the option, and replace the totals. */
+    private void requireVersionThatAdds(Endpoints endpoints) {
+        for (StatusReply.Row member : endpoints.stub(timeout()).status(StatusRequest.getDefaultInstance()).getMembersList()) {
+            if (member.getSilentBecause().isEmpty() && member.getReport().getLogFormatMax() < LogFormat.BOUNDED_WORK) {
+                throw usage("--add-to-totals needs a newer version on " + member.getReport().getMember().getName() + "; upgrade it first");
+            }
         }
     }
 
