@@ -321,7 +321,7 @@ final class NodeAssembly implements Closeable {
                 admin,
                 node,
                 channels,
-                new GroupAccess(services.reader(), commands, services.pushes()),
+                new GroupAccess(services.reader(), commands, services.pushes(), alarms.admission()::trashBytesMax),
                 refusals.tally(),
                 lastBackup.recording(backups),
                 new HostDiagnosticsCollector(config, webConfig),

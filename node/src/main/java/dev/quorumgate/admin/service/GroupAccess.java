@@ -10,9 +10,14 @@ import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ForkJoinPool;
+import java.util.function.LongSupplier;
 
-/** Access to groups, with the settings of this node. */
-public record GroupAccess(GroupsReader reader, CommandLog log, PushService pushes) {
+/**
+ * Access to groups, with the settings of this node.
+ *
+ * @param trashBytesMax the room that the trash would have now if this node were the leader
+ */
+public record GroupAccess(GroupsReader reader, CommandLog log, PushService pushes, LongSupplier trashBytesMax) {
     /** Which names metrics and labels may have. */
     NameRules names() {
         return pushes.settings().names();

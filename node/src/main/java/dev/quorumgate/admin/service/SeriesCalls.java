@@ -43,8 +43,12 @@ final class SeriesCalls {
                 .build();
     }
 
-    private static DeleteSeriesReply matching(SeriesQuery.Found found) {
+    private DeleteSeriesReply matching(SeriesQuery.Found found) {
         DeleteSeriesReply.Builder reply = DeleteSeriesReply.newBuilder().setSeries(found.count());
+        long excess = found.bytes() - groups.trashBytesMax().getAsLong();
+        if (excess > 0) {
+            reply.setNotRestorable((long) Math.ceil((double) found.count() * excess / found.bytes()));
+        }
         for (SeriesQuery.Metric metric : found.metrics()) {
             reply.addMetricsBuilder()
                     .setName(metric.name())

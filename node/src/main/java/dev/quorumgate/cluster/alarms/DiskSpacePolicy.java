@@ -39,7 +39,7 @@ final class DiskSpacePolicy {
                 .toList();
         if (!outOfMemory.isEmpty()) {
             return Optional.of("the memory of " + String.join(", ", outOfMemory)
-                    + " is nearly full; delete groups, or give all members more (" + Alarm.HEAP_SETTING
+                    + " is nearly full; delete groups or series, or give all members more (" + Alarm.HEAP_SETTING
                     + "). Scrapes and deletions go on");
         }
         int majority = QuorumSafety.majorityOf(voters.size());

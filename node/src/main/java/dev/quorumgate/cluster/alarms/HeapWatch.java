@@ -195,6 +195,6 @@ public final class HeapWatch implements Closeable {
                 ByteCount.text(used) + " of " + ByteCount.text(maxBytes)
                         + " of its heap are in use, and pushes are refused until that is below "
                         + ByteCount.text(roomyBytes)
-                        + "; delete groups, or give all members more memory (" + Alarm.HEAP_SETTING + ")");
+                        + "; delete groups or series, or give all members more memory (" + Alarm.HEAP_SETTING + ")");
     }
 }

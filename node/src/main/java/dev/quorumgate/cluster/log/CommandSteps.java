@@ -80,8 +80,12 @@ public final class CommandSteps {
             }
         } else if (outcome instanceof Outcome.Rejected rejected
                 && (itemsDone > 0 || soFar instanceof Outcome.SeriesChanged)) {
-            Outcome.Rejected refusal = new Outcome.Rejected(rejected.cause(), rejected.reason() + "; before that, it was carried out for " + progress(), rejected.position());
-            return CompletableFuture.completedFuture(soFar instanceof Outcome.SeriesChanged changed ? new Outcome.Stopped(changed, refusal) : refusal);
+            Outcome.Rejected refusal = new Outcome.Rejected(
+                    rejected.cause(),
+                    rejected.reason() + "; before that, it was carried out for " + progress(),
+                    rejected.position());
+            return CompletableFuture.completedFuture(
+                    soFar instanceof Outcome.SeriesChanged changed ? new Outcome.Stopped(changed, refusal) : refusal);
         } else {
             return CompletableFuture.completedFuture(outcome);
         }

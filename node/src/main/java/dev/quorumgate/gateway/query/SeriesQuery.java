@@ -1,6 +1,5 @@
 package dev.quorumgate.gateway.query;
 
-import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
@@ -8,6 +7,7 @@ import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.SeriesChoice;
 import dev.quorumgate.state.command.TimeFamilies;
 import dev.quorumgate.state.select.GroupSelector;
@@ -16,6 +16,7 @@ import dev.quorumgate.state.select.LabelMatcher;
 import dev.quorumgate.state.select.Selection;
 import dev.quorumgate.state.select.SelectorParser;
 import dev.quorumgate.state.select.TooMuchToMatchException;
+import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.Groups;
@@ -49,8 +50,9 @@ public final class SeriesQuery {
      *
      * @param metrics the first metrics that have such series
      * @param series the first of the series
+     * @param bytes about the room that they need in the trash
      */
-    public record Found(long count, List<Metric> metrics, List<Series> series, Command deletion) {}
+    public record Found(long count, List<Metric> metrics, List<Series> series, long bytes, Command deletion) {}
 
     private SeriesQuery(GroupingKey key, GroupSelector selector, boolean isExact) {
         this.key = key;
@@ -85,7 +87,8 @@ public final class SeriesQuery {
         if (outcome instanceof Outcome.SeriesChanged deleted) {
             return deleted;
         }
-        throw RequestException.of(outcome instanceof Outcome.Stopped stopped ? stopped.refusal() : (Outcome.Rejected) outcome);
+        throw RequestException.of(
+                outcome instanceof Outcome.Stopped stopped ? stopped.refusal() : (Outcome.Rejected) outcome);
     }
 
     /** Returns the series that match; empty if there is no such group. */
@@ -113,6 +116,7 @@ public final class SeriesQuery {
         SeriesChoice choice = new SeriesChoice(group.key());
         List<Metric> metrics = new ArrayList<>();
         List<Series> series = new ArrayList<>();
+        long bytes = 0;
         for (String name : group.familyNames()) {
             if (!byName.chooses(List.of(new Label(SelectorParser.METRIC_NAME, name)))) {
                 continue;
@@ -125,6 +129,7 @@ public final class SeriesQuery {
                 List<Label> labels = metric.labels();
                 if ((!isExact || hasExactly(labels, group.key())) && byLabels.chooses(labels)) {
                     chosen.set(position);
+                    bytes += DeletedGroup.SERIES_BYTES + metric.metricEnd() - metric.metricStart();
                     if (series.size() < SERIES_NAMED_MAX) {
                         series.add(new Series(name, labels));
                     }
@@ -140,7 +145,7 @@ public final class SeriesQuery {
                 metrics.add(new Metric(name, chosen.cardinality(), family.metricCount()));
             }
         }
-        return new Found(choice.count(), metrics, series, choice.command(Command.SeriesAction.DELETE));
+        return new Found(choice.count(), metrics, series, bytes, choice.command(Command.SeriesAction.DELETE));
     }
 
     private boolean hasExactly(List<Label> labels, GroupingKey group) {

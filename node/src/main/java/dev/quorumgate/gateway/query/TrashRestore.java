@@ -36,7 +36,8 @@ public record TrashRestore(
     private TrashRestore plus(TrashQuery.SeriesDeletion deletion, Outcome outcome) {
         if (outcome instanceof Outcome.Stopped stopped) {
             Outcome.SeriesChanged done = stopped.soFar();
-            return plus(deletion, done).skipping(deletion, deletion.series() - done.series() - done.lost(), stopped.refusal());
+            return plus(deletion, done)
+                    .skipping(deletion, deletion.series() - done.series() - done.lost(), stopped.refusal());
         }
         if (outcome instanceof Outcome.Rejected rejected) {
             return skipping(deletion, deletion.series(), rejected);
@@ -48,6 +49,7 @@ public record TrashRestore(
 
     private TrashRestore skipping(TrashQuery.SeriesDeletion deletion, long count, Outcome.Rejected refusal) {
         String reason = "deletion " + deletion.id() + " in " + deletion.group() + ": " + refusal.reason();
-        return new TrashRestore(groups, series, seriesSkipped + count, seriesSkipped > 0 ? seriesReason : reason, seriesPushedAgain);
+        return new TrashRestore(
+                groups, series, seriesSkipped + count, seriesSkipped > 0 ? seriesReason : reason, seriesPushedAgain);
     }
 }

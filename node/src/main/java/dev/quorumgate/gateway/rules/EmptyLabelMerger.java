@@ -1,18 +1,18 @@
 package dev.quorumgate.gateway.rules;
 
-import java.util.List;
-import java.util.ArrayList;
-import dev.quorumgate.metrics.model.MetricCursor;
-import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
+import dev.quorumgate.metrics.model.Label;
+import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.SeriesChoice;
 import dev.quorumgate.state.view.Groups;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -100,8 +100,10 @@ public final class EmptyLabelMerger {
         Set<Long> wanted = Set.copyOf(ids);
         SeriesChoice chosen = new SeriesChoice(key);
         chosen.add(family, metric -> wanted.contains(idOf(ofFamily, metric)));
-        Outcome outcome = append.apply(chosen.command(Command.SeriesAction.MERGE)).join();
-        if (!((outcome instanceof Outcome.Stopped stopped ? stopped.refusal() : outcome) instanceof Outcome.Rejected rejected)) {
+        Outcome outcome =
+                append.apply(chosen.command(Command.SeriesAction.MERGE)).join();
+        if (!((outcome instanceof Outcome.Stopped stopped ? stopped.refusal() : outcome)
+                instanceof Outcome.Rejected rejected)) {
             return;
         }
         if (ids.size() > 1 && ++refusals <= REFUSALS_PER_SEARCH) {
@@ -111,7 +113,8 @@ public final class EmptyLabelMerger {
             logger.atWarn()
                     .addKeyValue("group", key)
                     .addKeyValue("err", rejected.reason())
-                    .log("cannot merge a total with an empty label, so Prometheus may show a part of it; delete that series");
+                    .log(
+                            "cannot merge a total with an empty label, so Prometheus may show a part of it; delete that series");
         }
     }
 

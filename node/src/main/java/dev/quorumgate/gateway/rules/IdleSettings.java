@@ -1,9 +1,9 @@
 package dev.quorumgate.gateway.rules;
 
-import dev.quorumgate.state.rules.Right;
-import dev.quorumgate.state.rules.Grant;
 import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.metrics.sum.GaugeMode;
+import dev.quorumgate.state.rules.Grant;
+import dev.quorumgate.state.rules.Right;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.view.Groups;
@@ -11,7 +11,6 @@ import dev.quorumgate.state.view.SharedFamily;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -58,8 +57,10 @@ public final class IdleSettings {
         Set<String> dropped = rule.aggregation().map(Aggregation::droppedLabels).orElse(Set.of());
         for (Grant grant : access) {
             grant.selector().matchers().stream()
-                    .filter(matcher -> dropped.contains(matcher.name()) && !matcher.matches("") && grant.gives(Right.PUSH))
-                    .forEach(matcher -> warnings.add("drop_labels of rule " + number + " removes " + matcher.name() + ", so user \"" + grant.user() + "\" adds to totals outside its own groups"));
+                    .filter(matcher ->
+                            dropped.contains(matcher.name()) && !matcher.matches("") && grant.gives(Right.PUSH))
+                    .forEach(matcher -> warnings.add("drop_labels of rule " + number + " removes " + matcher.name()
+                            + ", so user \"" + grant.user() + "\" adds to totals outside its own groups"));
         }
     }
 

@@ -69,7 +69,7 @@ final class RuleValues {
         return text.parsed(
                 value -> Optional.of(value)
                         .filter(name -> name.matches("[^\\s,*|]+") && !name.matches("job|le|quantile|__.*")),
-                "the name of one label, other than job, le and quantile; write several as [a, b]");
+                "the name of one label, other than job, le and quantile; write several as [a, b]; patterns are not possible");
     }
 
     static Optional<Long> count(Section.Text text) {

@@ -2,7 +2,6 @@ package dev.quorumgate.http.json;
 
 import dev.quorumgate.gateway.query.SeriesQuery;
 import dev.quorumgate.state.command.Outcome;
-import java.util.List;
 
 /** Writes the results of deleting series for {@code /api/v2}. */
 public final class SeriesV2 {

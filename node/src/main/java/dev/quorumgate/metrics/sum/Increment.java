@@ -34,7 +34,11 @@ public record Increment(MetricFamily family, GaugeMode mode, boolean isGaugeByRu
     /** Returns the increment for a family, with its labels as they are. */
     public static Increment of(MetricFamily family, Aggregation aggregation) {
         Optional<String> key = aggregation.gaugeKeyOf(family.name());
-        return new Increment(family, aggregation.modeOf(key), key.isPresent());
+        // A pattern such as process_* is not meant for the counters among its metrics.
+        boolean isGauge = key.filter(
+                        each -> !Aggregation.isPattern(each) || !family.name().endsWith("_total"))
+                .isPresent();
+        return new Increment(family, aggregation.modeOf(key), isGauge);
     }
 
     /**

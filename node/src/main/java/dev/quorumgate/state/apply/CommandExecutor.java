@@ -1,6 +1,5 @@
 package dev.quorumgate.state.apply;
 
-import java.util.function.Supplier;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.LogFormat;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.function.Supplier;
 
 /**
  * The state machine: {@link #apply} is a pure function from a view and a log entry to the next view. It hands each command
@@ -134,9 +134,7 @@ public final class CommandExecutor implements Command.Cases<Outcome> {
                 return outcome;
             }
         } catch (EntryWork.ExceededException e) {
-            outcome = delta.work().isLight()
-                    ? new Outcome.Deferred()
-                    : Refusal.TOO_MUCH_WORK.ofPushAt(0);
+            outcome = delta.work().isLight() ? new Outcome.Deferred() : Refusal.TOO_MUCH_WORK.ofPushAt(0);
         }
         delta.restore(groupsBefore);
         history.restore(historyBefore);
@@ -147,7 +145,9 @@ public final class CommandExecutor implements Command.Cases<Outcome> {
     private static boolean hasEffect(Command command, Outcome outcome) {
         Command inner = command instanceof Command.Request request ? request.command() : command;
         boolean isOfSeries = inner instanceof Command.ChangeSeries || inner instanceof Command.RestoreSeries;
-        return !(outcome instanceof Outcome.Deferred) && !Outcome.Rejected.isDenial(outcome) && !(isOfSeries && outcome instanceof Outcome.Rejected);
+        return !(outcome instanceof Outcome.Deferred)
+                && !Outcome.Rejected.isDenial(outcome)
+                && !(isOfSeries && outcome instanceof Outcome.Rejected);
     }
 
     private Outcome execute(Command command) {
@@ -173,7 +173,9 @@ public final class CommandExecutor implements Command.Cases<Outcome> {
     @Override
     public Outcome push(Command.Push push) {
         Supplier<Outcome> asPush = () -> pushes.one(push, idempotencyKey, sequence);
-        return push.imported().isEmpty() ? asPush.get() : new ImportExecutor(delta, history, push, timeNanos).apply(asPush, sequence);
+        return push.imported().isEmpty()
+                ? asPush.get()
+                : new ImportExecutor(delta, history, push, timeNanos).apply(asPush, sequence);
     }
 
     @Override

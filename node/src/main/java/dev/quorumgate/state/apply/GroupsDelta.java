@@ -1,10 +1,10 @@
 package dev.quorumgate.state.apply;
 
-import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.common.tree.TreePath;
 import dev.quorumgate.metrics.model.FamilyMetadata;
 import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.TimeFamilies;
 import dev.quorumgate.state.rules.StoreLimits;

@@ -1,17 +1,20 @@
 package dev.quorumgate.state.apply;
 
-import dev.quorumgate.state.view.ImportedKeys;
-import java.util.List;
 import dev.quorumgate.metrics.model.GroupingKey;
-import dev.quorumgate.state.view.Refusal;
-import java.util.function.Supplier;
-import dev.quorumgate.state.command.Command;
-import dev.quorumgate.state.view.GroupFamily;
+import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
-import dev.quorumgate.state.view.Group;
-import java.util.Optional;
-import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.metrics.sum.Aggregation;
+import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Hint;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.GroupFamily;
+import dev.quorumgate.state.view.ImportedKeys;
+import dev.quorumgate.state.view.Refusal;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Applies an imported push. The later event wins: the push to the other gateway, or a push or deletion here. For one use. */
@@ -45,7 +48,9 @@ final class ImportExecutor {
             Refusal refusal = new PushWriter(delta, timeNanos).write(push, true, sequence);
             outcome = refusal == null ? outcome : refusal.ofPushAt(0);
             stored = ImportedKeys.Entry.ADDED;
-        } else if (effect.isEmpty() || effect.get() == Hint.OwnTotals.REPLACED) {
+        } else if (effect.isEmpty()
+                || effect.get() == Hint.OwnTotals.REPLACED
+                || effect.get() == Hint.OwnTotals.APART) {
             outcome = asPush.get();
             stored = sequence;
         }
@@ -68,13 +73,41 @@ final class ImportExecutor {
             return Optional.of(new Hint.Unchanged());
         }
         boolean isDeleted = history.deletedAtNanos(push.key()) > times.pushedAtNanos() && !times.undoesDeletion();
-        if (new Totals(delta, timeNanos).keyFor(push.key()).filter(this::meetsTotals).isPresent()) {
+        if (new Totals(delta, timeNanos)
+                .keyFor(push.key())
+                .filter(this::meetsTotals)
+                .isPresent()) {
             return Optional.of(isDeleted ? new Hint.DeletedSince() : effectOnTotals());
         }
         if (isPushedSince) {
             return Optional.of(new Hint.PushedSince());
         }
-        return isDeleted && (group == null || !group.wasPushed()) ? Optional.of(new Hint.DeletedSince()) : Optional.empty();
+        if (isDeleted && (group == null || !group.wasPushed())) {
+            return Optional.of(new Hint.DeletedSince());
+        }
+        return hasDroppedLabel()
+                ? Optional.of(
+                        times.addsToTotals() && earlierImport == 0 ? Hint.OwnTotals.ADDED_TO : Hint.OwnTotals.APART)
+                : Optional.empty();
+    }
+
+    private boolean hasDroppedLabel() {
+        Set<String> dropped = delta.tooLong(push.key()).isPresent()
+                ? Set.of()
+                : delta.aggregationOf(push.key())
+                        .map(Aggregation::droppedLabels)
+                        .orElse(Set.of());
+        for (MetricFamily family : dropped.isEmpty() ? List.<MetricFamily>of() : push.families()) {
+            delta.work().spendExcused(family.metricCount(), 4 * family.byteCount());
+            for (MetricCursor metric = family.cursor(); metric.nextMetric(); ) {
+                if (metric.labels().stream()
+                        .anyMatch(label ->
+                                dropped.contains(label.name()) && !label.value().isEmpty())) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /** Returns whether the imported counts are, or are to be, mixed with others. */

@@ -1,29 +1,17 @@
 package dev.quorumgate.state.apply;
 
 import dev.quorumgate.metrics.model.GroupingKey;
-import dev.quorumgate.metrics.model.MetricFamily;
-import dev.quorumgate.metrics.sum.Aggregation;
-import dev.quorumgate.metrics.sum.Increment;
-import dev.quorumgate.metrics.sum.Increments;
-import dev.quorumgate.metrics.sum.LegacySums;
-import dev.quorumgate.metrics.sum.NotAddableException;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.rules.StoreLimits;
-import dev.quorumgate.state.view.EntryWork;
 import dev.quorumgate.state.view.Group;
-import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.IdempotencyKeys;
-import dev.quorumgate.state.view.ImportedKeys;
 import dev.quorumgate.state.view.Refusal;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the pushes of a batch, and records their failures. This is the last step of a push. It recognises a repeated push, lets a {@link
@@ -65,7 +53,8 @@ final class PushExecutor {
     Outcome all(List<Command.Push> pushes, Optional<UUID> idempotencyKey, long firstSequence) {
         Optional<UUID> id = idempotencyKey.map(key -> IdempotencyKeys.idOf(key, pushes));
         // Once its rule is removed, a push replaces the group, whatever was added before. Format 6 overlooks that.
-        Optional<IdempotencyKeys.Use> earlier = id.flatMap(history::use).filter(use -> !delta.work().isBounded() || pushes.stream().anyMatch(this::addsUp));
+        Optional<IdempotencyKeys.Use> earlier = id.flatMap(history::use)
+                .filter(use -> !delta.work().isBounded() || pushes.stream().anyMatch(this::addsUp));
         if (earlier.isPresent()) {
             return earlier.get().fingerprint() == IdempotencyKeys.fingerprint(pushes) ? REPEATED : KEY_REUSED;
         }
@@ -85,7 +74,8 @@ final class PushExecutor {
             }
         }
         if (id.isPresent() && writer.hasAdded()) {
-            history.used(new IdempotencyKeys.Use(id.get(), IdempotencyKeys.fingerprint(pushes), firstSequence, timeNanos));
+            history.used(
+                    new IdempotencyKeys.Use(id.get(), IdempotencyKeys.fingerprint(pushes), firstSequence, timeNanos));
         }
         return writer.hint().isEmpty() ? Outcome.ACCEPTED : new Outcome.Accepted(0, writer.hint());
     }

@@ -1,22 +1,22 @@
 package dev.quorumgate.state.apply;
 
-import java.util.List;
-import dev.quorumgate.state.view.EntryWork;
-import java.util.function.Function;
 import dev.quorumgate.metrics.model.GroupingKey;
-import dev.quorumgate.metrics.sum.Increment;
-import dev.quorumgate.state.view.Refusal;
-import dev.quorumgate.state.command.Command;
-import dev.quorumgate.metrics.sum.LegacySums;
-import dev.quorumgate.state.view.GroupFamily;
-import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.metrics.model.MetricFamily;
-import java.util.Optional;
-import java.util.ArrayList;
-import dev.quorumgate.state.command.Outcome;
-import dev.quorumgate.state.command.Hint;
+import dev.quorumgate.metrics.sum.Aggregation;
+import dev.quorumgate.metrics.sum.Increment;
 import dev.quorumgate.metrics.sum.Increments;
+import dev.quorumgate.metrics.sum.LegacySums;
 import dev.quorumgate.metrics.sum.NotAddableException;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Hint;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.view.EntryWork;
+import dev.quorumgate.state.view.GroupFamily;
+import dev.quorumgate.state.view.Refusal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the pushes of one command. It replaces metrics, or adds to them if a rule says so, in a {@link PushTransaction}. For one use. */
@@ -80,7 +80,8 @@ final class PushWriter {
         }
     }
 
-    private @Nullable Refusal add(Command.Push push, Aggregation aggregation, long sequence) throws NotAddableException {
+    private @Nullable Refusal add(Command.Push push, Aggregation aggregation, long sequence)
+            throws NotAddableException {
         GroupingKey key = totals.keyFor(push.key(), aggregation);
         Increments increments = totals.incrementsOf(push.families(), aggregation);
         Increment.Origin origin = push.imported().isPresent() ? Increment.Origin.TOTALS : Increment.Origin.PUSH;
@@ -89,18 +90,29 @@ final class PushWriter {
             written.add(totals.add(delta.family(key, increment.family().name()), increment, origin));
         }
         hint = hint.or(() -> increments.hint().map(Hint.Treatment::new));
-        return ofTotals(push, key, written.stream().map(GroupFamily::family).toList(), sequence).apply(written);
+        return ofTotals(push, key, written.stream().map(GroupFamily::family).toList(), sequence)
+                .apply(written);
     }
 
-    private @Nullable Refusal addAsInFormat6(Command.Push push, Aggregation aggregation, long sequence) throws NotAddableException {
-        Function<String, Optional<MetricFamily>> stored = name -> Optional.ofNullable(delta.family(push.key(), name)).map(GroupFamily::family);
-        return ofTotals(push, push.key(), LegacySums.add(aggregation, push.families(), stored, timeNanos), sequence).apply();
+    private @Nullable Refusal addAsInFormat6(Command.Push push, Aggregation aggregation, long sequence)
+            throws NotAddableException {
+        Function<String, Optional<MetricFamily>> stored =
+                name -> Optional.ofNullable(delta.family(push.key(), name)).map(GroupFamily::family);
+        return ofTotals(push, push.key(), LegacySums.add(aggregation, push.families(), stored, timeNanos), sequence)
+                .apply();
     }
 
     /** Client libraries use PUT by default, which must not remove the metrics of other senders. */
     private PushTransaction ofTotals(Command.Push push, GroupingKey key, List<MetricFamily> families, long sequence) {
         changed.add(key);
-        Command.Push post = new Command.Push(key, families, Command.Scope.NAMED_FAMILIES, push.checked(), push.limits(), push.source(), Optional.empty());
+        Command.Push post = new Command.Push(
+                key,
+                families,
+                Command.Scope.NAMED_FAMILIES,
+                push.checked(),
+                push.limits(),
+                push.source(),
+                Optional.empty());
         return new PushTransaction(delta, post, sequence, timeNanos);
     }
 }

@@ -17,7 +17,6 @@ import dev.quorumgate.state.view.EntryWork;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamilies;
 import dev.quorumgate.state.view.GroupFamily;
-import dev.quorumgate.state.view.History;
 import dev.quorumgate.state.view.ImportedKeys;
 import dev.quorumgate.state.view.RecentPushers;
 import dev.quorumgate.state.view.Refusal;
@@ -61,7 +60,7 @@ final class SeriesExecutor {
             GroupFamily stored = delta.family(key, chosen.name());
             Refusal refusal = stored == null ? null : change(command.action(), stored, chosen);
             if (refusal != null) {
-return refusal.ofPushAt(0);
+                return refusal.ofPushAt(0);
             }
         }
         Outcome outcome = new Outcome.SeriesChanged(id, changed, deleted.isEmpty() || moveToTrash(id) ? 0 : changed);

@@ -68,7 +68,7 @@ final class SeriesRestoreExecutor {
                     present == null || isReplaced(family, present) ? series : series.first(SERIES_MAX, BYTES_MAX);
             Refusal refusal = restore(family.with(some), present);
             if (refusal != null) {
-return refusal.ofPushAt(0);
+                return refusal.ofPushAt(0);
             }
             delta.work().spendExcused(0, left.workToUnpack());
             left = some.size() == series.size()
@@ -95,7 +95,11 @@ return refusal.ofPushAt(0);
     /** Returns the stored family of that name; null if there is none, or only an older push that the undo of an earlier deletion brought back. */
     private @Nullable GroupFamily successorOf(GroupFamily deleted) {
         GroupFamily present = delta.family(command.key(), deleted.name());
-        return present != null && present.pushedAtNanos() < deleted.pushedAtNanos() && aggregation().isEmpty() ? null : present;
+        return present != null
+                        && present.pushedAtNanos() < deleted.pushedAtNanos()
+                        && aggregation().isEmpty()
+                ? null
+                : present;
     }
 
     private boolean isReplaced(GroupFamily deleted, GroupFamily present) {

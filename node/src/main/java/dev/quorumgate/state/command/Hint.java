@@ -37,7 +37,7 @@ public sealed interface Hint {
     /** A metric of a push was dropped, or was combined in another way than its sender may expect. */
     record Treatment(String sentence) implements Hint {}
 
-    /** An import has met totals with counts that were pushed here. */
+    /** An import has met totals with counts that were pushed here, or will meet them. */
     enum OwnTotals implements Hint {
         /** They were pushed later, so the imported counts are missing. */
         KEPT,
@@ -45,7 +45,9 @@ public sealed interface Hint {
         REPLACED,
         ADDED_TO,
         /** They stay as they are, because they have the counts of an earlier import. */
-        IMPORTED_BEFORE
+        IMPORTED_BEFORE,
+        /** The import was stored with labels that pushes lose, so it stands apart from their totals. */
+        APART
     }
 
     /** An import did not change a group, because the group was pushed here later. */

@@ -14,7 +14,9 @@ import java.util.List;
 public record DeletedGroup(Group group, long deletion, long deletedAtNanos) {
     private static final long GROUP_BYTES = 400;
     private static final long FAMILY_BYTES = 100;
-    private static final long SERIES_BYTES = 60;
+
+    /** For each series of a large family, beside its labels and value. */
+    public static final long SERIES_BYTES = 60;
 
     /** Returns the families, sorted by name. */
     public List<GroupFamily> families() {

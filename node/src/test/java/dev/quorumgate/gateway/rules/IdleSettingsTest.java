@@ -31,9 +31,13 @@ class IdleSettingsTest {
 
     @Test
     void warnsIfADroppedLabelLimitsTheRightToPush() throws InvalidRulesException {
-        String rules = "{rules: [{match: '{}', aggregate: true, drop_labels: team}], access: [{user: a, match: 'team=\"a\"', may: push}]}";
+        String rules =
+                "{rules: [{match: '{}', aggregate: true, drop_labels: team}], access: [{user: a, match: 'team=\"a\"', may: push}]}";
 
-        assertThat(IdleSettings.of(RulesParser.parse(rules), view)).singleElement().asString().contains("user \"a\" adds to totals outside");
+        assertThat(IdleSettings.of(RulesParser.parse(rules), view))
+                .singleElement()
+                .asString()
+                .contains("user \"a\" adds to totals outside");
     }
 
     @Test

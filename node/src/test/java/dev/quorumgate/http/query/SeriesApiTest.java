@@ -203,7 +203,9 @@ class SeriesApiTest {
     void aRestoreThatMeetsALimitCountsItsSeriesSoFar() throws IOException {
         server.rules(AGGREGATED);
         for (int part = 0; part < 6; part++) {
-            String body = IntStream.range(part * 5000, (part + 1) * 5000).mapToObj(i -> "many_total{i=\"" + i + "\"} 1\n").collect(Collectors.joining());
+            String body = IntStream.range(part * 5000, (part + 1) * 5000)
+                    .mapToObj(i -> "many_total{i=\"" + i + "\"} 1\n")
+                    .collect(Collectors.joining());
             assertThat(server.post("/metrics" + GROUP, body).status()).isEqualTo(200);
         }
         delete("many_total{i!=\"0\"}", "");
@@ -211,7 +213,8 @@ class SeriesApiTest {
 
         JsonNode result = restore("all=true");
 
-        long restored = text().lines().filter(line -> line.startsWith("many_total")).count() - 1;
+        long restored =
+                text().lines().filter(line -> line.startsWith("many_total")).count() - 1;
         assertThat(restored).isBetween(1L, 29_000L);
         assertThat(result.get("series_restored").asLong()).isEqualTo(restored);
         assertThat(result.get("series_skipped").asLong()).isEqualTo(29_999 - restored);

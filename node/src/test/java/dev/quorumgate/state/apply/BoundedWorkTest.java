@@ -176,7 +176,7 @@ class BoundedWorkTest {
 
         assertThat(all).isInstanceOfSatisfying(Outcome.Rejected.class, rejected -> {
             assertThat(rejected.cause()).isEqualTo(Outcome.Cause.TOO_LARGE);
-            assertThat(rejected.reason()).contains("send fewer groups or metrics at a time");
+            assertThat(rejected.reason()).contains("send fewer groups or series at a time");
         });
         assertThat(replica.view().digest(SUM)).isEqualTo(before);
         assertThat(replica.run(addition)).isEqualTo(Outcome.ACCEPTED);

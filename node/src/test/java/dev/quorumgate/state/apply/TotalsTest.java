@@ -195,7 +195,32 @@ class TotalsTest {
 
         totals.mergeEmptyLabels();
 
-        assertThat(totals.samples()).filteredOn(line -> line.startsWith("h_count")).containsExactlyInAnyOrder("h_count{p=\"1\"} 1", "h_count{c=\"\",p=\"1\"} 1", "h_count{p=\"2\"} 2");
+        assertThat(totals.samples())
+                .filteredOn(line -> line.startsWith("h_count"))
+                .containsExactlyInAnyOrder("h_count{p=\"1\"} 1", "h_count{c=\"\",p=\"1\"} 1", "h_count{p=\"2\"} 2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, APART, 3", "true, ADDED_TO, 1"})
+    void anImportWithDroppedLabelsIsAddedOrReported(boolean adds, Hint.OwnTotals hint, int series) {
+        totals.rule("aggregate: true, drop_labels: id");
+
+        Outcome outcome = replica.run(TotalsReplica.post(KEY, "c_total{id=\"1\"} 7;c_total{id=\"2\"} 3")
+                .importedWith(new Command.Times(5, 0, false, adds)));
+        totals.push(KEY, "c_total 1");
+
+        assertThat(outcome).isEqualTo(new Outcome.Accepted(0, Optional.of(hint)));
+        assertThat(totals.samples()).hasSize(series).contains(adds ? "c_total 11" : "c_total 1");
+    }
+
+    @Test
+    void aPatternOfGaugesLeavesUntypedTotalsAlone() {
+        totals.rule("aggregate: true, gauges: {'p_*': last, p_b_total: last}");
+
+        totals.push(KEY, "p_a_total 5;p_b_total 5");
+        totals.push(KEY, "p_a_total 3;p_b_total 3");
+
+        assertThat(totals.samples()).containsExactly("p_a_total 8", "p_b_total 3");
     }
 
     private Optional<Hint> imported(long pushedAtNanos, boolean adds) {

@@ -76,6 +76,10 @@ public final class GroupDeleteSeriesVerb extends OnlineVerb {
         if (matching.getMatchingCount() < count) {
             say("these are the first " + matching.getMatchingCount() + " of " + count + " series");
         }
+        if (matching.getNotRestorable() > 0) {
+            say("warning: the trash has no room for at least about " + matching.getNotRestorable()
+                    + " of these series, so their deletion cannot be undone");
+        }
         if (isDryRun) {
             return ExitCode.DONE;
         }

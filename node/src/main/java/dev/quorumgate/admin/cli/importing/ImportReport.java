@@ -87,6 +87,12 @@ final class ImportReport {
                     + " replaced, with the counts that were pushed here"
                     + (isDryRun ? "; --add-to-totals keeps those" : ""));
         }
+        long apart = count(PushReply.OwnTotals.APART);
+        if (apart > 0) {
+            warnings.add("warning: " + apart
+                    + " groups have labels that drop_labels removes, so pushes do not add to their series"
+                    + (isDryRun ? "; --add-to-totals removes the labels" : ""));
+        }
         return warnings;
     }
 
@@ -100,6 +106,7 @@ final class ImportReport {
             case REPLACED -> Cell.of(stored() + ", in place of totals that were pushed here");
             case ADDED_TO -> Cell.of(isDryRun ? "would be added to the totals" : "added to the totals");
             case IMPORTED_BEFORE -> Cell.of("the totals have an earlier import, not changed");
+            case APART -> Cell.of(stored() + ", with labels that pushes lose");
             default -> usualResult(group);
         };
     }

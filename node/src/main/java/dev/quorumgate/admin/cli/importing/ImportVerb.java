@@ -1,8 +1,5 @@
 package dev.quorumgate.admin.cli.importing;
 
-import dev.quorumgate.proto.admin.StatusRequest;
-import dev.quorumgate.proto.admin.StatusReply;
-import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.admin.cli.base.CliException;
 import dev.quorumgate.admin.cli.base.DurationConverter;
 import dev.quorumgate.admin.cli.base.Endpoints;
@@ -11,6 +8,9 @@ import dev.quorumgate.admin.cli.base.OnlineVerb;
 import dev.quorumgate.admin.cli.output.OutputFormat;
 import dev.quorumgate.proto.admin.AdminServiceGrpc.AdminServiceBlockingStub;
 import dev.quorumgate.proto.admin.PushRequest;
+import dev.quorumgate.proto.admin.StatusReply;
+import dev.quorumgate.proto.admin.StatusRequest;
+import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.InvalidParameterException;
 import dev.quorumgate.state.select.SelectorParser;
@@ -137,9 +137,13 @@ public final class ImportVerb extends OnlineVerb {
 
     /** An older node would overlook the option, and replace the totals. */
     private void requireVersionThatAdds(Endpoints endpoints) {
-        for (StatusReply.Row member : endpoints.stub(timeout()).status(StatusRequest.getDefaultInstance()).getMembersList()) {
+        for (StatusReply.Row member : endpoints
+                .stub(timeout())
+                .status(StatusRequest.getDefaultInstance())
+                .getMembersList()) {
             if (member.getSilentBecause().isEmpty() && member.getReport().getLogFormatMax() < LogFormat.BOUNDED_WORK) {
-                throw usage("--add-to-totals needs a newer version on " + member.getReport().getMember().getName() + "; upgrade it first");
+                throw usage("--add-to-totals needs a newer version on "
+                        + member.getReport().getMember().getName() + "; upgrade it first");
             }
         }
     }
