@@ -7,6 +7,8 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import dev.quorumgate.common.concurrent.Moment;
+import dev.quorumgate.common.concurrent.PauseWatch;
 import dev.quorumgate.config.ListenAddress;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.http.Logs;
@@ -310,7 +312,10 @@ class ProtocolTest extends SharedServer {
     @Test
     void toleratesAClientThatDisconnectsBeforeTheResponse() throws IOException {
         // On a busy machine, the push would otherwise count as late, and be dropped.
-        try (TestServer patient = TestServer.with().held(Duration.ofHours(1)).start();
+        try (TestServer patient = TestServer.with()
+                        .pauses(new PauseWatch(() -> new Moment(0, 0)))
+                        .held(Duration.ofHours(1))
+                        .start();
                 Logs logs = Logs.open()) {
             patient.log.hold();
             try (RawConnection connection = patient.connect()) {
