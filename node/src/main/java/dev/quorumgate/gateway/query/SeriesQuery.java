@@ -87,8 +87,7 @@ public final class SeriesQuery {
         if (outcome instanceof Outcome.SeriesChanged deleted) {
             return deleted;
         }
-        throw RequestException.of(
-                outcome instanceof Outcome.Stopped stopped ? stopped.refusal() : (Outcome.Rejected) outcome);
+        throw RequestException.of(Outcome.Rejected.in(outcome).orElseThrow());
     }
 
     /** Returns the series that match; empty if there is no such group. */

@@ -13,6 +13,7 @@ import dev.quorumgate.state.view.Groups;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -86,10 +87,11 @@ public final class EmptyLabelMerger {
         long ofFamily = Hash64.mix(key.hash64(), Hash64.of(family.name()));
         List<Long> ids = new ArrayList<>();
         for (MetricCursor metric = family.cursor(); metric.nextMetric(); ) {
-            if (Aggregation.hasEmptyLabel(metric) && !refused.contains(idOf(ofFamily, metric))) {
+            if (Aggregation.hasEmptyLabel(metric)) {
                 ids.add(idOf(ofFamily, metric));
             }
         }
+        ids.removeIf(refused::contains);
         if (!ids.isEmpty()) {
             merge(key, family, ofFamily, ids);
         }
@@ -99,11 +101,10 @@ public final class EmptyLabelMerger {
     private void merge(GroupingKey key, MetricFamily family, long ofFamily, List<Long> ids) {
         Set<Long> wanted = Set.copyOf(ids);
         SeriesChoice chosen = new SeriesChoice(key);
-        chosen.add(family, metric -> wanted.contains(idOf(ofFamily, metric)));
-        Outcome outcome =
-                append.apply(chosen.command(Command.SeriesAction.MERGE)).join();
-        if (!((outcome instanceof Outcome.Stopped stopped ? stopped.refusal() : outcome)
-                instanceof Outcome.Rejected rejected)) {
+        chosen.add(family, metric -> Aggregation.hasEmptyLabel(metric) && wanted.contains(idOf(ofFamily, metric)));
+        Optional<Outcome.Rejected> refusal = Outcome.Rejected.in(
+                append.apply(chosen.command(Command.SeriesAction.MERGE)).join());
+        if (refusal.isEmpty()) {
             return;
         }
         if (ids.size() > 1 && ++refusals <= REFUSALS_PER_SEARCH) {
@@ -112,7 +113,7 @@ public final class EmptyLabelMerger {
         } else if (ids.size() == 1 && refused.add(ids.get(0))) {
             logger.atWarn()
                     .addKeyValue("group", key)
-                    .addKeyValue("err", rejected.reason())
+                    .addKeyValue("err", refusal.get().reason())
                     .log(
                             "cannot merge a total with an empty label, so Prometheus may show a part of it; delete that series");
         }

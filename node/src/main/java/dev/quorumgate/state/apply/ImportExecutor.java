@@ -97,7 +97,10 @@ final class ImportExecutor {
                 : delta.aggregationOf(push.key())
                         .map(Aggregation::droppedLabels)
                         .orElse(Set.of());
-        for (MetricFamily family : dropped.isEmpty() ? List.<MetricFamily>of() : push.families()) {
+        if (dropped.isEmpty()) {
+            return false;
+        }
+        for (MetricFamily family : push.families()) {
             delta.work().spendExcused(family.metricCount(), 4 * family.byteCount());
             for (MetricCursor metric = family.cursor(); metric.nextMetric(); ) {
                 if (metric.labels().stream()

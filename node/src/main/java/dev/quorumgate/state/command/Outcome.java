@@ -52,6 +52,14 @@ public sealed interface Outcome {
             return new Rejected(Cause.DENIED, reason, 0);
         }
 
+        /** Returns the refusal of a command, also if it was {@link Stopped} after some steps; empty if it was not refused. */
+        public static Optional<Rejected> in(Outcome outcome) {
+            if (outcome instanceof Stopped stopped) {
+                return Optional.of(stopped.refusal);
+            }
+            return outcome instanceof Rejected rejected ? Optional.of(rejected) : Optional.empty();
+        }
+
         /** Returns whether a command was refused because its client lacks a right. */
         public static boolean isDenial(Outcome outcome) {
             return outcome instanceof Rejected rejected && rejected.cause == Cause.DENIED;

@@ -202,12 +202,7 @@ class SeriesApiTest {
     @Test
     void aRestoreThatMeetsALimitCountsItsSeriesSoFar() throws IOException {
         server.rules(AGGREGATED);
-        for (int part = 0; part < 6; part++) {
-            String body = IntStream.range(part * 5000, (part + 1) * 5000)
-                    .mapToObj(i -> "many_total{i=\"" + i + "\"} 1\n")
-                    .collect(Collectors.joining());
-            assertThat(server.post("/metrics" + GROUP, body).status()).isEqualTo(200);
-        }
+        pushManyTotals(30_000, "");
         delete("many_total{i!=\"0\"}", "");
         server.rules("rules: [{match: '{}', aggregate: true, max_series: 29000}]");
 
@@ -224,12 +219,7 @@ class SeriesApiTest {
     @Test
     void deletesAndRestoresHalfOfAHundredThousandSeries() throws IOException {
         server.rules(AGGREGATED);
-        for (int part = 0; part < 20; part++) {
-            String body = IntStream.range(part * 5000, (part + 1) * 5000)
-                    .mapToObj(i -> "many_total{i=\"" + i + "\"} 1\n")
-                    .collect(Collectors.joining("", "# TYPE many_total counter\n", ""));
-            assertThat(server.post("/metrics" + GROUP, body).status()).isEqualTo(200);
-        }
+        pushManyTotals(100_000, "# TYPE many_total counter\n");
         int before = text().hashCode();
 
         assertThat(json(delete("{i=~\".*[02468]\"}", "")).get("deleted").asInt())
@@ -238,6 +228,16 @@ class SeriesApiTest {
 
         assertThat(restore("all=true").get("series_restored").asInt()).isEqualTo(100_000);
         assertThat(text().hashCode()).isEqualTo(before);
+    }
+
+    /** Pushes this number of series in parts of 5,000, each behind the header. */
+    private static void pushManyTotals(int count, String header) throws IOException {
+        for (int first = 0; first < count; first += 5000) {
+            String body = IntStream.range(first, first + 5000)
+                    .mapToObj(i -> "many_total{i=\"" + i + "\"} 1\n")
+                    .collect(Collectors.joining("", header, ""));
+            assertThat(server.post("/metrics" + GROUP, body).status()).isEqualTo(200);
+        }
     }
 
     private static Reply delete(String selector, String more) throws IOException {
