@@ -12,7 +12,7 @@
 <details class="family" data-key="${family.name()}" open="${open}">
 <summary><span class="name mono">${Format.cut(family.name(), 500)}</span> <span class="type">${family.type()}</span>
 @if(family.only().isPresent())
-<span class="preview"><span class="mono">${family.only().get().value()}</span>@if(family.time(family.only().get()).isPresent()) <span class="muted">@template.time(frame = frame, time = family.time(family.only().get()).get())</span>@endif</span>
+<span class="preview"><span class="mono">${family.spoken(family.only().get())}</span>@if(!family.exact(family.only().get()).isEmpty()) <span class="muted mono">${family.exact(family.only().get())}</span>@endif@if(family.time(family.only().get()).isPresent()) <span class="muted">@template.time(frame = frame, time = family.time(family.only().get()).get())</span>@endif</span>
 @else
 <span class="preview muted">${Format.count(family.seriesCount())} series</span>
 @endif
@@ -39,7 +39,7 @@
 @if(family.hasBars())
 <td class="barred"><svg class="hbar" viewBox="0 0 100 8" preserveAspectRatio="none" aria-hidden="true"><rect class="track" width="100" height="8"/><rect class="fill" width="${family.percent(series)}" height="8"/></svg></td>
 @endif
-<td class="n mono value" title="${series.exact()}">${series.value()}@if(family.time(series).isPresent())<br>@template.time(frame = frame, time = family.time(series).get())@endif</td>
+<td class="n mono value" title="${series.exact()}">${family.spoken(series)}@if(!family.exact(series).isEmpty()) <span class="muted">${family.exact(series)}</span>@endif@if(family.time(series).isPresent())<br>@template.time(frame = frame, time = family.time(series).get())@endif</td>
 @endif
 @if(mayDelete)
 !{var selector = family.selector(series.labels());}

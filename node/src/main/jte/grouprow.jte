@@ -1,3 +1,4 @@
+@import java.util.List
 @import dev.quorumgate.http.pages.view.Format
 @import dev.quorumgate.http.pages.view.Frame
 @import dev.quorumgate.http.pages.view.GroupRow
@@ -9,7 +10,7 @@
 <td class="toggle"><button type="button" class="disclose" data-script hidden data-open aria-expanded="false" aria-label="Open ${row.title()}"></button></td>
 <th scope="row" class="what">@template.labels(labels = row.firstLabels(), most = GroupsPage.VALUE_LENGTH_MAX, search = search)@if(row.furtherLabels() > 0)<span class="muted">and ${Format.count(row.furtherLabels(), "more label")}</span>@endif
 @if(row.failure().isPresent())
-@template.refusal(frame = frame, failure = row.failure().get())
+@template.fault(frame = frame, failure = row.failure().get())
 @endif
 <ul class="values">
 @if(row.isExpired())
@@ -17,7 +18,7 @@
 @endif
 @for(var family : row.preview())
 !{var time = family.only().flatMap(family::time);}
-<li>${Format.label(family.name(), 80)} @if(time.isPresent())<b>@template.time(frame = frame, time = time.get())</b>@elseif(family.only().isPresent())<b>${family.only().get().value()}</b>@else(${Format.count(family.seriesCount())} series)@endif</li>
+<li>${Format.label(family.name(), 80)} @if(time.isPresent())<b>@template.time(frame = frame, time = time.get())</b>@elseif(family.only().isPresent())<b title="${family.exact(family.only().get()).isEmpty() ? null : family.exact(family.only().get())}">${family.spoken(family.only().get())}</b>@else(${Format.count(family.seriesCount())} series)@endif</li>
 @endfor
 @if(row.families() > row.preview().size())
 <li>and ${Format.count(row.families() - row.preview().size())} more</li>

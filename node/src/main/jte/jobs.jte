@@ -24,6 +24,6 @@
 @template.jobtable(frame = frame, rows = page.rows())
 @template.paging(paging = page.paging(), address = page.address())
 @endif
-<p class="note">A job is failing if the last push to one of its groups was refused, and overdue if it is silent for longer than usual. <a href="docs?page=docs/jobs.md">More about states</a></p>
+<p class="note">In the strip, a green bar is a run that worked, a red bar with a cross one that failed, and an empty bar one that was missed. A taller bar took longer. A job is failing if the last run of one of its groups failed or its push was refused, and overdue if a run is missing. <a href="docs?page=docs/jobs.md">More about states</a></p>
 @endif
 `)

@@ -6,7 +6,7 @@
 !{var mayDelete = group.row().address().path().isPresent() && frame.mayDelete(group.row().key());}
 <section id="opened" class="opened" data-path="${mayDelete ? group.row().address().path().get() : null}">
 @if(group.lastFailure().isPresent())
-<div class="notice ${group.row().failure().isPresent() ? "error" : "past"}"><strong>${group.row().failure().isPresent() ? "The last push was refused" : "An earlier push was refused"}</strong> @template.time(frame = frame, time = group.lastFailure().get().time())@if(!group.lastFailure().get().source().isEmpty()), from <span class="mono">${group.lastFailure().get().source()}</span>@endif${group.row().failure().isPresent() ? "" : "; the latest one succeeded"}<pre class="reason">${group.lastFailure().get().reason()}</pre></div>
+<div class="notice ${group.row().failure().isPresent() ? "error" : "past"}"><strong>${group.row().failure().map(failure -> failure.title().replace("Push refused", "The last push was refused")).orElse("An earlier push was refused")}</strong> @template.time(frame = frame, time = group.lastFailure().get().time())@if(!group.lastFailure().get().source().isEmpty()), from <span class="mono">${group.lastFailure().get().source()}</span>@endif${group.row().failure().isPresent() ? "" : "; the latest one succeeded"}<pre class="reason">${group.lastFailure().get().reason()}</pre>@if(!group.lastFailure().get().output().isEmpty())<pre class="reason">${group.lastFailure().get().output()}</pre>@endif</div>
 @endif
 @if(group.otherHost().isPresent())
 <div class="notice warning"><strong>Two hosts keep overwriting this group:</strong> <span class="mono">${group.lastSource()}</span> and <span class="mono">${group.otherHost().get()}</span>. Each PUT overwrites the other's metrics. Add a grouping label such as <code>instance</code>.</div>
@@ -19,7 +19,14 @@
 <div><dt>Metrics</dt><dd>${Format.count(group.row().families())}</dd></div>
 <div><dt>Series</dt><dd>${Format.count(group.row().size().series())}</dd></div>
 <div><dt>Size</dt><dd>${Format.bytes(group.row().size().bytes())}</dd></div>
+@if(group.rules().isSum())
+<div><dt>Sum</dt><dd>each push adds to the totals</dd></div>
+@endif
+<div><dt>${group.row().isExpired() ? "Push time expires" : "Expires"}</dt><dd>@if(group.rules().expiry().isPresent())@template.due(frame = frame, time = group.rules().expiry().get())@else never@endif</dd></div>
 </dl>
+@for(var rule : group.rules().applied())
+<p class="applied"><a href="rules#rule-${rule.number()}">Rule ${rule.number()}</a> <code>${String.join(", ", rule.settings())}</code></p>
+@endfor
 <ul class="values times">
 @for(var time : group.times())
 <li title="${time.help()}"><a href="${frame.prometheus().map(url -> time.graph(url, group.row())).orElse(null)}">${time.name()}</a> <b>${time.series().get(0).value()}</b></li>
@@ -52,10 +59,16 @@
 </details>
 <details class="extra" data-key="/curl"><summary>Push and delete with curl</summary>
 @if(group.row().address().path().isPresent())
+@if(group.rules().isSum())
+<p>Add the values in a file to the totals:</p>
+@else
 <p>Replace the whole group with the contents of a file:</p>
 @template.copyable(base = frame.base(), text = "curl -T metrics.txt " + frame.base() + "/metrics" + group.row().address().path().get(), what = "the line that replaces the group")
 <p>Update only the metrics in the file:</p>
+@endif
 @template.copyable(base = frame.base(), text = "curl --data-binary @metrics.txt " + frame.base() + "/metrics" + group.row().address().path().get(), what = "the line that pushes to the group")
+<p>Report the end of a run, with its exit code:</p>
+@template.copyable(base = frame.base(), text = "curl " + frame.base() + "/ping" + group.row().address().path().get() + "/$?", what = "the line that reports a run")
 <p>Delete the group:</p>
 @template.copyable(base = frame.base(), text = "curl -X DELETE " + frame.base() + "/metrics" + group.row().address().path().get(), what = "the line that deletes the group")
 @else

@@ -143,16 +143,19 @@ document.addEventListener("visibilitychange", () => {
 });
 
 /** The words of the server, for as long as no page comes. */
-function ago(seconds) {
-  if (seconds < 1) return "just now";
-  if (seconds < 120) return `${seconds} s ago`;
-  if (seconds < 7200) return `${Math.floor(seconds / 60)} min ago`;
-  if (seconds < 172800) return `${Math.floor(seconds / 3600)} h ago`;
-  return `${Math.floor(seconds / 86400).toLocaleString("en-US")} d ago`;
+function span(seconds) {
+  if (seconds < 120) return `${seconds} s`;
+  if (seconds < 7200) return `${Math.floor(seconds / 60)} min`;
+  if (seconds < 172800) return `${Math.floor(seconds / 3600)} h`;
+  return `${Math.floor(seconds / 86400).toLocaleString("en-US")} d`;
+}
+function ago(seconds, mayBeAhead) {
+  if (mayBeAhead && seconds < 0) return `in ${span(-seconds)}`;
+  return seconds < 1 ? "just now" : `${span(seconds)} ago`;
 }
 setInterval(() => {
   for (const time of document.querySelectorAll("time.ago")) {
-    const text = ago(Math.max(0, Math.floor((Date.now() + clock - Date.parse(time.dateTime)) / 1000)));
+    const text = ago(Math.trunc((Date.now() + clock - Date.parse(time.dateTime)) / 1000), time.classList.contains("ahead"));
     if (time.textContent !== text) time.textContent = text;
   }
 }, 1000);

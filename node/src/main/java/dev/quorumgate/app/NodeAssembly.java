@@ -41,7 +41,7 @@ import dev.quorumgate.common.grpc.RpcTls;
 import dev.quorumgate.common.tls.MutualTls;
 import dev.quorumgate.config.ListenAddress;
 import dev.quorumgate.config.NodeConfig;
-import dev.quorumgate.gateway.jobs.Schedules;
+import dev.quorumgate.gateway.jobs.JobProblems;
 import dev.quorumgate.gateway.push.MemoryBudget;
 import dev.quorumgate.gateway.push.PushService;
 import dev.quorumgate.gateway.push.PushSettings;
@@ -350,7 +350,7 @@ final class NodeAssembly implements Closeable {
                 node::latest,
                 PushSettings.of(config.push(), config.limits()).rules().store());
         metrics.showLastBackup(lastBackup);
-        metrics.showOverdueJobs(() -> Schedules.overdue(node.latest(), Instant.now(), NodeMetrics.OVERDUE_JOBS_MAX));
+        metrics.showJobs(() -> JobProblems.of(node.latest(), Instant.now()));
         return metrics;
     }
 

@@ -17,6 +17,7 @@ import dev.quorumgate.http.pages.PageRoutes;
 import dev.quorumgate.http.pages.PageViews;
 import dev.quorumgate.http.push.DeleteHandler;
 import dev.quorumgate.http.push.MultiPushHandler;
+import dev.quorumgate.http.push.PingHandler;
 import dev.quorumgate.http.push.PushHandler;
 import dev.quorumgate.http.push.PushMonitor;
 import dev.quorumgate.http.query.ApiV1Routes;
@@ -146,6 +147,12 @@ public final class NodeApi {
             routes.post("/metrics" + key, push::post, Counted.as("push"), SAME_SITE_IF_AUTHENTICATED, CORS);
             routes.delete("/metrics" + key, delete::delete, Counted.as("delete"), SAME_SITE);
         }
+        PingHandler ping = new PingHandler(node.pushes(), limits.bodies(), monitor);
+        for (String key : GROUPING_KEYS) {
+            routes.get("/ping" + key, ping, Counted.as("ping"), SAME_SITE);
+            routes.post("/ping" + key, ping, Counted.as("ping"), SAME_SITE);
+            routes.put("/ping" + key, ping, Counted.as("ping"), SAME_SITE);
+        }
         if (web.adminApi()) {
             routes.put("/api/v1/admin/wipe", delete::wipe, Counted.as("wipe"), SAME_SITE);
         }
@@ -237,6 +244,7 @@ public final class NodeApi {
         routes.get("/group.txt", pages::text, Counted.as("group"));
         routes.get("/refused", pages::refused, Counted.as("refused"));
         routes.get("/trash", pages::trash, Counted.as("trash"));
+        routes.get("/rules", pages::rules, Counted.as("rules"));
         routes.get("/docs", pages::manual, Counted.as("docs"));
         routes.get("/cluster", pages::cluster, Counted.as("cluster"), ADMIN);
         routes.get("/status", pages::status, Counted.as("status"), ADMIN);

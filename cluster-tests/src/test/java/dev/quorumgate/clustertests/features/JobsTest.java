@@ -90,6 +90,18 @@ class JobsTest {
         TestCluster cluster = SampleJobs.start(run, run.cluster().nodes(1).flags("--storage.trash-size=0"), 0);
 
         assertThat(cluster.cli()
+                        .require(
+                                "group",
+                                "delete-series",
+                                "--job=backup",
+                                "-g",
+                                "instance=db-1",
+                                "--match=backup_bytes",
+                                "--dry-run")
+                        .err())
+                .contains("cannot be undone");
+
+        assertThat(cluster.cli()
                         .require("group", "delete", "--match={job=\"invoices\"}")
                         .err())
                 .contains("1 of the deleted groups cannot be restored");

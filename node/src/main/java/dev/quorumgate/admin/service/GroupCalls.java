@@ -11,6 +11,7 @@ import dev.quorumgate.common.grpc.FlowControlledStream;
 import dev.quorumgate.gateway.query.GroupPage;
 import dev.quorumgate.gateway.query.GroupQuery;
 import dev.quorumgate.gateway.query.GroupSize;
+import dev.quorumgate.gateway.rules.GroupRules;
 import dev.quorumgate.gateway.scrape.GroupText;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.proto.admin.DeleteGroupsReply;
@@ -38,6 +39,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 
 /** Reads and deletes groups. Like over HTTP, every node can do that. */
 final class GroupCalls {
@@ -76,25 +78,26 @@ final class GroupCalls {
     }
 
     GetGroupReply get(GetGroupRequest request, CallDeadline deadline) throws Exception {
-        Group group = group(request, deadline);
+        Groups view = view(deadline);
+        Group group = group(request, view);
         return GetGroupReply.newBuilder()
-                .setSummary(summary(group))
+                .setSummary(details(view, group))
                 .setExpositionBytes(text(group))
                 .build();
     }
 
     void stream(GetGroupRequest request, CallDeadline deadline, FlowControlledStream<GroupPart> out) throws Exception {
-        Group group = group(request, deadline);
-        out.send(GroupPart.newBuilder().setSummary(summary(group)).build());
+        Groups view = view(deadline);
+        Group group = group(request, view);
+        out.send(GroupPart.newBuilder().setSummary(details(view, group)).build());
         PartStream<GroupPart> parts = new PartStream<>(
                 out, bytes -> GroupPart.newBuilder().setExposition(bytes).build());
         GroupText.write(group, parts);
         parts.flush();
     }
 
-    private Group group(GetGroupRequest request, CallDeadline deadline) throws Exception {
+    private Group group(GetGroupRequest request, Groups view) {
         GroupingKey key = GroupKeys.of(request.getLabelsList(), groups.names());
-        Groups view = view(deadline);
         Group group = view.byKey().get(key);
         if (group == null) {
             throw noGroup(view, key);
@@ -173,6 +176,17 @@ final class GroupCalls {
 
     private static GroupSelector selector(String text) throws InvalidParameterException {
         return SelectorParser.selector(text.isEmpty() ? List.of() : List.of(text));
+    }
+
+    private static GroupSummary details(Groups view, Group group) {
+        GroupRules rules = GroupRules.of(view, group);
+        return summary(group).toBuilder()
+                .addAllRules(rules.applied().stream().map(Object::toString).toList())
+                .setExpiryNanos(rules.expiry()
+                        .map(time -> TimeUnit.SECONDS.toNanos(time.getEpochSecond()))
+                        .orElse(0L))
+                .setAggregated(rules.isSum())
+                .build();
     }
 
     static GroupSummary summary(Group group) {

@@ -4,8 +4,11 @@ import dev.quorumgate.admin.service.base.CallDeadline;
 import dev.quorumgate.cluster.log.GroupsReader;
 import dev.quorumgate.cluster.model.ClusterAdmin;
 import dev.quorumgate.cluster.model.ClusterView;
+import dev.quorumgate.gateway.jobs.Fault;
 import dev.quorumgate.gateway.jobs.Job;
+import dev.quorumgate.gateway.jobs.JobJudge;
 import dev.quorumgate.gateway.jobs.JobList;
+import dev.quorumgate.gateway.jobs.PastRun;
 import dev.quorumgate.gateway.query.JobQuery;
 import dev.quorumgate.gateway.query.Parameters;
 import dev.quorumgate.proto.admin.JobSummary;
@@ -13,8 +16,11 @@ import dev.quorumgate.proto.admin.ListJobsReply;
 import dev.quorumgate.proto.admin.ListJobsRequest;
 import dev.quorumgate.proto.admin.ListRefusedPushesReply;
 import dev.quorumgate.proto.admin.ListRefusedPushesRequest;
+import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.select.InvalidParameterException;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -32,7 +38,7 @@ final class JobCalls {
     ListJobsReply list(ListJobsRequest request, CallDeadline deadline) throws Exception {
         JobQuery query = query(request);
         ClusterView members = deadline.await(admin.survey());
-        JobList jobs = query.jobs(deadline.await(reader.linearizable()), members, Instant.now());
+        JobList jobs = query.jobs(new JobJudge(deadline.await(reader.linearizable()), Permissions.ALL, Instant.now()));
         ListJobsReply.Builder reply =
                 ListJobsReply.newBuilder().setTotal(jobs.size()).addAllSilent(members.silentNames());
         jobs.page(query.offset(), query.limit()).forEach(job -> reply.addJobs(summary(job)));
@@ -69,12 +75,35 @@ final class JobCalls {
                 .setGroups(job.groups())
                 .setFailingGroups(job.failingGroups())
                 .setPushNanos(job.pushTimeNanos());
-        job.failure().ifPresent(failure -> summary.setFailureReason(failure.reason()));
-        job.schedule()
-                .ifPresent(schedule -> summary.setIntervalSeconds(
-                                schedule.interval().toSeconds())
-                        .setRegular(schedule.isRegular())
-                        .setDueNanos(TimeUnit.SECONDS.toNanos(schedule.due().getEpochSecond())));
+        job.failure()
+                .ifPresent(fault -> summary.setFailureReason(fault.reason())
+                        .setFailureCause(fault.cause().word())
+                        .addAllFailureLabels(GroupKeys.messages(fault.key())));
+        job.lastOutput().map(Fault::output).ifPresent(summary::setLastOutput);
+        job.expectation()
+                .ifPresent(expectation -> summary.setIntervalSeconds(
+                                expectation.schedule().interval().toSeconds())
+                        .setRegular(expectation.schedule().isRegular())
+                        .setNextNanos(TimeUnit.SECONDS.toNanos(expectation.due().expected()))
+                        .setDueNanos(TimeUnit.SECONDS.toNanos(expectation.due().overdue())));
+        job.expectation()
+                .flatMap(Job.Expectation::cron)
+                .ifPresent(cron -> summary.setCron(cron.cron().toString())
+                        .setTimezone(cron.zone().getId()));
+        summary.setJudgedGroups(job.silent().judged())
+                .setOverdueGroups(job.silent().count());
+        job.silent()
+                .first()
+                .forEach(group -> summary.addFirstOverdueBuilder()
+                        .addAllLabels(GroupKeys.messages(group.key()))
+                        .setPushNanos(group.lastRunNanos()));
+        for (PastRun run : job.runs()) {
+            JobSummary.Run.Builder added = summary.addRunsBuilder()
+                    .setResult(run.result().word())
+                    .setTimeNanos(ChronoUnit.NANOS.between(Instant.EPOCH, run.time()));
+            run.duration().map(Duration::toNanos).ifPresent(added::setDurationNanos);
+        }
+        job.suggestedRule().ifPresent(summary::setSuggestedRule);
         return summary.build();
     }
 }

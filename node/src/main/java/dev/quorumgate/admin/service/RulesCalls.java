@@ -4,6 +4,8 @@ import dev.quorumgate.admin.service.DiagnoseCalls.MemberLogins;
 import dev.quorumgate.admin.service.base.CallDeadline;
 import dev.quorumgate.admin.service.base.Operators;
 import dev.quorumgate.common.text.Utf16;
+import dev.quorumgate.gateway.jobs.CronSchedule;
+import dev.quorumgate.gateway.jobs.Schedule;
 import dev.quorumgate.gateway.rules.IdleSettings;
 import dev.quorumgate.gateway.rules.InvalidRulesException;
 import dev.quorumgate.gateway.rules.RuleWarnings;
@@ -20,12 +22,17 @@ import dev.quorumgate.state.view.ActiveRules;
 import dev.quorumgate.state.view.Groups;
 import io.grpc.Status;
 import java.time.Instant;
+import java.time.format.DateTimeFormatter;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /** Shows and replaces the rules. */
 final class RulesCalls {
     private static final int NAMED_MAX = 1000;
     private static final int KEY_LENGTH_MAX = 250;
+    private static final int NEXT_RUNS = 3;
+    private static final DateTimeFormatter LOCAL_TIME =
+            DateTimeFormatter.ofPattern("EEE uuuu-MM-dd HH:mm xxx", Locale.ENGLISH);
 
     private final GroupAccess groups;
     private final DiagnoseCalls diagnosis;
@@ -89,6 +96,12 @@ final class RulesCalls {
                     .setSelector(match.rule().selector().toString())
                     .setGroups(match.groups())
                     .setSeries(match.series());
+            if (match.rule().timing().flatMap(Schedule::of).orElse(null) instanceof CronSchedule cron) {
+                Stream.iterate(cron.next(Instant.now().getEpochSecond()), due -> cron.next(due.expected()))
+                        .limit(NEXT_RUNS)
+                        .forEach(due -> rule.addNextRuns(
+                                LOCAL_TIME.format(due.expectedAt().atZone(cron.zone()))));
+            }
             StoreLimits limits = match.rule().limits();
             if (limits.groups() != StoreLimits.NONE) {
                 rule.setMaxGroups(limits.groups());

@@ -85,4 +85,17 @@ public final class Quantities {
         long size = BYTES.getOrDefault(unit, 1L);
         return count > Long.MAX_VALUE / size ? Optional.empty() : Optional.of(count * size);
     }
+
+    /** Returns whole seconds as the rules take them, without parts that are zero: {@code 7d}, {@code 1h30m}. */
+    public static String shortText(Duration duration) {
+        String text = part(duration.toDays(), "d")
+                + part(duration.toHoursPart(), "h")
+                + part(duration.toMinutesPart(), "m")
+                + part(duration.toSecondsPart(), "s");
+        return text.isEmpty() ? "0s" : text;
+    }
+
+    private static String part(long number, String unit) {
+        return number == 0 ? "" : number + unit;
+    }
 }

@@ -43,4 +43,10 @@ public final class Utf16 {
         int end = lengthMax - 1;
         return text.substring(0, Character.isHighSurrogate(text.charAt(end - 1)) ? end - 1 : end) + "…";
     }
+
+    /** Returns the end of a text, with at most this length. It splits no surrogate pair. */
+    public static String tail(String text, int lengthMax) {
+        int start = Math.max(0, text.length() - lengthMax);
+        return text.substring(start > 0 && Character.isLowSurrogate(text.charAt(start)) ? start + 1 : start);
+    }
 }

@@ -31,6 +31,16 @@ enum CommandActions implements Command.Cases<Optional<Action>> {
     }
 
     @Override
+    public Optional<Action> noteRefusal(Command.NoteRefusal refusal) {
+        return Optional.empty();
+    }
+
+    @Override
+    public Optional<Action> ping(Command.Ping ping) {
+        return Optional.empty();
+    }
+
+    @Override
     public Optional<Action> delete(Command.Delete delete) {
         return action("delete", List.of(delete.key()));
     }

@@ -8,8 +8,10 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.select.InvalidParameterException;
 import java.io.InputStream;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 
 /** One push in a request with several. Nothing in it has been checked yet. */
@@ -54,14 +56,20 @@ public final class PushPart {
 
     /** Checks the labels by the rules for those in a path. */
     Push checked(NameRules rules) {
-        for (String name : labels.keySet()) {
-            if (!rules.allowsLabel(name) || name.startsWith(RESERVED_PREFIX)) {
-                throw new RequestException(Reason.MALFORMED, "improper label name " + GoQuote.quote(name));
-            }
+        Optional<String> improper = improperName(labels.keySet(), rules);
+        if (improper.isPresent()) {
+            throw new RequestException(Reason.MALFORMED, "improper label name " + GoQuote.quote(improper.get()));
         }
         if (labels.getOrDefault(GroupingKey.JOB, "").isEmpty()) {
             throw new RequestException(Reason.MALFORMED, "job name is required");
         }
         return new Push(GroupingKey.of(labels), scope, contentType);
+    }
+
+    /** Returns the first name that a grouping label must not have. */
+    static Optional<String> improperName(Collection<String> names, NameRules rules) {
+        return names.stream()
+                .filter(name -> !rules.allowsLabel(name) || name.startsWith(RESERVED_PREFIX))
+                .findFirst();
     }
 }

@@ -5,6 +5,7 @@ import dev.quorumgate.gateway.request.Reason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Hint;
+import dev.quorumgate.state.command.Outcome;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +49,11 @@ public sealed interface PushResult {
 
         public Reason reason() {
             return refusal.reason();
+        }
+
+        /** Returns the text without the words with which the Pushgateway begins it. */
+        public String cause() {
+            return text().replace(Outcome.Rejected.WORDS + ": ", "");
         }
 
         public String text() {

@@ -1,6 +1,7 @@
 package dev.quorumgate.gateway.push;
 
 import dev.quorumgate.cluster.log.GroupsReader;
+import dev.quorumgate.cluster.model.RefusedPush;
 import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.gateway.request.Access;
 import dev.quorumgate.gateway.request.Client;
@@ -39,6 +40,7 @@ public final class PushService {
     private final GroupsReader reader;
     private final CommandAppender appender;
     private final ParseLimits limits;
+    private final RefusalRecorder refusals;
 
     /** @param memory for the bodies that are parsed, and their commands */
     public PushService(PushSettings settings, GroupsReader reader, CommandAppender appender, MemoryBudget memory) {
@@ -46,6 +48,7 @@ public final class PushService {
         this.reader = reader;
         this.appender = appender;
         this.limits = new ParseLimits(memory, settings.bodyBytesMax());
+        this.refusals = new RefusalRecorder(reader, appender, settings.names());
     }
 
     public PushSettings settings() {
@@ -54,7 +57,43 @@ public final class PushService {
 
     /** Stores a push to one group. The future completes when the push is on disk on a majority, or refused. */
     public CompletableFuture<PushResult> push(Client client, Push push, RawBody body) {
-        return run(client, push, body, command -> appender.append(client, command));
+        CompletableFuture<PushResult> result = run(client, push, body, command -> appender.append(client, command));
+        return push.importedTimes().isPresent() ? result : result.thenCompose(known -> refusals.record(client, known));
+    }
+
+    /** Stores the report of a run. If only its output cannot be read, the report counts, and the result is the refusal of the body. */
+    public CompletableFuture<PushResult> ping(Client client, Ping ping, RawBody body) {
+        GroupingKey key = ping.key();
+        ParseLimits.Usage usage = limits.usageOf(client);
+        Function<String, CompletableFuture<PushResult>> append =
+                output -> appender.append(client, ping.command(output, settings.rules(), client.source()))
+                        .thenApply(outcome -> result(key, outcome, usage));
+        return requireRight(client, key)
+                .thenCompose(allowed -> body.read()
+                        .get()
+                        .thenCompose(bytes -> usage.parse(bytes, () -> ping.outputIn(decode(bytes, body, usage))))
+                        .handle((output, failure) ->
+                                failure == null ? append.apply(output) : withoutOutput(refusal(failure), append))
+                        .thenCompose(Function.identity()))
+                .exceptionally(failure -> refused(refusal(failure).with(PushResult.Refused.GROUP, key.asMap()), usage));
+    }
+
+    private static CompletableFuture<PushResult> withoutOutput(
+            RequestException ofBody, Function<String, CompletableFuture<PushResult>> append) {
+        if (ofBody.reason() == Reason.UNAVAILABLE) {
+            throw ofBody; // the client repeats it
+        }
+        return append.apply("(the output could not be read: " + ofBody.text() + ")")
+                .thenApply(stored -> {
+                    throw new RequestException(
+                            ofBody.reason(),
+                            "the ping was stored without its output, because of this: " + ofBody.text());
+                });
+    }
+
+    private CompletableFuture<Void> requireRight(Client client, GroupingKey key) {
+        return Access.current(reader, client, rights -> rights.may(Right.PUSH, key))
+                .thenAccept(rights -> Access.refuse(rights.denial(Right.PUSH, key)));
     }
 
     /** Returns the result that a push would have now, and stores nothing. */
@@ -72,8 +111,7 @@ public final class PushService {
             Client client, Push push, RawBody body, Function<Command, CompletableFuture<Outcome>> append) {
         GroupingKey key = push.key();
         ParseLimits.Usage usage = limits.usageOf(client);
-        return Access.current(reader, client, rights -> rights.may(Right.PUSH, key))
-                .thenAccept(rights -> Access.refuse(rights.denial(Right.PUSH, key)))
+        return requireRight(client, key)
                 .thenCompose(allowed -> body.read().get())
                 .thenCompose(bytes ->
                         usage.parse(bytes, () -> command(client, push, decode(bytes, body, usage), usage)))
@@ -133,7 +171,8 @@ public final class PushService {
         return commands(client, body, parts, usage)
                 .thenCompose(all -> appender.append(client, all.command())
                         .thenApply(outcome -> accepted(all.keysIfAccepted(outcome), outcome, usage)))
-                .exceptionally(failure -> refused(refusal(failure), usage));
+                .exceptionally(failure -> refused(refusal(failure), usage))
+                .thenCompose(result -> refusals.record(client, result));
     }
 
     /** Returns the commands that {@link #pushAll} would append, for a dry run. Fails with {@link RequestException}. */
@@ -165,8 +204,9 @@ public final class PushService {
     }
 
     private Command commandOfPart(Client client, Permissions rights, PushPart part, ParseLimits.Usage usage) {
+        // The right comes first, so that no other refusal is listed under the job of somebody else.
+        RefusedPush.keyOf(part.labels()).ifPresent(key -> Access.refuse(rights.denial(Right.PUSH, key)));
         Push push = part.checked(settings.names());
-        Access.refuse(rights.denial(Right.PUSH, push.key()));
         usage.takeBody(part.body().length);
         return command(client, push, PushBody.of(part.body()), usage);
     }

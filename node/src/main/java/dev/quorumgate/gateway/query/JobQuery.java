@@ -1,12 +1,9 @@
 package dev.quorumgate.gateway.query;
 
-import dev.quorumgate.cluster.model.ClusterView;
-import dev.quorumgate.gateway.jobs.FailingGroups;
 import dev.quorumgate.gateway.jobs.Job;
+import dev.quorumgate.gateway.jobs.JobJudge;
 import dev.quorumgate.gateway.jobs.JobList;
 import dev.quorumgate.state.select.InvalidParameterException;
-import dev.quorumgate.state.view.Groups;
-import java.time.Instant;
 import java.util.Optional;
 
 /**
@@ -31,9 +28,7 @@ public record JobQuery(String job, Optional<Job.State> state, long offset, long 
     }
 
     /** Returns the selected jobs of all pages. */
-    public JobList jobs(Groups view, ClusterView members, Instant now) {
-        FailingGroups failing = new FailingGroups(view, members.refusedPushes(), now);
-        return JobList.of(view, failing, name -> job.isEmpty() || job.equals(name), now)
-                .in(state);
+    public JobList jobs(JobJudge judge) {
+        return JobList.of(judge, name -> job.isEmpty() || job.equals(name)).in(state);
     }
 }

@@ -54,7 +54,7 @@ public record Client(
     }
 
     /** Adds what the state machine needs to check the rights, and to recognize a retry. */
-    Command signed(Command command) {
+    public Command signed(Command command) {
         if (!isOperator) {
             return new Command.Request(command, userNames, idempotencyKey);
         }

@@ -1,6 +1,7 @@
 package dev.quorumgate.gateway.rules;
 
 import dev.quorumgate.state.command.SeriesChoice;
+import dev.quorumgate.state.runs.RunFamilies;
 import dev.quorumgate.state.select.Matching;
 import dev.quorumgate.state.series.SeriesTree;
 import dev.quorumgate.state.view.ActiveRules;
@@ -20,7 +21,7 @@ final class DueSeries {
                 SeriesTree tree = family.tree();
                 if (tree != null) {
                     due.add(tree.withTime(isDue).family(family.metadata()), metric -> true);
-                } else if (isDue.test(0)) {
+                } else if (isDue.test(0) && !RunFamilies.has(family.name())) { // alerts need an old time of success
                     due.addAll(family.family());
                 }
             }

@@ -2,10 +2,13 @@ package dev.quorumgate.gateway.rules;
 
 import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.metrics.sum.GaugeMode;
+import dev.quorumgate.state.command.TimeFamilies;
 import dev.quorumgate.state.rules.Grant;
 import dev.quorumgate.state.rules.Right;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.rules.Timing;
+import dev.quorumgate.state.runs.RunFamilies;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.state.view.SharedFamily;
 import java.util.ArrayList;
@@ -41,6 +44,13 @@ public final class IdleSettings {
                         && !expiry.keepPushTime().equals(RulesParser.KEEP_PUSH_TIME_DEFAULT_MIN))
                 .ifPresent(any ->
                         warnings.add("keep_push_time" + ofRule + "has no effect, because its groups never expire"));
+        if (rule.timing().filter(Timing::isNever).isPresent()
+                && rule.eachGroup().orElse(false)) {
+            warnings.add("each_group" + ofRule + "has no effect, because its groups are never expected");
+        }
+        rule.failedWhen()
+                .orElse(List.of())
+                .forEach(condition -> checkCondition(condition.metric(), "'" + condition.text() + "'" + ofRule));
         rule.aggregation().ifPresent(aggregation -> {
             aggregation.gauges().keySet().forEach(key -> checkGauge(key, "'" + key + "' in gauges" + ofRule));
             rule.selector().matchers().stream()
@@ -61,6 +71,19 @@ public final class IdleSettings {
                             dropped.contains(matcher.name()) && !matcher.matches("") && grant.gives(Right.PUSH))
                     .forEach(matcher -> warnings.add("drop_labels of rule " + number + " removes " + matcher.name()
                             + ", so user \"" + grant.user() + "\" adds to totals outside its own groups"));
+        }
+    }
+
+    /** A mistake in the name would leave a failing job green. */
+    private void checkCondition(String metric, String subject) {
+        SharedFamily stored = view.byName().get(metric);
+        if (TimeFamilies.reserves(metric) || RunFamilies.has(metric)) {
+            warnings.add(subject
+                    + "is not about a pushed metric; refused pushes and exit codes make a job fail without a rule");
+        } else if (stored == null) {
+            warnings.add(subject + "names a metric that no group has so far; check its spelling");
+        } else if (!stored.type().isPlain()) {
+            warnings.add(subject + "has no effect, because a " + stored.type().word() + " has no single value");
         }
     }
 

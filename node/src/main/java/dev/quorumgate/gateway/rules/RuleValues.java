@@ -2,10 +2,13 @@ package dev.quorumgate.gateway.rules;
 
 import dev.quorumgate.common.text.Quantities;
 import dev.quorumgate.common.yaml.Section;
+import dev.quorumgate.gateway.jobs.Cron;
+import dev.quorumgate.state.rules.FailureCondition;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.InvalidParameterException;
 import dev.quorumgate.state.select.SelectorParser;
 import java.time.Duration;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -19,6 +22,9 @@ final class RuleValues {
     private static final Pattern DURATION = Pattern.compile("(?:(\\d{1,4})w)?(?:(\\d{1,4})d)?(.{0,30})");
     private static final Duration DURATION_MAX = Duration.ofDays(3650);
     private static final String DURATIONS = "a duration from 1s to 3650d, such as 90s, 15m, 1h30m or 7d";
+
+    private static final Pattern CONDITION = Pattern.compile(
+            "(?U)\\s*([^\\s=!<>{}()\\[\\],\"'+*/]{1,200})\\s*(==|!=|<=|>=|<|>)\\s*([-+]?(?:[0-9]{1,30}\\.?[0-9]{0,30}|\\.[0-9]{1,30})(?:[eE][-+]?[0-9]{1,2})?)\\s*");
 
     private RuleValues() {}
 
@@ -62,6 +68,44 @@ final class RuleValues {
 
     private static long number(@Nullable String digits) {
         return digits == null ? 0 : Long.parseLong(digits);
+    }
+
+    static Optional<String> cron(Section.Text text) {
+        try {
+            return Optional.of(Cron.parse(text.value()).toString());
+        } catch (IllegalArgumentException e) {
+            text.refuse(String.valueOf(e.getMessage()));
+            return Optional.empty();
+        }
+    }
+
+    /** Offsets are refused, because they are wrong for half of the year in most places that have one. */
+    static Optional<String> zone(Section.Text text) {
+        return text.parsed(
+                value -> ZoneId.getAvailableZoneIds().stream()
+                        .filter(value.strip()::equalsIgnoreCase)
+                        .findAny(),
+                "the name of a time zone, such as Europe/Berlin, America/New_York or UTC");
+    }
+
+    static Optional<FailureCondition> condition(Section.Text text) {
+        return text.parsed(
+                value -> Optional.of(CONDITION.matcher(value))
+                        .filter(Matcher::matches)
+                        .map(RuleValues::condition),
+                "the name of a metric without labels, one of == != < <= > >=, and a plain number, as in 'backup_success == 0'; write several as a list");
+    }
+
+    private static FailureCondition condition(Matcher parts) {
+        FailureCondition.Comparison comparison = Stream.of(FailureCondition.Comparison.values())
+                .filter(each -> each.symbol().equals(parts.group(2)))
+                .findAny()
+                .orElseThrow();
+        return new FailureCondition(
+                parts.group(1),
+                comparison,
+                Double.parseDouble(parts.group(3)),
+                String.join(" ", parts.group(1), parts.group(2), parts.group(3)));
     }
 
     /** A list in one text and a pattern are refused, because they would be taken for a name that never occurs. */

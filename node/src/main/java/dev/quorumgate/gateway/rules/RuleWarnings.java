@@ -7,8 +7,6 @@ import dev.quorumgate.state.select.LabelMatcher;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
@@ -33,10 +31,9 @@ public final class RuleWarnings {
                 .distinct()
                 .forEach(matcher -> checkMatcher(matcher, warnings));
         for (int i = 0; i < next.list().size(); i++) {
-            checkOrder(next.list(), i, "expire_after", Rule::expiry, warnings);
-            checkOrder(next.list(), i, "expire_series_after", Rule::seriesExpiry, warnings);
-            checkOrder(next.list(), i, "expected_every", Rule::expectedEvery, warnings);
-            checkOrder(next.list(), i, "aggregate", Rule::aggregation, warnings);
+            for (RuleKey key : RuleKey.values()) {
+                checkOrder(next.list(), i, key, warnings);
+            }
         }
         return warnings;
     }
@@ -63,16 +60,15 @@ public final class RuleWarnings {
     }
 
     /** An earlier rule with only some of the same matchers selects at least the same groups. */
-    private static void checkOrder(
-            List<Rule> rules, int position, String key, Function<Rule, Optional<?>> setting, List<String> warnings) {
+    private static void checkOrder(List<Rule> rules, int position, RuleKey key, List<String> warnings) {
         Rule rule = rules.get(position);
-        IntStream.range(0, setting.apply(rule).isPresent() ? position : 0)
-                .filter(i -> setting.apply(rules.get(i)).isPresent()
+        IntStream.range(0, key.isIn(rule) ? position : 0)
+                .filter(i -> key.isIn(rules.get(i))
                         && rule.selector()
                                 .matchers()
                                 .containsAll(rules.get(i).selector().matchers()))
                 .findFirst()
-                .ifPresent(i -> warnings.add(key + " of rule " + (position + 1) + " never applies, because rule "
-                        + (i + 1) + " matches first; put exceptions first"));
+                .ifPresent(i -> warnings.add(key.nameIn(rule) + " of rule " + (position + 1)
+                        + " never applies, because rule " + (i + 1) + " matches first; put exceptions first"));
     }
 }

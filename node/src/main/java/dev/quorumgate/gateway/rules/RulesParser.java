@@ -7,11 +7,13 @@ import dev.quorumgate.common.yaml.Section;
 import dev.quorumgate.common.yaml.YamlFile;
 import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.metrics.sum.GaugeMode;
+import dev.quorumgate.state.rules.FailureCondition;
 import dev.quorumgate.state.rules.Grant;
 import dev.quorumgate.state.rules.Right;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.rules.StoreLimits;
+import dev.quorumgate.state.rules.Timing;
 import dev.quorumgate.state.select.GroupSelector;
 import java.time.Duration;
 import java.util.Collections;
@@ -28,6 +30,7 @@ public final class RulesParser {
     private static final int BYTES_MAX = 64 << 10;
     private static final int ENTRIES_MAX = 200;
     private static final int PROGRAM_SIZE_MAX = 5000;
+    private static final int CONDITIONS_MAX = 20;
     private static final int MISTAKES_MAX = 50;
 
     private static final String RULES = "rules";
@@ -37,6 +40,11 @@ public final class RulesParser {
     private static final String KEEP_PUSH_TIME = "keep_push_time";
     private static final String EXPIRE_SERIES_AFTER = "expire_series_after";
     private static final String EXPECTED_EVERY = "expected_every";
+    private static final String SCHEDULE = "schedule";
+    private static final String TIMEZONE = "timezone";
+    private static final String GRACE = "grace";
+    private static final String EACH_GROUP = "each_group";
+    private static final String FAILED_WHEN = "failed_when";
     private static final String MAX_GROUPS = "max_groups";
     private static final String MAX_SERIES = "max_series";
     private static final String AGGREGATE = "aggregate";
@@ -51,6 +59,11 @@ public final class RulesParser {
             KEEP_PUSH_TIME,
             EXPIRE_SERIES_AFTER,
             EXPECTED_EVERY,
+            SCHEDULE,
+            TIMEZONE,
+            GRACE,
+            EACH_GROUP,
+            FAILED_WHEN,
             MAX_GROUPS,
             MAX_SERIES,
             AGGREGATE,
@@ -114,7 +127,10 @@ public final class RulesParser {
                 selector(entry),
                 expiry(entry),
                 entry.text(EXPIRE_SERIES_AFTER).flatMap(RuleValues::durationOrNever),
-                entry.text(EXPECTED_EVERY).flatMap(RuleValues::interval),
+                timing(entry),
+                entry.text(GRACE).flatMap(RuleValues::interval),
+                entry.has(EACH_GROUP) ? Optional.of(entry.bool(EACH_GROUP, false)) : Optional.empty(),
+                conditions(entry),
                 new StoreLimits(limit(entry, MAX_GROUPS), limit(entry, MAX_SERIES)),
                 aggregation(entry));
     }
@@ -136,6 +152,33 @@ public final class RulesParser {
                 .flatMap(RuleValues::durationOrNever)
                 .map(after -> new Rule.Expiry(
                         after, kept.orElse(Collections.max(List.of(after, KEEP_PUSH_TIME_DEFAULT_MIN)))));
+    }
+
+    private static Optional<Timing> timing(Section entry) {
+        if (entry.has(SCHEDULE) && entry.has(EXPECTED_EVERY)) {
+            entry.refuse(SCHEDULE, "a rule takes either schedule or expected_every");
+        }
+        if (entry.has(TIMEZONE) && !entry.has(SCHEDULE)) {
+            entry.refuse(TIMEZONE, "this key needs schedule in the same rule");
+        }
+        String zone = entry.text(TIMEZONE).flatMap(RuleValues::zone).orElse("UTC");
+        return entry.text(SCHEDULE)
+                .flatMap(RuleValues::cron)
+                .map(cron -> Timing.by(cron, zone))
+                .or(() -> entry.text(EXPECTED_EVERY)
+                        .flatMap(RuleValues::durationOrNever)
+                        .map(Timing::every));
+    }
+
+    private static Optional<List<FailureCondition>> conditions(Section entry) {
+        List<Section.Text> texts = oneOrMore(entry, FAILED_WHEN);
+        if (texts.size() > CONDITIONS_MAX) {
+            entry.refuse(FAILED_WHEN, "expected at most " + CONDITIONS_MAX + " comparisons, got " + texts.size());
+        }
+        return Optional.of(texts.stream()
+                        .flatMap(text -> RuleValues.condition(text).stream())
+                        .toList())
+                .filter(any -> entry.has(FAILED_WHEN));
     }
 
     private static long limit(Section entry, String key) {

@@ -4,6 +4,7 @@ import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.model.ReplicationStatistics;
+import dev.quorumgate.gateway.jobs.JobProblems;
 import dev.quorumgate.gateway.request.Reason;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricFamily;
@@ -15,13 +16,11 @@ import io.prometheus.metrics.core.metrics.Info;
 import io.prometheus.metrics.core.metrics.Summary;
 import io.prometheus.metrics.instrumentation.jvm.JvmMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
@@ -31,7 +30,6 @@ import java.util.function.ToDoubleFunction;
  */
 public final class NodeMetrics {
     private static final double NANOS_PER_SECOND = 1e9;
-    public static final int OVERDUE_JOBS_MAX = 1000;
 
     private final PrometheusRegistry registry = new PrometheusRegistry();
     private final OwnFamilies families;
@@ -222,18 +220,9 @@ public final class NodeMetrics {
         return new RuleMetrics(registry, latest);
     }
 
-    /** Adds the overdue jobs. Their label is not {@code job}, so that queries for the metrics of a job find nothing new. */
-    public void showOverdueJobs(Supplier<SortedMap<String, Duration>> overdue) {
-        GaugeWithCallback.builder()
-                .name("quorumgate_job_overdue_seconds")
-                .help("Time since a job should have pushed, by its usual interval. Only for overdue jobs: at most "
-                        + OVERDUE_JOBS_MAX + ", those that became overdue last.")
-                .labelNames("pushed_job")
-                .callback(callback -> overdue.get().entrySet().stream()
-                        .sorted(Map.Entry.comparingByValue())
-                        .limit(OVERDUE_JOBS_MAX)
-                        .forEach(job -> callback.call(job.getValue().toMillis() / 1e3, job.getKey())))
-                .register(registry);
+    /** Adds the jobs that are overdue or failing. */
+    public void showJobs(Supplier<JobProblems> problems) {
+        registry.register(new JobMetrics(problems));
     }
 
     /** Counts an answered request. {@code handler} is a name of the Pushgateway, {@code method} may be in any case. */

@@ -2,6 +2,8 @@ package dev.quorumgate.gateway.telemetry;
 
 import dev.quorumgate.cluster.model.RefusedPush;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -10,6 +12,7 @@ import java.util.Optional;
  * one broken job does not hide the others. Thread-safe.
  */
 public final class RefusalLog {
+    private static final int FORBIDDEN = 403;
     private static final int ENTRIES_MAX = 200;
     private static final int ENTRIES_PER_JOB_MAX = 20;
 
@@ -25,10 +28,13 @@ public final class RefusalLog {
                 ofJob.stream().filter(each -> isRepeatedBy(each, push)).findAny();
         if (repeated.isPresent()) {
             entries.remove(repeated.get());
-        } else if (ofJob.size() == ENTRIES_PER_JOB_MAX) {
-            dropOneOf(ofJob);
-        } else if (entries.size() == ENTRIES_MAX) {
-            dropOneOf(entries);
+        } else if (ofJob.size() == ENTRIES_PER_JOB_MAX || entries.size() == ENTRIES_MAX) {
+            RefusedPush least = Collections.min(
+                    ofJob.size() == ENTRIES_PER_JOB_MAX ? ofJob : entries, Comparator.comparingInt(RefusalLog::weight));
+            if (push.status() == FORBIDDEN && weight(least) > weight(push)) {
+                return;
+            }
+            entries.remove(least);
         }
         entries.add(
                 push.withCount(push.count() + repeated.map(RefusedPush::count).orElse(0L)));
@@ -43,10 +49,9 @@ public final class RefusalLog {
         return tally;
     }
 
-    /** An outage refuses the pushes of all jobs, which must not displace the mistakes of some. */
-    private void dropOneOf(List<RefusedPush> candidates) {
-        entries.remove(
-                candidates.stream().filter(each -> !each.isFinal()).findFirst().orElse(candidates.get(0)));
+    /** Any user can cause a 403, and an outage refuses the pushes of all jobs. Neither must displace the mistakes of some. */
+    private static int weight(RefusedPush push) {
+        return push.isFinal() && push.status() != FORBIDDEN ? 1 : 0;
     }
 
     private static boolean isRepeatedBy(RefusedPush earlier, RefusedPush later) {

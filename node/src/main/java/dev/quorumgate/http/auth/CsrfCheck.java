@@ -5,6 +5,8 @@ import dev.quorumgate.gateway.request.Reason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.http.server.Requests;
 import io.javalin.http.Context;
+import io.javalin.http.HandlerType;
+import io.javalin.http.Header;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Optional;
@@ -27,6 +29,11 @@ public final class CsrfCheck {
     }
 
     void check(Context ctx) {
+        if (ctx.method() == HandlerType.GET && ctx.header(SITE) == null && isBrowser(ctx)) {
+            throw new RequestException(
+                    Reason.FORBIDDEN,
+                    "over plain HTTP, a browser does not say which site has caused this request, so it must not change anything; use curl, or POST");
+        }
         // A proxy may change the host name, so Origin alone decides only where no preflight protects.
         boolean isChecked = ctx.header(SITE) != null || Requests.method(ctx).equals("POST");
         if (isChecked && isForeign(ctx)) {
@@ -35,6 +42,12 @@ public final class CsrfCheck {
                     "the request comes from a page of another site. If the node is behind a "
                             + "proxy that changes the host name, start it with --web.external-url");
         }
+    }
+
+    /** An image on any page causes a GET, which has no Origin. Browsers always name their languages, and programs send none or a star. */
+    private static boolean isBrowser(Context ctx) {
+        String languages = Requests.header(ctx, Header.ACCEPT_LANGUAGE);
+        return !languages.isEmpty() && !languages.equals("*");
     }
 
     /** Whether the request comes from a page of another origin. */

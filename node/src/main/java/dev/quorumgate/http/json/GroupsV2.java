@@ -4,6 +4,7 @@ import dev.quorumgate.gateway.query.GroupPage;
 import dev.quorumgate.gateway.query.GroupPath;
 import dev.quorumgate.gateway.query.GroupQuery;
 import dev.quorumgate.gateway.query.GroupSize;
+import dev.quorumgate.gateway.rules.GroupRules;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricFamily;
@@ -47,6 +48,7 @@ public final class GroupsV2 {
             for (Group group : page.groups()) {
                 json.writeStartObject();
                 groups.writeSummary(group);
+                groups.write(GroupRules.of(view, group));
                 json.writeEndObject();
             }
             json.writeEndArray();
@@ -67,6 +69,7 @@ public final class GroupsV2 {
             GroupsV2 groups = new GroupsV2(json, names);
             json.writeStartObject();
             groups.writeSummary(group);
+            groups.write(GroupRules.of(view, group));
             json.writeName("families").writeStartArray();
             group.families().all().forEach(held -> groups.write(held, values));
             json.writeEndArray();
@@ -117,7 +120,7 @@ public final class GroupsV2 {
         GroupPath.of(key, names).ifPresentOrElse(json::writeString, json::writeNull);
     }
 
-    static void writeFailure(JsonGenerator json, Group.Failure failure, Timestamps timestamps) {
+    private static void writeFailure(JsonGenerator json, Group.Failure failure, Timestamps timestamps) {
         if (failure.timeNanos() == 0) {
             json.writeNull();
             return;
@@ -147,6 +150,23 @@ public final class GroupsV2 {
         if (group.isExpired()) {
             json.writeBooleanProperty("expired", true);
         }
+    }
+
+    private void write(GroupRules rules) {
+        json.writeBooleanProperty("aggregated", rules.isSum());
+        json.writeStringProperty(
+                "expiry_time", rules.expiry().map(timestamps::format).orElse(null));
+        json.writeName("rules").writeStartArray();
+        for (GroupRules.Applied rule : rules.applied()) {
+            json.writeStartObject();
+            json.writeNumberProperty("number", rule.number());
+            json.writeStringProperty("match", rule.selector());
+            json.writeName("settings").writeStartArray();
+            rule.settings().forEach(json::writeString);
+            json.writeEndArray();
+            json.writeEndObject();
+        }
+        json.writeEndArray();
     }
 
     private void write(GroupFamily held, boolean values) {

@@ -2,14 +2,13 @@ package dev.quorumgate.http.json;
 
 import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.RefusedPush;
+import dev.quorumgate.gateway.jobs.Fault;
 import dev.quorumgate.gateway.jobs.Job;
 import dev.quorumgate.gateway.jobs.JobList;
-import dev.quorumgate.gateway.jobs.Schedule;
+import dev.quorumgate.gateway.jobs.PastRun;
 import dev.quorumgate.gateway.query.JobQuery;
 import dev.quorumgate.metrics.model.GroupingKey;
-import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.Groups;
-import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
 import tools.jackson.core.JsonGenerator;
@@ -18,8 +17,7 @@ import tools.jackson.core.JsonGenerator;
 public final class JobsV2 {
     private JobsV2() {}
 
-    public static JsonDocument jobs(Groups view, ClusterView members, JobQuery query, Instant now) {
-        JobList jobs = query.jobs(view, members, now);
+    public static JsonDocument jobs(Groups view, ClusterView members, JobQuery query, JobList jobs) {
         Timestamps times = new Timestamps(ZoneOffset.UTC);
         return JsonDocument.of(json -> {
             json.writeStartObject();
@@ -54,17 +52,75 @@ public final class JobsV2 {
         json.writeNumberProperty("failing_group_count", job.failingGroups());
         json.writeStringProperty("push_time", job.pushTimeNanos() == 0 ? null : times.format(job.pushTimeNanos()));
         json.writeName("schedule");
-        job.schedule().ifPresentOrElse(schedule -> write(json, schedule, times), json::writeNull);
+        job.expectation().ifPresentOrElse(expectation -> write(json, expectation, times), json::writeNull);
         json.writeName("last_failure");
-        GroupsV2.writeFailure(json, job.failure().orElse(Group.Failure.NEVER), times);
+        job.failure().ifPresentOrElse(fault -> write(json, fault, times), json::writeNull);
+        json.writeName("last_output");
+        job.lastOutput().ifPresentOrElse(fault -> writeOutput(json, fault, times), json::writeNull);
+        json.writeStringProperty(
+                "running_since", job.runningSince().map(times::format).orElse(null));
+        write(json, job.silent(), times);
+        json.writeName("runs").writeStartArray();
+        job.runs().forEach(run -> write(json, run, times));
+        json.writeEndArray();
+        json.writeStringProperty("suggested_rule", job.suggestedRule().orElse(null));
         json.writeEndObject();
     }
 
-    private static void write(JsonGenerator json, Schedule schedule, Timestamps times) {
+    private static void write(JsonGenerator json, Job.Expectation expectation, Timestamps times) {
         json.writeStartObject();
-        json.writeNumberProperty("interval_seconds", schedule.interval().toSeconds());
-        json.writeBooleanProperty("regular", schedule.isRegular());
-        json.writeStringProperty("due_time", times.format(schedule.due()));
+        json.writeStringProperty("source", expectation.source());
+        expectation.cron().ifPresent(cron -> {
+            json.writeStringProperty("cron", cron.cron().toString());
+            json.writeStringProperty("timezone", cron.zone().getId());
+        });
+        json.writeNumberProperty(
+                "interval_seconds", expectation.schedule().interval().toSeconds());
+        json.writeBooleanProperty("regular", expectation.schedule().isRegular());
+        json.writeStringProperty("next_time", times.format(expectation.due().expectedAt()));
+        json.writeStringProperty("due_time", times.format(expectation.due().overdueAt()));
+        json.writeEndObject();
+    }
+
+    private static void write(JsonGenerator json, Fault fault, Timestamps times) {
+        json.writeStartObject();
+        json.writeStringProperty("time", times.format(fault.timeNanos()));
+        json.writeStringProperty("reason", fault.reason());
+        json.writeStringProperty("source", fault.source());
+        json.writeStringProperty("cause", fault.cause().word());
+        MetricJson.writeLabels(json, fault.key().labels());
+        json.writeEndObject();
+    }
+
+    private static void writeOutput(JsonGenerator json, Fault fault, Timestamps times) {
+        json.writeStartObject();
+        json.writeStringProperty("time", times.format(fault.timeNanos()));
+        MetricJson.writeLabels(json, fault.key().labels());
+        json.writeStringProperty("text", fault.output());
+        json.writeEndObject();
+    }
+
+    private static void write(JsonGenerator json, Job.SilentGroups silent, Timestamps times) {
+        json.writeNumberProperty("overdue_group_count", silent.count());
+        json.writeName("overdue_groups").writeStartArray();
+        for (Job.Silent group : silent.first()) {
+            json.writeStartObject();
+            MetricJson.writeLabels(json, group.key().labels());
+            json.writeStringProperty(
+                    "push_time", group.lastRunNanos() == 0 ? null : times.format(group.lastRunNanos()));
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+    }
+
+    private static void write(JsonGenerator json, PastRun run, Timestamps times) {
+        json.writeStartObject();
+        json.writeStringProperty("time", times.format(run.time()));
+        json.writeStringProperty("result", run.result().word());
+        run.duration().ifPresent(duration -> json.writeNumberProperty("duration_seconds", duration.toMillis() / 1e3));
+        if (!run.reason().isEmpty()) {
+            json.writeStringProperty("reason", run.reason());
+        }
         json.writeEndObject();
     }
 

@@ -15,6 +15,7 @@ import dev.quorumgate.http.pages.view.PageData;
 import dev.quorumgate.http.pages.view.Pages;
 import dev.quorumgate.http.pages.view.Paging;
 import dev.quorumgate.http.pages.view.RefusedPage;
+import dev.quorumgate.http.pages.view.RulesPage;
 import dev.quorumgate.http.pages.view.TrashPage;
 import dev.quorumgate.http.server.QueryParameters;
 import dev.quorumgate.metrics.format.NameRules;
@@ -27,7 +28,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 
-/** The pages that list jobs, groups, refused pushes and deletions. */
+/** The pages that list jobs, groups, refused pushes, deletions and rules. */
 final class ListPages {
     private final NodeConfig.Web web;
     private final NameRules names;
@@ -59,8 +60,7 @@ final class ListPages {
 
     void jobs(Context ctx, Frame frame, PageData data) throws IOException, InvalidParameterException {
         JobQuery query = JobQuery.of(parameters(ctx, "state", "offset"));
-        JobsPage page =
-                JobsPage.of(JobList.of(data.groups(), data.failing(), any -> true, data.now()), query, data.groups());
+        JobsPage page = JobsPage.of(JobList.of(data.judge(), any -> true), query, data.groups());
         if (!PageAnswer.isKnown(ctx, frame, data, List.of(page))) {
             PageAnswer.send(ctx, 200, Pages.jobs(frame, page, web.telemetryPath()));
         }
@@ -72,7 +72,7 @@ final class ListPages {
         GroupFilter filter =
                 new GroupFilter(search(ctx), parameters(ctx, "failing").isOn("failing"), query.order());
         GroupsPage page = GroupsPage.of(filter, query, data, web.adminApi(), frame.user(), names);
-        if (!PageAnswer.isKnown(ctx, frame, data, page.jobs())) {
+        if (!PageAnswer.isKnown(ctx, frame, data, List.of(page.jobs(), page.failing()))) {
             PageAnswer.send(ctx, 200, Pages.groups(frame, page, web.telemetryPath()));
         }
     }
@@ -97,6 +97,12 @@ final class ListPages {
         TrashPage page = TrashPage.of(search, query.find(data.groups(), data.now()), offset(ctx), frame::mayDelete);
         if (!PageAnswer.isKnown(ctx, frame, data, List.of(page.groups(), page.series()))) {
             PageAnswer.send(ctx, 200, Pages.trash(frame, page));
+        }
+    }
+
+    void rules(Context ctx, Frame frame, PageData data) throws IOException, TooMuchToMatchException {
+        if (!PageAnswer.isKnown(ctx, frame, data, List.of())) {
+            PageAnswer.send(ctx, 200, Pages.rules(frame, RulesPage.of(data.groups(), frame.user())));
         }
     }
 

@@ -82,6 +82,10 @@ public final class PageRoutes {
         list(ctx, Frame.Tab.TRASH, lists::trash);
     }
 
+    public void rules(Context ctx) {
+        list(ctx, Frame.Tab.RULES, lists::rules);
+    }
+
     /** Responds with a page. */
     private interface Use {
         void of(PageViews.Seen seen) throws IOException;
@@ -111,7 +115,8 @@ public final class PageRoutes {
             Optional<Group> group = key.flatMap(it -> GroupsV2.find(seen.groups(), it));
             if (group.isEmpty()) {
                 PageAnswer.send(ctx, 404, Pages.failure(frame, "No such group", missing(key)));
-            } else if (!PageAnswer.isKnown(ctx, frame, seen.data(), List.of())) {
+            } else if (!PageAnswer.isKnown(
+                    ctx, frame, seen.data(), List.of(seen.data().judge().faultOf(group.get())))) {
                 PageAnswer.send(ctx, 200, Pages.group(frame, seen.data(), group.get(), names));
             }
         });

@@ -16,6 +16,7 @@ import dev.quorumgate.http.pages.view.Health;
 import dev.quorumgate.http.pages.view.Notice;
 import dev.quorumgate.http.pages.view.PageData;
 import dev.quorumgate.http.server.Requests;
+import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Right;
 import dev.quorumgate.state.view.Groups;
 import io.javalin.http.Context;
@@ -89,10 +90,9 @@ public final class PageViews {
      */
     CompletableFuture<Supplier<Seen>> see(Context ctx) {
         return read().thenCombine(cluster.survey().get(), (read, members) -> () -> {
-            Groups groups = Access.permitted(Requests.permissions(ctx, read.groups), read.groups, Right.SCRAPE);
-            return new Seen(
-                    PageData.of(groups, Access.permitted(Requests.permissions(ctx, groups), members), Instant.now()),
-                    read.doubt);
+            Permissions user = Requests.permissions(ctx, read.groups);
+            Groups groups = Access.permitted(user, read.groups, Right.SCRAPE);
+            return new Seen(PageData.of(groups, Access.permitted(user, members), user, Instant.now()), read.doubt);
         });
     }
 

@@ -40,7 +40,7 @@ public final class PushMonitor {
         String reason = refused.text();
         int status = refused.reason().status();
         metrics.countRefusedPush(refused.reason(), Requests.rawPath(ctx), Requests.header(ctx, "Idempotency-Key"));
-        String cause = reason.replace(Outcome.Rejected.WORDS + ": ", "");
+        String cause = refused.cause();
         Optional<GroupingKey> key = refused.key();
         if (key.isPresent() && status < 500) { // an outage is not a mistake of the job
             refusals.tally().count(key.get().job(), reason);

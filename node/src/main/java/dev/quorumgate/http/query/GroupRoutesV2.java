@@ -19,6 +19,7 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Right;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.InvalidParameterException;
@@ -102,11 +103,10 @@ public final class GroupRoutesV2 {
             requireNarrow(search.selector(), all, dryRun);
         }
         if (dryRun) {
-            ctx.future(() -> reads.answer(
-                    ctx,
-                    Right.DELETE,
-                    (groups, out) -> JsonAnswer.stream(
-                            ctx, GroupsV2.wouldDelete(groups, found(groups, search, expected), names), out)));
+            ctx.future(() -> reads.answer(ctx, Right.DELETE, (groups, out) -> {
+                Groups visible = Access.permitted(Requests.permissions(ctx, groups), groups, Right.SCRAPE);
+                JsonAnswer.stream(ctx, GroupsV2.wouldDelete(visible, found(visible, search, expected), names), out);
+            }));
         } else {
             ctx.future(() -> deleted(
                     ctx,
@@ -127,6 +127,7 @@ public final class GroupRoutesV2 {
 
     private CompletableFuture<Outcome> deleteSelected(Context ctx, Search search, OptionalLong expected) {
         return reads.find(ctx, "delete", groups -> {
+                    requireSight(ctx, groups, search, expected);
                     found(groups, search, expected);
                     return Command.DeleteMatching.seenAt(groups.position().sequence(), search.selector(), expected);
                 })
@@ -141,8 +142,26 @@ public final class GroupRoutesV2 {
                             "words can match more than you think, so set expected_count; dry_run=true shows it")
                     .with("parameter", EXPECTED_COUNT);
         }
-        return reads.find(ctx, "delete", groups -> keysToDelete(groups, search, expected))
+        return reads.find(ctx, "delete", groups -> {
+                    requireSight(ctx, groups, search, expected);
+                    return keysToDelete(groups, search, expected);
+                })
                 .thenCompose(keys -> log.append(Requests.client(ctx), new Command.DeleteGroups(keys)));
+    }
+
+    /** A wrong count deletes nothing and leaves no trace. So its answer must not say how many groups there are that the client may not scrape. */
+    private static void requireSight(Context ctx, Groups deletable, Search search, OptionalLong expected) {
+        Permissions client = Requests.permissions(ctx, deletable);
+        if (expected.isEmpty() || client.mayAll(Right.SCRAPE)) {
+            return;
+        }
+        List<Group> found = found(deletable, search, OptionalLong.empty());
+        if (found.size() != expected.getAsLong()
+                && !found.stream().allMatch(group -> client.may(Right.SCRAPE, group.key()))) {
+            throw new RequestException(
+                    Reason.UNEXPECTED_COUNT,
+                    "another number of groups matches than the expected count; nothing was deleted");
+        }
     }
 
     private List<GroupingKey> keysToDelete(Groups groups, Search search, OptionalLong expected) {

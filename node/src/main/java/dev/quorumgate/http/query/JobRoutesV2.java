@@ -1,6 +1,8 @@
 package dev.quorumgate.http.query;
 
 import dev.quorumgate.cluster.model.ClusterView;
+import dev.quorumgate.gateway.jobs.JobJudge;
+import dev.quorumgate.gateway.jobs.JobList;
 import dev.quorumgate.gateway.query.JobQuery;
 import dev.quorumgate.gateway.request.Access;
 import dev.quorumgate.http.json.JobsV2;
@@ -30,8 +32,8 @@ public final class JobRoutesV2 {
         JobQuery query = JobQuery.of(QueryParameters.of(ctx, JobQuery.parameters()));
         ctx.future(() -> survey.get()
                 .thenCompose(members -> reads.answer(ctx, (groups, out) -> {
-                    ClusterView permitted = Access.permitted(Requests.permissions(ctx, groups), members);
-                    JsonAnswer.stream(ctx, JobsV2.jobs(groups, permitted, query, Instant.now()), out);
+                    JobList jobs = query.jobs(new JobJudge(groups, Requests.permissions(ctx, groups), Instant.now()));
+                    JsonAnswer.stream(ctx, JobsV2.jobs(groups, members, query, jobs), out);
                 })));
     }
 

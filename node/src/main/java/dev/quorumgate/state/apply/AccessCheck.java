@@ -31,6 +31,16 @@ record AccessCheck(Permissions client, EntryWork work) implements Command.Cases<
     }
 
     @Override
+    public Optional<String> noteRefusal(Command.NoteRefusal refusal) {
+        return client.denial(Right.PUSH, refusal.key());
+    }
+
+    @Override
+    public Optional<String> ping(Command.Ping ping) {
+        return client.denial(Right.PUSH, ping.key());
+    }
+
+    @Override
     public Optional<String> delete(Command.Delete delete) {
         return client.denial(Right.DELETE, delete.key());
     }

@@ -40,6 +40,7 @@ public final class CommandExecutor implements Command.Cases<Outcome> {
     /** These belong to the client of the current command. */
     private Permissions client = Permissions.ALL;
 
+    private List<String> userNames = List.of();
     private Optional<UUID> idempotencyKey = Optional.empty();
 
     private CommandExecutor(GroupsDelta delta, HistoryDelta history, long sequence, long timeNanos) {
@@ -115,6 +116,7 @@ public final class CommandExecutor implements Command.Cases<Outcome> {
         for (Command command : commands) {
             sequence++;
             client = Permissions.ALL;
+            userNames = List.of();
             idempotencyKey = Optional.empty();
             outcomes.add(applyOrTakeBack(command));
         }
@@ -158,6 +160,7 @@ public final class CommandExecutor implements Command.Cases<Outcome> {
     @Override
     public Outcome request(Command.Request request) {
         client = Permissions.of(delta.rules().document(), request.userNames()).with(delta.matching());
+        userNames = request.userNames();
         idempotencyKey = request.idempotencyKey();
         Optional<String> denial = request.command().match(new AccessCheck(client, delta.work()));
         return denial.isPresent() ? Outcome.Rejected.denied(denial.get()) : execute(request.command());
@@ -192,6 +195,17 @@ public final class CommandExecutor implements Command.Cases<Outcome> {
     public Outcome recordFailure(Command.RecordFailure failure) {
         pushes.fail(failure, sequence);
         return new Outcome.Rejected(Outcome.Cause.INCONSISTENT, failure.reason(), 0);
+    }
+
+    @Override
+    public Outcome noteRefusal(Command.NoteRefusal refusal) {
+        new RunRecorder(delta, history, timeNanos).refused(refusal, userNames);
+        return Outcome.ACCEPTED;
+    }
+
+    @Override
+    public Outcome ping(Command.Ping ping) {
+        return new PingExecutor(delta, history, ping, sequence, timeNanos).apply();
     }
 
     @Override

@@ -35,6 +35,7 @@ final class DeletionExecutor {
 
     Outcome one(GroupingKey key, Permissions client, long sequence) {
         Group group = delta.group(key);
+        history.forgetRefusal(key);
         return group == null
                 ? new Outcome.Accepted(0, Optional.of(new Hint.NoSuchGroup(groupsOfJobOf(key, client))))
                 : atOnce(List.of(group), sequence);
@@ -79,6 +80,7 @@ final class DeletionExecutor {
 
     Outcome wipe(long sequence) {
         if (work.isBounded()) {
+            history.forgetRefusals();
             return begin(GroupSelector.ALL, Permissions.ALL, sequence, sequence);
         }
         List<Group> all = new ArrayList<>(delta.byKey().size());

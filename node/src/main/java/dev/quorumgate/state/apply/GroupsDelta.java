@@ -8,6 +8,7 @@ import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.TimeFamilies;
 import dev.quorumgate.state.rules.StoreLimits;
+import dev.quorumgate.state.runs.Runs;
 import dev.quorumgate.state.select.Matching;
 import dev.quorumgate.state.view.ActiveRules;
 import dev.quorumgate.state.view.Backlog;
@@ -20,7 +21,6 @@ import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.state.view.History;
 import dev.quorumgate.state.view.LabelNameSets;
-import dev.quorumgate.state.view.RecentPushers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -35,6 +35,9 @@ final class GroupsDelta {
     private static final long GROUP_STEPS = 20;
     private static final long NEW_GROUP_STEPS = 35;
     private static final long FAMILY_STEPS = 4;
+
+    /** The runs of a group are hashed before and after a change, in small pieces. */
+    private static final long RUNS_HASHED = 4;
 
     private final EntryWork work;
     private final Matching matching;
@@ -270,9 +273,16 @@ final class GroupsDelta {
         Group old = group(key);
         long renewal = rules.renewal();
         if (old == null) {
-            putGroup(new Group(key, sequence, 0, 0, failure, RecentPushers.NONE, GroupFamilies.none(), renewal, false));
+            putGroup(Group.empty(key, sequence, renewal).with(failure));
         } else { // Failures keep their own record from expiring, but not old metrics.
             putGroup(old.wasPushed() ? old.with(failure) : old.with(failure).renewed(renewal));
+        }
+    }
+
+    /** Replaces the runs of a stored group. */
+    void setRuns(Group group, Runs runs) {
+        if (!runs.equals(group.runs())) {
+            putGroup(group.with(runs));
         }
     }
 
@@ -282,6 +292,8 @@ final class GroupsDelta {
         TreePath<GroupingKey, Group> slot = groupSlot(key);
         Group old = slot.value();
         spendOnGroup(key, old == null);
+        work.spendExcused(
+                0, group.runs().isEmpty() ? 0 : RUNS_HASHED * group.runs().bytes());
         if (old == null) {
             labelNameSets = labelNameSets.with(key, byKey);
             seriesCount += TimeFamilies.EACH;

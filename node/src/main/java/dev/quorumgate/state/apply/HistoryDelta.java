@@ -4,6 +4,8 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.runs.PushHistory;
+import dev.quorumgate.state.runs.RefusedGroups;
 import dev.quorumgate.state.view.AppliedBatches;
 import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.EntryWork;
@@ -12,7 +14,6 @@ import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.state.view.History;
 import dev.quorumgate.state.view.IdempotencyKeys;
 import dev.quorumgate.state.view.ImportedKeys;
-import dev.quorumgate.state.view.PushHistory;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -75,8 +76,8 @@ final class HistoryDelta {
         history = savepoint;
     }
 
-    /** Records a push that was accepted. It must not be an import, which says nothing about when the job runs. */
-    void pushed(GroupingKey key) {
+    /** Records that a run of a group has ended, with a push or a ping. */
+    void ran(GroupingKey key) {
         if (!isEnabled) {
             return;
         }
@@ -86,8 +87,24 @@ final class HistoryDelta {
         if (old == null || old.last() < seconds) {
             work.spendExcused(JOB_STEPS, 0);
             boolean isRepeat = before.byKey().get(key) != null || deleted(key) != null;
-            history = history.withJob(job, old == null ? PushHistory.of(seconds) : old.with(seconds, isRepeat));
+            PushHistory.Depth depth = work.isBounded() ? PushHistory.Depth.FULL : PushHistory.Depth.OF_FORMAT_6;
+            history = history.withJob(job, old == null ? PushHistory.of(seconds) : old.with(seconds, isRepeat, depth));
         }
+    }
+
+    /** Records a refused push to a group that does not exist. */
+    void refused(RefusedGroups.Entry entry) {
+        history = history.with(history.refused().admitting(entry));
+    }
+
+    void forgetRefusal(GroupingKey key) {
+        if (!history.refused().byKey().isEmpty()) {
+            history = history.with(history.refused().without(key));
+        }
+    }
+
+    void forgetRefusals() {
+        history = history.with(RefusedGroups.EMPTY);
     }
 
     /**
@@ -127,14 +144,18 @@ final class HistoryDelta {
                     group.key(),
                     new ImportedKeys.Entry(timeNanos, importOf(group.key()).sequence()));
         }
+        forgetRefusal(group.key());
         DeletedGroup earlier = deleted(group.key());
-        if (!isEnabled
-                || (!group.wasPushed() && earlier != null && earlier.group().wasPushed())) {
+        boolean hasLess =
+                !group.wasPushed() && earlier != null && earlier.group().wasPushed();
+        if (!isEnabled || (hasLess && !(group.isExpired() && work.isBounded()))) {
             return true; // the mere record of a refused push must not replace metrics
         }
+        // The metrics of an expired group have the same push time, so they move to this deletion.
+        Group kept = hasLess ? Objects.requireNonNull(earlier).group() : group;
         removeFromTrash(group.key());
-        spendOn(group);
-        DeletedGroup deleted = new DeletedGroup(group, deletion, timeNanos);
+        spendOn(kept);
+        DeletedGroup deleted = new DeletedGroup(kept, deletion, timeNanos);
         boolean fits = deleted.bytes() <= roomFor(deletion);
         if (fits) {
             history = history.with(history.trash().with(deleted));
@@ -240,8 +261,12 @@ final class HistoryDelta {
 
     /** Returns the history after the batch. */
     History finish() {
+        if (groups.rules().version() != before.rules().version()) {
+            shrunkJobs.addAll(before.rules().document().scheduledJobs());
+        }
         for (String job : shrunkJobs) {
-            if (!Groups.hasJob(groups.byKey(), job)
+            if (!groups.rules().document().scheduledJobs().contains(job)
+                    && !Groups.hasJob(groups.byKey(), job)
                     && !Groups.hasJob(history.trash().byKey(), job)) {
                 history = history.withoutJob(job);
             }

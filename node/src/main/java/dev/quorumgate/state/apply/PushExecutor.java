@@ -28,12 +28,14 @@ final class PushExecutor {
     private final GroupsDelta delta;
     private final HistoryDelta history;
     private final Totals totals;
+    private final RunRecorder runs;
     private final long timeNanos;
 
     PushExecutor(GroupsDelta delta, HistoryDelta history, long timeNanos) {
         this.delta = delta;
         this.history = history;
         this.totals = new Totals(delta, timeNanos);
+        this.runs = new RunRecorder(delta, history, timeNanos);
         this.timeNanos = timeNanos;
     }
 
@@ -70,7 +72,7 @@ final class PushExecutor {
         }
         for (int i = 0; i < pushes.size(); i++) {
             if (pushes.get(i).imported().isEmpty()) {
-                history.pushed(writer.changed().get(i));
+                runs.pushed(pushes.get(i), writer.changed().get(i));
             }
         }
         if (id.isPresent() && writer.hasAdded()) {

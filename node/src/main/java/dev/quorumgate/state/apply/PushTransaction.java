@@ -4,6 +4,8 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.runs.RunFamilies;
+import dev.quorumgate.state.runs.Runs;
 import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamilies;
@@ -95,7 +97,8 @@ final class PushTransaction {
                 old.sources(),
                 GroupFamilies.none(),
                 delta.rules().renewal(),
-                old.isExpired());
+                old.isExpired(),
+                old.runs());
         delta.work().spendExcused(old.families().size(), 0);
         List<GroupFamily> families = old.families().all().stream()
                 .map(held -> held.renewed(delta.renewal()))
@@ -125,10 +128,22 @@ final class PushTransaction {
                         sourcesNow,
                         families,
                         delta.rules().renewal(),
-                        false),
+                        false,
+                        old == null ? Runs.NONE : old.runs()),
                 written,
-                push.scope() == Command.Scope.GROUP ? families.namesExcept(written) : emptied(families),
+                push.scope() == Command.Scope.GROUP ? replaced(old, written) : emptied(families),
                 sequence);
+    }
+
+    /** Returns the names of the stored families that a PUT lacks, except those of pings. */
+    private static List<String> replaced(@Nullable Group old, List<GroupFamily> written) {
+        if (old == null) {
+            return List.of();
+        }
+        List<String> others = old.families().namesExcept(written);
+        return old.runs().isEmpty()
+                ? others
+                : others.stream().filter(name -> !RunFamilies.has(name)).toList();
     }
 
     /** Returns the time of the push. An import keeps its time, so that alerts on old pushes still fire. */

@@ -3,6 +3,8 @@ package dev.quorumgate.state.apply;
 import dev.quorumgate.common.tree.Leaf;
 import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.runs.PushHistory;
+import dev.quorumgate.state.runs.RefusedGroups;
 import dev.quorumgate.state.view.ActiveRules;
 import dev.quorumgate.state.view.AppliedBatches;
 import dev.quorumgate.state.view.Backlog;
@@ -14,7 +16,6 @@ import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.state.view.History;
 import dev.quorumgate.state.view.IdempotencyKeys;
 import dev.quorumgate.state.view.ImportedKeys;
-import dev.quorumgate.state.view.PushHistory;
 import dev.quorumgate.state.view.SharedFamily;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,12 +72,14 @@ public final class Restorer {
      *
      * @param usage for each rule; if an earlier version has not stored it, the groups are counted
      */
-    public void rules(Rules document, long version, ExpiryClock clock, List<ActiveRules.Usage> usage) {
+    public void rules(
+            Rules document, long version, ExpiryClock clock, List<Long> scheduledSince, List<ActiveRules.Usage> usage) {
         boolean isStored = usage.size() == document.list().size();
         delta.setRules(new ActiveRules(
                 document,
                 version,
                 clock,
+                List.copyOf(scheduledSince),
                 isStored
                         ? usage
                         : RulesExecutor.count(delta, RulesExecutor.uncounted(document, 0))
@@ -94,6 +97,10 @@ public final class Restorer {
 
     public void imported(long keyHash, ImportedKeys.Entry entry) {
         history = history.with(history.imports().with(keyHash, entry));
+    }
+
+    public void refused(RefusedGroups.Entry entry) {
+        history = history.with(history.refused().with(entry));
     }
 
     public void sender(AppliedBatches.Sender sender) {

@@ -11,6 +11,7 @@ import dev.quorumgate.metrics.sum.NotAddableException;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.rules.StoreLimits;
+import dev.quorumgate.state.runs.Runs;
 import dev.quorumgate.state.series.SeriesTree;
 import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.EntryWork;
@@ -140,7 +141,8 @@ final class SeriesExecutor {
                         RecentPushers.NONE,
                         GroupFamilies.none(),
                         source.renewedNanos(),
-                        false);
+                        false,
+                        present == null ? Runs.NONE : present.runs());
         delta.write(next, List.of(sum), List.of(), sequence);
     }
 
@@ -174,7 +176,9 @@ final class SeriesExecutor {
         deleted.replaceAll((name, family) -> Optional.ofNullable(families.get(name))
                 .map(old -> union(old, family))
                 .orElse(family));
-        Group part = group().with(Group.Failure.NEVER).with(families.with(List.copyOf(deleted.values()), List.of()));
+        Group part = group().with(Group.Failure.NEVER)
+                .with(Runs.NONE)
+                .with(families.with(List.copyOf(deleted.values()), List.of()));
         boolean fits = history.keepSeries(new DeletedGroup(part, id, timeNanos));
         history.limitTrash();
         return fits;

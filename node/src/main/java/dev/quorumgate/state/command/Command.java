@@ -28,6 +28,10 @@ public sealed interface Command {
 
         R recordFailure(RecordFailure failure);
 
+        R noteRefusal(NoteRefusal refusal);
+
+        R ping(Ping ping);
+
         R delete(Delete delete);
 
         R deleteMatching(DeleteMatching delete);
@@ -177,6 +181,52 @@ public sealed interface Command {
         @Override
         public <R> R match(Cases<R> cases) {
             return cases.recordFailure(this);
+        }
+    }
+
+    /**
+     * A push that was refused for any fault of its own. It makes its job fail on all nodes, and changes nothing that a scrape shows.
+     *
+     * @param reason the text for the client, or its beginning
+     * @param source address of the client, {@code host:port}
+     */
+    record NoteRefusal(GroupingKey key, String reason, String source) implements Command {
+        @Override
+        public <R> R match(Cases<R> cases) {
+            return cases.noteRefusal(this);
+        }
+    }
+
+    /** What a {@link Ping} reports. */
+    enum Signal {
+        START,
+        /** Only output. */
+        LOG,
+        /** An end with an exit code. */
+        EXIT,
+        /** A failure without an exit code. */
+        FAIL
+    }
+
+    /**
+     * The report of a run. The metrics that it sets are checked like those of a {@link Push}.
+     *
+     * @param runId the hash of the id that pairs a start with its end; 0 for none
+     * @param output the end of the text that came with it
+     */
+    record Ping(
+            GroupingKey key,
+            Signal signal,
+            int exitCode,
+            long runId,
+            String output,
+            boolean checked,
+            StoreLimits limits,
+            String source)
+            implements Command {
+        @Override
+        public <R> R match(Cases<R> cases) {
+            return cases.ping(this);
         }
     }
 

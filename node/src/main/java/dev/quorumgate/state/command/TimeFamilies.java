@@ -44,11 +44,11 @@ public final class TimeFamilies {
     }
 
     public static MetricFamily pushTime(GroupingKey key, long nanos) {
-        return gauge(PUSH_TIME, key, nanos);
+        return gauge(PUSH_TIME, key, nanos / NANOS_PER_SECOND);
     }
 
     public static MetricFamily failureTime(GroupingKey key, long nanos) {
-        return gauge(FAILURE_TIME, key, nanos);
+        return gauge(FAILURE_TIME, key, nanos / NANOS_PER_SECOND);
     }
 
     /** Returns the sorted labels of the two series of a group. */
@@ -67,14 +67,15 @@ public final class TimeFamilies {
         return List.copyOf(labels);
     }
 
-    private static MetricFamily gauge(FamilyMetadata metadata, GroupingKey key, long nanos) {
+    /** Returns a gauge with one series, which has the labels of the group. */
+    public static MetricFamily gauge(FamilyMetadata metadata, GroupingKey key, double number) {
         // Metric.gauge (field 2) with Gauge.value (field 1, double).
         byte[] value = ByteBuffer.allocate(11)
                 .order(ByteOrder.LITTLE_ENDIAN)
                 .put((byte) 0x12)
                 .put((byte) 9)
                 .put((byte) 0x09)
-                .putDouble(nanos / NANOS_PER_SECOND)
+                .putDouble(number)
                 .array();
         return new MetricFamily.Builder().add(labels(key), value).build(metadata);
     }

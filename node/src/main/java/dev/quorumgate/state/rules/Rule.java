@@ -3,20 +3,26 @@ package dev.quorumgate.state.rules;
 import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.state.select.GroupSelector;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /**
  * Settings for the groups that a selector matches. An empty setting is left to later rules.
  *
  * @param seriesExpiry time without a push until a single series is removed; zero for never
- * @param expectedEvery replaces the learned interval of their jobs
+ * @param timing replaces the learned interval of their jobs
+ * @param grace by how much a run may be late, and how long it may take after its start
+ * @param eachGroup whether each group must run, instead of any group of its job
  * @param limits for all matching groups together; expired groups and the two times of a group do not count
  */
 public record Rule(
         GroupSelector selector,
         Optional<Expiry> expiry,
         Optional<Duration> seriesExpiry,
-        Optional<Duration> expectedEvery,
+        Optional<Timing> timing,
+        Optional<Duration> grace,
+        Optional<Boolean> eachGroup,
+        Optional<List<FailureCondition>> failedWhen,
         StoreLimits limits,
         Optional<Aggregation> aggregation) {
     /**
@@ -26,6 +32,11 @@ public record Rule(
      * @param keepPushTime further time until {@code push_time_seconds} is removed
      */
     public record Expiry(Duration after, Duration keepPushTime) {}
+
+    /** Returns the job that has to run by a schedule even if it has no group. */
+    public Optional<String> scheduledJob() {
+        return timing.filter(Timing::hasCron).flatMap(any -> selector.onlyJob());
+    }
 
     public boolean hasLimits() {
         return !limits.equals(StoreLimits.UNLIMITED);

@@ -6,9 +6,12 @@ import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.Matching;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -32,6 +35,8 @@ public final class Rules {
     private final boolean expiresSeries;
     private final boolean aggregates;
     private final boolean hasLimits;
+    private final boolean recordsRuns;
+    private final Set<String> scheduledJobs;
 
     /**
      * @param text as the operator wrote it
@@ -53,6 +58,11 @@ public final class Rules {
         this.aggregates =
                 rules.stream().flatMap(rule -> rule.aggregation().stream()).anyMatch(Aggregation::isOn);
         this.hasLimits = rules.stream().anyMatch(Rule::hasLimits);
+        this.recordsRuns = rules.stream()
+                .anyMatch(rule ->
+                        rule.failedWhen().isPresent() || rule.eachGroup().isPresent());
+        this.scheduledJobs = Collections.unmodifiableSet(new TreeSet<>(
+                rules.stream().flatMap(rule -> rule.scheduledJob().stream()).toList()));
     }
 
     public String text() {
@@ -93,6 +103,28 @@ public final class Rules {
 
     public boolean hasLimits() {
         return hasLimits;
+    }
+
+    /** Returns whether any rule has conditions for a failure, or judges each group. */
+    public boolean recordsRuns() {
+        return recordsRuns;
+    }
+
+    /** Returns the jobs that a rule with a schedule names. */
+    public Set<String> scheduledJobs() {
+        return scheduledJobs;
+    }
+
+    public List<FailureCondition> conditionsOf(GroupingKey key, Matching matching) {
+        return recordsRuns ? first(key, Rule::failedWhen, matching).orElse(List.of()) : List.of();
+    }
+
+    public boolean isJudgedAlone(GroupingKey key, Matching matching) {
+        return recordsRuns && first(key, Rule::eachGroup, matching).orElse(false);
+    }
+
+    public Optional<Duration> graceOf(GroupingKey key) {
+        return first(key, Rule::grace, Matching.DIRECT);
     }
 
     public Optional<Rule.Expiry> expiryOf(GroupingKey key) {

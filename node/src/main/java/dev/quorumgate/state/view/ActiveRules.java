@@ -6,11 +6,15 @@ import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.rules.StoreLimits;
+import dev.quorumgate.state.rules.Timing;
 import dev.quorumgate.state.select.Matching;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -19,10 +23,12 @@ import org.jspecify.annotations.Nullable;
  * The rules of a view, with the state that they need.
  *
  * @param version number of changes; 0 if the cluster never had rules
+ * @param scheduledSince for each rule, when its schedule began to apply, in Unix nanoseconds; empty if no rule has a schedule
  * @param usage for each rule, in their order; zero for a rule without limits. Derived data, which is not part of the hash
  */
-public record ActiveRules(Rules document, long version, ExpiryClock clock, List<Usage> usage) {
-    static final ActiveRules NONE = new ActiveRules(Rules.NONE, 0, ExpiryClock.NOT_STARTED, List.of());
+public record ActiveRules(
+        Rules document, long version, ExpiryClock clock, List<Long> scheduledSince, List<Usage> usage) {
+    static final ActiveRules NONE = new ActiveRules(Rules.NONE, 0, ExpiryClock.NOT_STARTED, List.of(), List.of());
 
     /** The amounts that count against the limits of a rule. */
     public record Usage(long groups, long series) {
@@ -39,16 +45,41 @@ public record ActiveRules(Rules document, long version, ExpiryClock clock, List<
     public ActiveRules replacedBy(Rules next, long timeNanos) {
         boolean startsExpiry =
                 document.shortestExpiry().isEmpty() && next.shortestExpiry().isPresent();
-        return new ActiveRules(next, version + 1, startsExpiry ? clock.restarted(timeNanos) : clock, noUsage(next));
+        return new ActiveRules(
+                next,
+                version + 1,
+                startsExpiry ? clock.restarted(timeNanos) : clock,
+                scheduledSince(next, timeNanos),
+                noUsage(next));
+    }
+
+    /** A schedule keeps its time. Otherwise frequent changes of other rules would hide a job that has never run. */
+    private List<Long> scheduledSince(Rules next, long timeNanos) {
+        if (next.list().stream()
+                .noneMatch(rule -> rule.timing().filter(Timing::hasCron).isPresent())) {
+            return List.of();
+        }
+        Map<List<?>, Long> known = new HashMap<>();
+        for (int i = 0; i < scheduledSince.size(); i++) {
+            Rule rule = document.list().get(i);
+            known.putIfAbsent(List.of(rule.selector(), rule.timing()), scheduledSince.get(i));
+        }
+        return next.list().stream()
+                .map(rule -> known.getOrDefault(List.of(rule.selector(), rule.timing()), timeNanos))
+                .toList();
     }
 
     public ActiveRules with(List<Usage> counted) {
-        return new ActiveRules(document, version, clock, counted);
+        return new ActiveRules(document, version, clock, scheduledSince, counted);
     }
 
     public ActiveRules later(long nanos) {
         return new ActiveRules(
-                document, version, clock.plus(Math.max(0, Math.min(nanos, ExpiryClock.stepNanos(document)))), usage);
+                document,
+                version,
+                clock.plus(Math.max(0, Math.min(nanos, ExpiryClock.stepNanos(document)))),
+                scheduledSince,
+                usage);
     }
 
     /** Returns the value of {@link Group#renewedNanos} for a group that changes now. */
@@ -70,6 +101,14 @@ public record ActiveRules(Rules document, long version, ExpiryClock clock, List<
         return document.expiryOf(group.key(), matching)
                 .filter(expiry -> age >= (group.isExpired() ? expiry.keepPushTime() : expiry.after()).toNanos())
                 .isPresent();
+    }
+
+    /** Returns the time until {@link #isDue} if the group is not pushed; empty if it never expires. */
+    public Optional<Duration> untilDue(Group group) {
+        return document.expiryOf(group.key())
+                .map(expiry -> (group.isExpired() ? expiry.keepPushTime() : expiry.after())
+                        .minusNanos(clock.ageNanos(group, document)))
+                .map(left -> left.isNegative() ? Duration.ZERO : left);
     }
 
     /** Returns the test whether a series of a family is due, by its own reading of the clock. */
@@ -127,8 +166,10 @@ public record ActiveRules(Rules document, long version, ExpiryClock clock, List<
 
     /** Returns the part of the rules in the state hash; 0 if there never were any. */
     public long hash() {
-        return version == 0
-                ? 0
-                : Hash64.mix(Hash64.mix(Hash64.mix(document.hash(), version), clock.startNanos()), clock.nowNanos());
+        long hash = Hash64.mix(Hash64.mix(Hash64.mix(document.hash(), version), clock.startNanos()), clock.nowNanos());
+        for (long since : scheduledSince) {
+            hash = Hash64.mix(hash, since);
+        }
+        return version == 0 ? 0 : hash;
     }
 }

@@ -36,6 +36,7 @@ public record DeletedGroup(Group group, long deletion, long deletedAtNanos) {
     public long bytes() {
         // Not the length of the reason, whose text depends on the version.
         long bytes = GROUP_BYTES
+                + group.runs().bytes()
                 + 2L * key().encoded().length
                 + (group.failure().timeNanos() == 0 ? 0 : Group.Failure.REASON_LENGTH_MAX);
         for (GroupFamily held : families()) {

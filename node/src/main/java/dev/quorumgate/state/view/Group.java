@@ -6,6 +6,8 @@ import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.TimeFamilies;
+import dev.quorumgate.state.runs.Run;
+import dev.quorumgate.state.runs.Runs;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +33,8 @@ public record Group(
         RecentPushers sources,
         GroupFamilies families,
         long renewedNanos,
-        boolean isExpired) {
+        boolean isExpired,
+        Runs runs) {
     /**
      * The last refused push.
      *
@@ -47,6 +50,21 @@ public record Group(
         public Failure {
             reason = Utf16.cut(reason, REASON_LENGTH_MAX);
         }
+    }
+
+    /** Returns a group to which nothing was pushed yet. */
+    public static Group empty(GroupingKey key, long since, long renewedNanos) {
+        return new Group(
+                key,
+                since,
+                0,
+                0,
+                Failure.NEVER,
+                RecentPushers.NONE,
+                GroupFamilies.none(),
+                renewedNanos,
+                false,
+                Runs.NONE);
     }
 
     /** Returns the sorted names of the pushed families. */
@@ -86,25 +104,50 @@ public record Group(
         return !isExpired && (pushTimeNanos != 0 || families.size() > 0);
     }
 
+    /** Returns when the last run ended, with a push or a ping, in Unix nanoseconds; 0 for never. */
+    public long lastRunNanos() {
+        return runs.isEmpty()
+                ? pushTimeNanos
+                : Math.max(
+                        pushTimeNanos, runs.pings().last().map(Run::timeNanos).orElse(0L));
+    }
+
     /** Returns whether the last push succeeded; also true if there was no push. */
     public boolean isLastPushSuccessful() {
         return failure.timeNanos <= pushTimeNanos;
     }
 
     public Group with(GroupFamilies next) {
-        return new Group(key, since, pushSequence, pushTimeNanos, failure, sources, next, renewedNanos, isExpired);
+        return new Group(
+                key, since, pushSequence, pushTimeNanos, failure, sources, next, renewedNanos, isExpired, runs);
     }
 
     public Group with(Failure next) {
-        return new Group(key, since, pushSequence, pushTimeNanos, next, sources, families, renewedNanos, isExpired);
+        return new Group(
+                key, since, pushSequence, pushTimeNanos, next, sources, families, renewedNanos, isExpired, runs);
+    }
+
+    public Group with(Runs next) {
+        return new Group(
+                key,
+                since,
+                pushSequence,
+                pushTimeNanos,
+                failure,
+                sources,
+                families,
+                renewedNanos,
+                isExpired,
+                next.isEmpty() ? Runs.NONE : next);
     }
 
     public Group renewed(long nanos) {
-        return new Group(key, since, pushSequence, pushTimeNanos, failure, sources, families, nanos, isExpired);
+        return new Group(key, since, pushSequence, pushTimeNanos, failure, sources, families, nanos, isExpired, runs);
     }
 
     public Group expired(long nanos) {
-        return new Group(key, since, pushSequence, pushTimeNanos, failure, sources, GroupFamilies.none(), nanos, true);
+        return new Group(
+                key, since, pushSequence, pushTimeNanos, failure, sources, GroupFamilies.none(), nanos, true, runs);
     }
 
     /**
@@ -118,6 +161,7 @@ public record Group(
         hash = Hash64.mix(hash, Hash64.of(failure.source));
         // Versions without these fields must get the same hash.
         hash = pushSequence == 0 ? hash : Hash64.mix(hash, pushSequence);
+        hash = runs.isEmpty() ? hash : Hash64.mix(hash, runs.hash());
         return renewedNanos == 0 && !isExpired ? hash : Hash64.mix(Hash64.mix(hash, renewedNanos), isExpired ? 1 : 0);
     }
 }

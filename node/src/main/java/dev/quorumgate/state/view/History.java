@@ -2,8 +2,11 @@ package dev.quorumgate.state.view;
 
 import dev.quorumgate.common.text.CodePointOrder;
 import dev.quorumgate.common.tree.SortedTree;
+import dev.quorumgate.metrics.model.Hash64;
+import dev.quorumgate.state.runs.PushHistory;
+import dev.quorumgate.state.runs.RefusedGroups;
 
-/** The past of a view: when jobs have pushed, which groups were imported or deleted, and which pushes were added up. Scrapes do not depend on it. Immutable. */
+/** The past of a view: when jobs have pushed, which groups were imported, deleted or refused, and which pushes were added up. Scrapes do not depend on it. Immutable. */
 public final class History {
     public static final History EMPTY = new History(
             SortedTree.empty(CodePointOrder.INSTANCE),
@@ -11,7 +14,8 @@ public final class History {
             Trash.EMPTY,
             IdempotencyKeys.EMPTY,
             AppliedBatches.EMPTY,
-            ImportedKeys.EMPTY);
+            ImportedKeys.EMPTY,
+            RefusedGroups.EMPTY);
 
     private final SortedTree<String, PushHistory> jobs;
     private final long jobsHash;
@@ -19,6 +23,7 @@ public final class History {
     private final IdempotencyKeys keys;
     private final AppliedBatches batches;
     private final ImportedKeys imports;
+    private final RefusedGroups refused;
 
     private History(
             SortedTree<String, PushHistory> jobs,
@@ -26,16 +31,18 @@ public final class History {
             Trash trash,
             IdempotencyKeys keys,
             AppliedBatches batches,
-            ImportedKeys imports) {
+            ImportedKeys imports,
+            RefusedGroups refused) {
         this.jobs = jobs;
         this.jobsHash = jobsHash;
         this.trash = trash;
         this.keys = keys;
         this.batches = batches;
         this.imports = imports;
+        this.refused = refused;
     }
 
-    /** Returns the pushes by job. A job is forgotten when it has no groups any more, not even in the trash. */
+    /** Returns the pushes by job. A job is forgotten when it has no groups any more, not even in the trash, and no schedule names it. */
     public SortedTree<String, PushHistory> jobs() {
         return jobs;
     }
@@ -56,6 +63,10 @@ public final class History {
         return imports;
     }
 
+    public RefusedGroups refused() {
+        return refused;
+    }
+
     /** Returns whether there are no jobs and no deleted groups. The other parts exist only in later formats. */
     public boolean isEmpty() {
         return jobs.isEmpty() && trash.byKey().isEmpty();
@@ -63,35 +74,46 @@ public final class History {
 
     /** Returns the part of the history in the state hash; 0 if it is empty. */
     public long hash() {
-        return jobsHash + trash.hash() + keys.hash() + batches.hash() + imports.hash();
+        return jobsHash + trash.hash() + keys.hash() + batches.hash() + imports.hash() + refused.hash();
     }
 
     public History with(Trash next) {
-        return new History(jobs, jobsHash, next, keys, batches, imports);
+        return new History(jobs, jobsHash, next, keys, batches, imports, refused);
     }
 
     public History with(IdempotencyKeys next) {
-        return new History(jobs, jobsHash, trash, next, batches, imports);
+        return new History(jobs, jobsHash, trash, next, batches, imports, refused);
     }
 
     public History with(AppliedBatches next) {
-        return new History(jobs, jobsHash, trash, keys, next, imports);
+        return new History(jobs, jobsHash, trash, keys, next, imports, refused);
     }
 
     public History with(ImportedKeys next) {
-        return new History(jobs, jobsHash, trash, keys, batches, next);
+        return new History(jobs, jobsHash, trash, keys, batches, next, refused);
+    }
+
+    public History with(RefusedGroups next) {
+        return new History(jobs, jobsHash, trash, keys, batches, imports, next);
     }
 
     public History withJob(String job, PushHistory pushes) {
-        return new History(jobs.with(job, pushes), hashWithout(job) + pushes.hash(job), trash, keys, batches, imports);
+        return new History(
+                jobs.with(job, pushes),
+                hashWithout(job) + pushes.hash(Hash64.of(job)),
+                trash,
+                keys,
+                batches,
+                imports,
+                refused);
     }
 
     public History withoutJob(String job) {
-        return new History(jobs.without(job), hashWithout(job), trash, keys, batches, imports);
+        return new History(jobs.without(job), hashWithout(job), trash, keys, batches, imports, refused);
     }
 
     private long hashWithout(String job) {
         PushHistory old = jobs.get(job);
-        return old == null ? jobsHash : jobsHash - old.hash(job);
+        return old == null ? jobsHash : jobsHash - old.hash(Hash64.of(job));
     }
 }

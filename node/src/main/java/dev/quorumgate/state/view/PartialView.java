@@ -21,7 +21,9 @@ final class PartialView {
                 series += TimeFamilies.EACH + leaf.value(i).families().seriesCount();
             }
         }
-        History history = view.history().with(view.history().trash().filter(isKept));
+        History history = view.history()
+                .with(view.history().trash().filter(isKept))
+                .with(view.history().refused().filter(isKept));
         return new Groups(
                 view.position(),
                 series,

@@ -8,6 +8,8 @@ import dev.quorumgate.proto.log.ChangeSeries;
 import dev.quorumgate.proto.log.Client;
 import dev.quorumgate.proto.log.DeleteGroups;
 import dev.quorumgate.proto.log.DeleteMatching;
+import dev.quorumgate.proto.log.NoteRefusal;
+import dev.quorumgate.proto.log.Ping;
 import dev.quorumgate.proto.log.Push;
 import dev.quorumgate.proto.log.RecordFailure;
 import dev.quorumgate.proto.log.RestoreSeries;
@@ -73,6 +75,11 @@ final class CommandDecoder {
                         decode(failure.getLimits()),
                         failure.getSource());
             }
+            case NOTE_REFUSAL -> {
+                NoteRefusal note = command.getNoteRefusal();
+                yield new Command.NoteRefusal(decode(note.getKey()), note.getReason(), note.getSource());
+            }
+            case PING -> decode(command.getPing());
             case DELETE -> new Command.Delete(decode(command.getDelete().getKey()));
             case DELETE_MATCHING -> decode(command.getDeleteMatching());
             case DELETE_GROUPS -> {
@@ -121,6 +128,25 @@ final class CommandDecoder {
                 families(change.getSeriesList()),
                 change.hasDeletion() ? OptionalLong.of(change.getDeletion()) : OptionalLong.empty(),
                 change.getHasMore());
+    }
+
+    private Command decode(Ping ping) throws IOException {
+        Command.Signal signal = switch (ping.getSignal()) {
+            case START -> Command.Signal.START;
+            case LOG -> Command.Signal.LOG;
+            case EXIT -> Command.Signal.EXIT;
+            case FAIL -> Command.Signal.FAIL;
+            default -> throw unknown("a ping");
+        };
+        return new Command.Ping(
+                decode(ping.getKey()),
+                signal,
+                ping.getExitCode(),
+                ping.getRunId(),
+                ping.getOutput(),
+                ping.getChecked(),
+                decode(ping.getLimits()),
+                ping.getSource());
     }
 
     private List<MetricFamily> families(List<ByteString> encoded) throws IOException {

@@ -9,6 +9,8 @@ import dev.quorumgate.proto.log.Delete;
 import dev.quorumgate.proto.log.DeleteGroups;
 import dev.quorumgate.proto.log.DeleteMatching;
 import dev.quorumgate.proto.log.Expire;
+import dev.quorumgate.proto.log.NoteRefusal;
+import dev.quorumgate.proto.log.Ping;
 import dev.quorumgate.proto.log.Push;
 import dev.quorumgate.proto.log.PushGroups;
 import dev.quorumgate.proto.log.RecordFailure;
@@ -48,6 +50,31 @@ final class CommandEncoder implements Command.Cases<dev.quorumgate.proto.log.Com
             encoded.setLimits(encode(failure.limits()));
         }
         return command().setRecordFailure(encoded).build();
+    }
+
+    @Override
+    public dev.quorumgate.proto.log.Command noteRefusal(Command.NoteRefusal refusal) {
+        return command()
+                .setNoteRefusal(NoteRefusal.newBuilder()
+                        .setKey(encode(refusal.key()))
+                        .setReason(refusal.reason())
+                        .setSource(refusal.source()))
+                .build();
+    }
+
+    @Override
+    public dev.quorumgate.proto.log.Command ping(Command.Ping ping) {
+        return command()
+                .setPing(Ping.newBuilder()
+                        .setKey(encode(ping.key()))
+                        .setSignal(Ping.Signal.valueOf(ping.signal().name()))
+                        .setExitCode(ping.exitCode())
+                        .setRunId(ping.runId())
+                        .setOutput(ping.output())
+                        .setChecked(ping.checked())
+                        .setLimits(encode(ping.limits()))
+                        .setSource(ping.source()))
+                .build();
     }
 
     @Override

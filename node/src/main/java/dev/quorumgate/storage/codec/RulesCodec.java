@@ -2,12 +2,16 @@ package dev.quorumgate.storage.codec;
 
 import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.metrics.sum.GaugeMode;
+import dev.quorumgate.proto.log.Rules.Condition;
+import dev.quorumgate.proto.log.Rules.Conditions;
 import dev.quorumgate.state.command.LogFormat;
+import dev.quorumgate.state.rules.FailureCondition;
 import dev.quorumgate.state.rules.Grant;
 import dev.quorumgate.state.rules.Right;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.rules.StoreLimits;
+import dev.quorumgate.state.rules.Timing;
 import dev.quorumgate.state.select.InvalidSelectorException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,7 +43,19 @@ public final class RulesCodec {
                 .ifPresent(expiry -> encoded.setExpireAfterNanos(expiry.after().toNanos())
                         .setKeepPushTimeNanos(expiry.keepPushTime().toNanos()));
         rule.seriesExpiry().map(Duration::toNanos).ifPresent(encoded::setExpireSeriesAfterNanos);
-        rule.expectedEvery().map(Duration::toNanos).ifPresent(encoded::setExpectedEveryNanos);
+        rule.timing()
+                .filter(Timing::hasCron)
+                .ifPresent(timing -> encoded.setSchedule(timing.cron()).setTimezone(timing.zone()));
+        rule.timing()
+                .filter(timing -> !timing.hasCron())
+                .ifPresent(timing ->
+                        encoded.setExpectedEveryNanos(timing.interval().toNanos()));
+        rule.grace().map(Duration::toNanos).ifPresent(encoded::setGraceNanos);
+        rule.eachGroup().ifPresent(encoded::setEachGroup);
+        rule.failedWhen()
+                .ifPresent(conditions -> encoded.setFailedWhen(Conditions.newBuilder()
+                        .addAllConditions(
+                                conditions.stream().map(RulesCodec::encode).toList())));
         if (rule.hasLimits()) {
             encoded.setMaxGroups(rule.limits().groups())
                     .setMaxSeries(rule.limits().series());
@@ -78,6 +94,11 @@ public final class RulesCodec {
     static int formatOf(dev.quorumgate.proto.log.Rules encoded) {
         boolean isBeyondRules = encoded.getRulesList().stream()
                 .anyMatch(rule -> rule.hasExpireSeriesAfterNanos()
+                        || (rule.hasExpectedEveryNanos() && rule.getExpectedEveryNanos() == 0)
+                        || !rule.getSchedule().isEmpty()
+                        || rule.hasGraceNanos()
+                        || rule.hasEachGroup()
+                        || rule.hasFailedWhen()
                         || rule.getDropLabelsCount() > 0
                         || rule.getGaugesMap().keySet().stream().anyMatch(Aggregation::isPattern));
         return isBeyondRules ? LogFormat.BOUNDED_WORK : LogFormat.RULES;
@@ -96,8 +117,13 @@ public final class RulesCodec {
                 rule.hasExpireSeriesAfterNanos()
                         ? Optional.of(Duration.ofNanos(rule.getExpireSeriesAfterNanos()))
                         : Optional.empty(),
-                rule.hasExpectedEveryNanos()
-                        ? Optional.of(Duration.ofNanos(rule.getExpectedEveryNanos()))
+                timing(rule),
+                rule.hasGraceNanos() ? Optional.of(Duration.ofNanos(rule.getGraceNanos())) : Optional.empty(),
+                rule.hasEachGroup() ? Optional.of(rule.getEachGroup()) : Optional.empty(),
+                rule.hasFailedWhen()
+                        ? Optional.of(rule.getFailedWhen().getConditionsList().stream()
+                                .map(RulesCodec::decode)
+                                .toList())
                         : Optional.empty(),
                 new StoreLimits(
                         rule.hasMaxGroups() ? rule.getMaxGroups() : StoreLimits.NONE,
@@ -106,5 +132,31 @@ public final class RulesCodec {
                         ? Optional.of(
                                 new Aggregation(rule.getAggregate(), gauges, Set.copyOf(rule.getDropLabelsList())))
                         : Optional.empty());
+    }
+
+    private static Optional<Timing> timing(dev.quorumgate.proto.log.Rules.Rule rule) {
+        if (!rule.getSchedule().isEmpty()) {
+            return Optional.of(Timing.by(rule.getSchedule(), rule.getTimezone()));
+        }
+        return rule.hasExpectedEveryNanos()
+                ? Optional.of(Timing.every(Duration.ofNanos(rule.getExpectedEveryNanos())))
+                : Optional.empty();
+    }
+
+    private static Condition encode(FailureCondition condition) {
+        return Condition.newBuilder()
+                .setMetric(condition.metric())
+                .setComparison(condition.comparison().name())
+                .setNumber(condition.number())
+                .setText(condition.text())
+                .build();
+    }
+
+    private static FailureCondition decode(Condition condition) {
+        return new FailureCondition(
+                condition.getMetric(),
+                FailureCondition.Comparison.valueOf(condition.getComparison()),
+                condition.getNumber(),
+                condition.getText());
     }
 }

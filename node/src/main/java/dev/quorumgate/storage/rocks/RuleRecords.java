@@ -26,6 +26,7 @@ final class RuleRecords {
                 .setVersion(rules.version())
                 .setClockStartNanos(rules.clock().startNanos())
                 .setClockNanos(rules.clock().nowNanos())
+                .addAllScheduledSinceNanos(rules.scheduledSince())
                 .addAllUsage(usage(rules.usage()))
                 .build()
                 .toByteArray();
@@ -37,6 +38,7 @@ final class RuleRecords {
                 RulesCodec.decode(record.getDocument()),
                 record.getVersion(),
                 new ExpiryClock(record.getClockStartNanos(), record.getClockNanos()),
+                record.getScheduledSinceNanosList(),
                 usageOf(record.getUsageList()));
     }
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keys of the records. The first byte is the kind, in the order in which a start needs them: meta, names, groups, deleted groups, jobs,
- * rules, idempotency keys, senders, backlog, imported keys, deleted series.
+ * rules, idempotency keys, senders, backlog, imported keys, deleted series, refused groups.
  *
  * <p>The families of a group follow its record: {@code 03 <grouping key> 00 00} and {@code 03 <grouping key> 00 00 <name>}. {@code 00 00} sorts
  * before anything that can follow in a longer grouping key. A single series has the key of its family, {@code FF}, and its labels.
@@ -26,6 +26,7 @@ final class StoreKeys {
     static final byte BACKLOG = 9;
     static final byte IMPORTED = 10;
     static final byte DELETED_SERIES = 11;
+    static final byte REFUSED = 12;
 
     /** Ends the name of a family, in which UTF-8 never has it. */
     private static final byte LABELS = (byte) 0xFF;
@@ -92,6 +93,10 @@ final class StoreKeys {
 
     static byte[] deleted(GroupingKey group) {
         return keyed(DELETED, group);
+    }
+
+    static byte[] refused(GroupingKey group) {
+        return keyed(REFUSED, group);
     }
 
     static byte[] deletedSeries(long deletion, GroupingKey group) {

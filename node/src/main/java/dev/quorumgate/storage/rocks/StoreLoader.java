@@ -3,6 +3,7 @@ package dev.quorumgate.storage.rocks;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.proto.store.GroupRecord;
+import dev.quorumgate.proto.store.JobRecord;
 import dev.quorumgate.proto.store.MetaRecord;
 import dev.quorumgate.state.apply.Restorer;
 import dev.quorumgate.state.view.DeletedGroup;
@@ -111,7 +112,9 @@ public final class StoreLoader {
         for (; atRecord && !StoreKeys.hasFamilies(records.key()); advance()) {
             String id = StoreKeys.nameOf(records.key());
             switch (records.key()[0]) {
-                case StoreKeys.JOB -> restorer.job(id, StoreRecords.jobOf(records.value()));
+                case StoreKeys.JOB -> restorer.job(id, RunRecords.jobOf(JobRecord.parseFrom(records.value())));
+                case StoreKeys.REFUSED ->
+                    restorer.refused(RunRecords.refusedOf(StoreKeys.groupOf(records.key()), records.value()));
                 case StoreKeys.RULES -> RuleRecords.restoreRules(records.value(), restorer);
                 case StoreKeys.IDEMPOTENCY_KEY -> restorer.key(RuleRecords.keyOf(id, records.value()));
                 case StoreKeys.SENDER -> restorer.sender(RuleRecords.senderOf(id, records.value()));

@@ -7,16 +7,15 @@ import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.proto.store.GroupRecord;
 import dev.quorumgate.proto.store.HeldType;
 import dev.quorumgate.proto.store.ImportedRecord;
-import dev.quorumgate.proto.store.JobRecord;
 import dev.quorumgate.proto.store.MetaRecord;
 import dev.quorumgate.proto.store.NameRecord;
 import dev.quorumgate.state.apply.Restorer;
+import dev.quorumgate.state.runs.Runs;
 import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamilies;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.state.view.ImportedKeys;
-import dev.quorumgate.state.view.PushHistory;
 import dev.quorumgate.state.view.RecentPushers;
 import dev.quorumgate.state.view.SharedFamily;
 import java.util.ArrayList;
@@ -99,28 +98,6 @@ final class StoreRecords {
                 types);
     }
 
-    static byte[] job(PushHistory pushes) {
-        JobRecord.Builder record = JobRecord.newBuilder()
-                .setFirstPush(pushes.first())
-                .setLastPush(pushes.last())
-                .setHasRepeated(pushes.hasRepeated());
-        pushes.pauses()
-                .forEach(pause ->
-                        record.addPausesBuilder().setStart(pause.start()).setEnd(pause.end()));
-        return record.build().toByteArray();
-    }
-
-    static PushHistory jobOf(byte[] value) throws InvalidProtocolBufferException {
-        JobRecord record = JobRecord.parseFrom(value);
-        return new PushHistory(
-                record.getFirstPush(),
-                record.getLastPush(),
-                record.getHasRepeated(),
-                record.getPausesList().stream()
-                        .map(pause -> new PushHistory.Pause(pause.getStart(), pause.getEnd()))
-                        .toList());
-    }
-
     static byte[] deleted(DeletedGroup deleted) {
         return groupRecord(deleted.group())
                 .setDeletion(deleted.deletion())
@@ -134,7 +111,7 @@ final class StoreRecords {
     }
 
     private static GroupRecord.Builder groupRecord(Group group) {
-        return GroupRecord.newBuilder()
+        GroupRecord.Builder record = GroupRecord.newBuilder()
                 .setSince(group.since())
                 .setPushSequence(group.pushSequence())
                 .setPushTimeNanos(group.pushTimeNanos())
@@ -146,6 +123,7 @@ final class StoreRecords {
                 .setHostReturns(group.sources().returns())
                 .setRenewedNanos(group.renewedNanos())
                 .setExpired(group.isExpired());
+        return group.runs().isEmpty() ? record : record.setRuns(RunRecords.runs(group.runs()));
     }
 
     static Group groupOf(GroupingKey key, GroupRecord record, GroupFamilies families) {
@@ -158,7 +136,8 @@ final class StoreRecords {
                 new RecentPushers(record.getLastHost(), record.getHostBefore(), record.getHostReturns()),
                 families,
                 record.getRenewedNanos(),
-                record.getExpired());
+                record.getExpired(),
+                record.hasRuns() ? RunRecords.runsOf(record.getRuns()) : Runs.NONE);
     }
 
     static MetricType type(int number, String name) {

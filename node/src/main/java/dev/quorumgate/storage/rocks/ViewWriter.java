@@ -76,7 +76,15 @@ final class ViewWriter {
         after.jobs()
                 .visitDifferences(
                         before.jobs(),
-                        (job, old, now) -> put(StoreKeys.job(job), now == null ? null : StoreRecords.job(now)));
+                        (job, old, now) -> put(
+                                StoreKeys.job(job),
+                                now == null ? null : RunRecords.job(now).toByteArray()));
+        after.refused()
+                .byKey()
+                .visitDifferences(
+                        before.refused().byKey(),
+                        (group, old, now) ->
+                                put(StoreKeys.refused(group), now == null ? null : RunRecords.refused(now)));
         after.keys()
                 .byId()
                 .visitDifferences(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.apply.TestReplica;
 import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.view.Groups;
 import java.time.Instant;
 import java.util.List;
@@ -19,7 +20,7 @@ class JobListTest {
                 .toList();
         Groups view = TestReplica.viewWith(pushes);
 
-        JobList jobs = JobList.of(view, new FailingGroups(view, List.of(), Instant.EPOCH), any -> true, Instant.EPOCH);
+        JobList jobs = JobList.of(new JobJudge(view, Permissions.ALL, Instant.EPOCH), any -> true);
 
         assertThat(jobs.size()).isEqualTo(21_000);
         assertThat(jobs.page(9_999, 2)).extracting(Job::name).containsExactly("j109999", "j110000");

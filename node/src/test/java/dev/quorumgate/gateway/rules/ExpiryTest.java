@@ -3,7 +3,7 @@ package dev.quorumgate.gateway.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.cluster.log.StoreFullException;
-import dev.quorumgate.gateway.jobs.Schedules;
+import dev.quorumgate.gateway.jobs.JobProblems;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.apply.TestPushes;
@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -96,11 +97,12 @@ class ExpiryTest {
         Optional<GroupFamily> pushTime = view.family(BACKUP, "push_time_seconds");
 
         run(Duration.ofHours(26));
-        assertThat(Schedules.overdue(view, wallClock, 1)).isEmpty();
+        assertThat(JobProblems.of(view, wallClock).overdue()).isEmpty();
         run(Duration.ofHours(47));
         assertThat(view.family(BACKUP, "m")).isEmpty();
         assertThat(view.family(BACKUP, "push_time_seconds")).isEqualTo(pushTime);
-        assertThat(Schedules.overdue(view, wallClock, 1)).containsEntry("backup", Duration.ofHours(46));
+        assertThat(JobProblems.of(view, wallClock).overdue())
+                .containsExactly(Map.entry("backup", Duration.ofHours(46)));
         run(Duration.ofDays(30));
         assertThat(view.byKey().size()).isZero();
         assertThat(view.history().isEmpty()).isTrue();

@@ -137,6 +137,16 @@ final class NaiveGateway implements Command.Cases<String> {
     }
 
     @Override
+    public String noteRefusal(Command.NoteRefusal refusal) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public String ping(Command.Ping ping) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
     public String delete(Command.Delete delete) {
         if (groups.remove(delete.key()) != null) {
             return "deleted 1";

@@ -34,6 +34,7 @@ public final class Views {
         groups.history().jobs().forEachEntry((job, pushes) -> lines.add("job " + job + " " + pushes));
         groups.history().trash().byKey().forEachEntry((key, group) -> lines.add(group + " " + group.bytes()));
         groups.history().trash().series().forEachEntry((id, series) -> lines.add(series + " " + series.hash()));
+        groups.history().refused().byKey().forEachEntry((key, entry) -> lines.add(entry.toString()));
         lines.add(groups.rules().toString());
         lines.add(groups.backlog().toString());
         groups.history().keys().byId().forEachEntry((id, use) -> lines.add(use.toString()));
@@ -84,11 +85,16 @@ public final class Views {
         view.history().trash().byKey().forEachEntry((key, group) -> restorer.deleted(group));
         view.history().trash().series().forEachEntry((id, series) -> restorer.deletedSeries(series));
         restorer.rules(
-                view.rules().document(), view.rules().version(), view.rules().clock(), List.of()); // counted again
+                view.rules().document(),
+                view.rules().version(),
+                view.rules().clock(),
+                view.rules().scheduledSince(),
+                List.of()); // counted again
         restorer.backlog(view.backlog());
         view.history().keys().byId().forEachEntry((id, use) -> restorer.key(use));
         view.history().batches().senders().forEachEntry((id, sender) -> restorer.sender(sender));
         view.history().imports().byKeyHash().forEachEntry(restorer::imported);
+        view.history().refused().byKey().forEachEntry((key, entry) -> restorer.refused(entry));
         return restorer.finish(view.position());
     }
 }

@@ -16,13 +16,15 @@ import dev.quorumgate.proto.admin.GroupSummary;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.Iterator;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** {@code group get}. */
 @Command(
         name = "get",
-        description = "Show the metrics of one group. With -o json or yaml, also the times of its pushes.")
+        description =
+                "Show the metrics of one group, and the rules that apply to it. With -o json or yaml, also the times of its pushes.")
 public final class GroupGetVerb extends OnlineVerb {
     @Mixin
     private GroupLabels group = new GroupLabels();
@@ -38,6 +40,7 @@ public final class GroupGetVerb extends OnlineVerb {
         if (format() == OutputFormat.TABLE) {
             out().print(ControlCharacters.escape(reply.getExposition()));
             out().flush();
+            describeRules(reply.getSummary());
             return ExitCode.DONE;
         }
         GroupSummary summary = reply.getSummary();
@@ -50,8 +53,23 @@ public final class GroupGetVerb extends OnlineVerb {
                 .fact("families", Cell.of(summary.getFamilies()))
                 .fact("series", Cell.of(summary.getSeries()))
                 .fact("bytes", Cell.bytes(summary.getBytes()))
+                .fact("aggregated", Cell.of(summary.getAggregated()))
+                .fact("expiry_time", Texts.time(summary.getExpiryNanos()))
+                .fact("rules", Cell.of(List.copyOf(summary.getRulesList())))
                 .fact("exposition", Cell.of(reply.getExposition())));
         return ExitCode.DONE;
+    }
+
+    /** These are messages, so that the output stays a text that can be pushed. */
+    private void describeRules(GroupSummary summary) {
+        summary.getRulesList().forEach(this::say);
+        if (summary.getAggregated()) {
+            say("this group is a sum: each push adds to its totals");
+        }
+        if (summary.getExpiryNanos() != 0) {
+            say("without a push, " + (summary.getExpired() ? "its push time expires " : "it expires ")
+                    + Texts.time(summary.getExpiryNanos()).text());
+        }
     }
 
     private static GetGroupReply read(Endpoints endpoints, GetGroupRequest request) {

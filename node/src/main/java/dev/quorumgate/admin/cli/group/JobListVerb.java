@@ -8,12 +8,18 @@ import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.admin.cli.output.Mood;
 import dev.quorumgate.admin.cli.output.Report;
 import dev.quorumgate.common.text.Utf16;
+import dev.quorumgate.proto.admin.GroupSummary;
 import dev.quorumgate.proto.admin.JobSummary;
+import dev.quorumgate.proto.admin.Label;
 import dev.quorumgate.proto.admin.ListJobsReply;
 import dev.quorumgate.proto.admin.ListJobsRequest;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -21,12 +27,14 @@ import picocli.CommandLine.Option;
 /** {@code job list}. */
 @Command(
         name = "list",
-        description = "List jobs with their state and usual interval. Failing and overdue jobs come first.")
+        description =
+                "List jobs with their state, their schedule and their last runs: . is ok, X failed, and _ was missed. Failing and overdue jobs come first. With --job, it also shows the output of the last failure.")
 public final class JobListVerb extends OnlineVerb {
     private static final int REASON_LENGTH_MAX = 80;
+    private static final int GROUPS_NAMED_MAX = 3;
 
-    /** The most jobs that a node returns for one call. */
-    private static final int PAGE_MAX = 1000;
+    /** The jobs of one call. With their runs and outputs, more could exceed the size of a message. */
+    private static final int PAGE_MAX = 200;
 
     @Option(names = "--job", paramLabel = "NAME", description = "Only this job.")
     private String name = "";
@@ -56,7 +64,9 @@ public final class JobListVerb extends OnlineVerb {
                 .column("push_time", "LAST PUSH")
                 .column("interval_seconds", "INTERVAL")
                 .column("due_time", "OVERDUE")
-                .column("failure");
+                .column("runs")
+                .column("failure")
+                .column("overdue_groups", "OVERDUE GROUPS");
         for (JobSummary job : reply.getJobsList()) {
             jobs.row(
                     Cell.of(job.getJob()),
@@ -65,14 +75,18 @@ public final class JobListVerb extends OnlineVerb {
                     Texts.time(job.getPushNanos()),
                     interval(job),
                     Texts.time(job.getDueNanos()),
-                    failure(job.getFailureReason()));
+                    runs(job),
+                    failure(job),
+                    overdueGroups(job));
         }
         show(report);
+        if (!name.isEmpty()) {
+            reply.getJobsList().forEach(this::sayDetails);
+        }
         if (reply.getJobsCount() < reply.getTotal()) {
             say("these are " + reply.getJobsCount() + " of " + reply.getTotal()
                     + " jobs; --limit=0 without --offset shows all");
         }
-        reply.getSilentList().forEach(member -> say(JobRefusedVerb.missing(member)));
         return ExitCode.DONE;
     }
 
@@ -108,16 +122,77 @@ public final class JobListVerb extends OnlineVerb {
                         });
     }
 
-    private static Cell interval(JobSummary job) {
-        long seconds = job.getIntervalSeconds();
-        return seconds == 0
-                ? new Cell(null, "too few runs", Mood.PLAIN)
-                : Cell.of(seconds, job.getRegular() ? Cell.describe(Duration.ofSeconds(seconds)) : "irregular");
+    private void sayDetails(JobSummary job) {
+        if (job.getNextNanos() != 0) {
+            say("the next run is expected at " + Instant.ofEpochSecond(0, job.getNextNanos()));
+        }
+        if (!job.getSuggestedRule().isEmpty()) {
+            say("its history does not show when it should run; a rule can say that:");
+            job.getSuggestedRule().lines().forEach(line -> say("  " + line));
+        }
+        if (!job.getLastOutput().isEmpty()) {
+            say("the output of its last failure ends with:");
+            job.getLastOutput().lines().forEach(line -> say("  " + line));
+        }
     }
 
-    /** People get the beginning, and {@code job refused} has the rest. */
-    private static Cell failure(String reason) {
-        String line = reason.lines().findFirst().orElse("");
-        return line.isEmpty() ? Cell.nothing() : Cell.of(reason, Utf16.cut(line, REASON_LENGTH_MAX));
+    private static Cell interval(JobSummary job) {
+        long seconds = job.getIntervalSeconds();
+        if (seconds == 0) {
+            return new Cell(
+                    null,
+                    job.getSuggestedRule().isEmpty() && !job.getState().equals("new") ? "-" : "too few runs",
+                    Mood.PLAIN);
+        }
+        return Cell.of(
+                seconds,
+                !job.getCron().isEmpty()
+                        ? job.getCron() + " " + job.getTimezone()
+                        : job.getRegular() ? Cell.describe(Duration.ofSeconds(seconds)) : "irregular");
+    }
+
+    private static Cell runs(JobSummary job) {
+        List<Map<String, Object>> data = new ArrayList<>();
+        StringBuilder marks = new StringBuilder();
+        for (JobSummary.Run run : job.getRunsList()) {
+            Map<String, Object> each = new LinkedHashMap<>();
+            each.put("time", Instant.ofEpochSecond(0, run.getTimeNanos()).toString());
+            each.put("result", run.getResult());
+            if (run.hasDurationNanos()) {
+                each.put("duration_seconds", run.getDurationNanos() / 1_000_000 / 1e3);
+            }
+            data.add(each);
+            marks.append(run.getResult().equals("ok") ? '.' : run.getResult().equals("failed") ? 'X' : '_');
+        }
+        return Cell.of(data, marks.isEmpty() ? "-" : marks.toString());
+    }
+
+    /** People get the beginning, and the group if the job has several. */
+    private static Cell failure(JobSummary job) {
+        String line = job.getFailureReason().lines().findFirst().orElse("");
+        String where = job.getFailureLabelsCount() > 1 ? withoutJob(job.getFailureLabelsList()) + " " : "";
+        return line.isEmpty()
+                ? Cell.nothing()
+                : Cell.of(job.getFailureReason(), where + Utf16.cut(line, REASON_LENGTH_MAX));
+    }
+
+    private static Cell overdueGroups(JobSummary job) {
+        List<List<Label>> keys = job.getFirstOverdueList().stream()
+                .map(GroupSummary::getLabelsList)
+                .toList();
+        String named = keys.stream()
+                .limit(GROUPS_NAMED_MAX)
+                .map(JobListVerb::withoutJob)
+                .collect(Collectors.joining(" "));
+        return Cell.of(
+                keys.stream().map(key -> Texts.group(key).data()).toList(),
+                keys.isEmpty()
+                        ? "-"
+                        : job.getOverdueGroups() + " of " + job.getJudgedGroups() + ": " + named
+                                + (job.getOverdueGroups() > GROUPS_NAMED_MAX ? " …" : ""));
+    }
+
+    private static String withoutJob(List<Label> jobFirst) {
+        return Utf16.cut(Texts.group(jobFirst.subList(1, jobFirst.size())).text(), REASON_LENGTH_MAX);
     }
 }

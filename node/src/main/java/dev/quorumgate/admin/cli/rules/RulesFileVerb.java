@@ -82,6 +82,12 @@ abstract class RulesFileVerb extends OnlineVerb {
                     Cell.of(rule.getSeries()),
                     Cell.count(rule.hasMaxSeries() ? rule.getMaxSeries() : -1));
         }
+        Report.Section schedules = report.section("schedules").number("rule").column("next_run");
+        for (int i = 0; i < reply.getRulesCount(); i++) {
+            for (String time : reply.getRules(i).getNextRunsList()) {
+                schedules.row(Cell.of(i + 1), Cell.of(time));
+            }
+        }
         Report.Section effects =
                 report.section("effects").column("effect").number("groups").column("meaning");
         Report.Section groups = report.section("groups").column("effect").column("group");

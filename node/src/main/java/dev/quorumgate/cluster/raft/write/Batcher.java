@@ -70,6 +70,9 @@ public final class Batcher implements CommandLog, AutoCloseable {
     private long lastCallId;
     private boolean sweeping;
 
+    /** The highest format of a command that was applied, which shows that all members read it. Any thread reads this. */
+    private volatile int appliedFormat = LogFormat.READ_BY_ALL;
+
     /** Makes one attempt to replicate a batch, wherever the leader is. The future never completes exceptionally. */
     public interface Sender {
         CompletableFuture<ProposeResult> send(Proposal proposal, Duration timeout);
@@ -115,7 +118,7 @@ public final class Batcher implements CommandLog, AutoCloseable {
                     + " bytes in the log, with the grouping labels on each metric; the limit is " + commandBytesMax));
         }
         // commands that a leader of an earlier version refuses must not delay others that may be in the log already
-        boolean alone = encoded.format() > LogFormat.READ_BY_ALL;
+        boolean alone = encoded.format() > appliedFormat;
         HeldCommand arrived = new HeldCommand(
                 encoded,
                 clock.get(),
@@ -163,6 +166,8 @@ public final class Batcher implements CommandLog, AutoCloseable {
     private void settle(BatchInFlight batch, ProposeResult result) {
         if (result instanceof ProposeResult.Applied applied) {
             waiting.setLastRefusal("");
+            appliedFormat =
+                    Math.max(appliedFormat, batch.commands().get(0).command().format());
             waiting.addFrom(arrivals);
             linger.ended(batch.commands().size(), waiting.size());
             answer(batch, applied);

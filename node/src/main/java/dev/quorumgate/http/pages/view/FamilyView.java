@@ -11,7 +11,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /**
  * A metric family of a group.
@@ -31,12 +30,6 @@ public record FamilyView(
         List<SeriesView> series,
         int seriesCount,
         boolean isWithheld) {
-    private static final Pattern TIME_NAME = Pattern.compile(".*_time(stamp)?_seconds");
-
-    /** A range of seconds that are probably a recent point in time, not a duration. */
-    private static final double TIME_MIN = 1e9;
-
-    private static final double TIME_MAX = 4e9;
     /** Each series of a page has its selector, so long ones would make the page large. */
     private static final int SELECTOR_LENGTH_MAX = 500;
 
@@ -120,9 +113,17 @@ public record FamilyView(
 
     /** The point in time that a value stands for, if the name of the family says that it is one. */
     public Optional<Instant> time(SeriesView one) {
-        return TIME_NAME.matcher(name).matches() && one.number() > TIME_MIN && one.number() < TIME_MAX
-                ? Optional.of(Instant.ofEpochMilli((long) (one.number() * 1000)))
-                : Optional.empty();
+        return Units.time(name, one.number());
+    }
+
+    /** The value as people say it: {@code 27.6 GiB}. */
+    public String spoken(SeriesView one) {
+        return Units.text(name, unit, one.number()).orElse(one.value());
+    }
+
+    /** The exact value, if {@link #spoken} is another text; otherwise empty. */
+    public String exact(SeriesView one) {
+        return spoken(one).equals(one.value()) ? "" : one.value();
     }
 
     public int hiddenCount() {

@@ -92,6 +92,13 @@ public final class Format {
         return seconds < 1 ? "just now" : span(seconds) + " ago";
     }
 
+    /** Like {@link #ago}, for a time that may be ahead: {@code in 3 min}. */
+    public static String fromNow(Instant time, Instant now) {
+        return time.isAfter(now.plusSeconds(1))
+                ? "in " + span(Duration.between(now, time).toSeconds())
+                : ago(time, now);
+    }
+
     /** {@code 3 min}, {@code 2 h}, {@code 5 d}. */
     public static String span(long seconds) {
         if (seconds < 120) {

@@ -37,6 +37,7 @@ public record Frame(
         GROUPS("groups", "Groups"),
         REFUSED("refused", "Refused pushes"),
         TRASH("trash", "Trash"),
+        RULES("rules", "Rules"),
         CLUSTER("cluster", "Cluster"),
         STATUS("status", "Status"),
         DOCS("docs", "Docs");

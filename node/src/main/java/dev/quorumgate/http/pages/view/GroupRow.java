@@ -1,6 +1,7 @@
 package dev.quorumgate.http.pages.view;
 
-import dev.quorumgate.gateway.jobs.FailingGroups;
+import dev.quorumgate.gateway.jobs.Fault;
+import dev.quorumgate.gateway.jobs.JobJudge;
 import dev.quorumgate.gateway.query.GroupSize;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
@@ -18,7 +19,7 @@ import java.util.Optional;
  * @param id stable for the same group, and valid as an HTML attribute
  * @param labels with the job first
  * @param pushed time of the last successful push; empty for never
- * @param failure why the latest push was refused; empty if it succeeded
+ * @param failure why it is failing; empty if it is not
  * @param preview the first families, with one series each
  */
 public record GroupRow(
@@ -32,10 +33,24 @@ public record GroupRow(
         int families,
         GroupSize size,
         List<FamilyView> preview) {
-    /** A refused push: its time, reason and source. */
-    public record Failure(Instant time, String reason, String source) {
-        static Failure of(Group.Failure failure) {
-            return new Failure(Format.instant(failure.timeNanos()), Format.reason(failure.reason()), failure.source());
+    /**
+     * Why a group is failing.
+     *
+     * @param title the kind of the cause
+     */
+    public record Failure(String title, Instant time, String reason, String source, String output) {
+        static Failure of(Fault fault) {
+            String title = switch (fault.cause()) {
+                case REFUSED -> "Push refused";
+                case CONDITION, EXIT_CODE -> "Run failed";
+                case UNFINISHED -> "Run never ended; it started";
+            };
+            return new Failure(
+                    title,
+                    Format.instant(fault.timeNanos()),
+                    Format.reason(fault.reason()),
+                    fault.source(),
+                    fault.output());
         }
     }
 
@@ -68,7 +83,7 @@ public record GroupRow(
         return address.path().filter(path -> path.length() <= PATH_LENGTH_MAX);
     }
 
-    static GroupRow of(Groups view, Group group, FailingGroups failing, int previewed, NameRules names) {
+    static GroupRow of(Groups view, Group group, JobJudge judge, int previewed, NameRules names) {
         return new GroupRow(
                 Long.toHexString(group.key().hash64()),
                 group.key(),
@@ -76,7 +91,7 @@ public record GroupRow(
                 GroupAddress.of(group.key(), names),
                 GroupAddress.jobFirst(group.key()),
                 Format.instantOrNever(group.pushTimeNanos()),
-                failing.of(group).map(Failure::of),
+                judge.faultOf(group).map(Failure::of),
                 group.families().size(),
                 GroupSize.of(group),
                 group.familyNames().stream()

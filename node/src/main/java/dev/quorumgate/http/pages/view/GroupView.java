@@ -1,6 +1,8 @@
 package dev.quorumgate.http.pages.view;
 
-import dev.quorumgate.gateway.jobs.FailingGroups;
+import dev.quorumgate.gateway.jobs.Fault;
+import dev.quorumgate.gateway.jobs.JobJudge;
+import dev.quorumgate.gateway.rules.GroupRules;
 import dev.quorumgate.metrics.format.ByteBuilder;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.FamilyMetadata;
@@ -20,7 +22,7 @@ import java.util.stream.Stream;
 /**
  * The details of a group.
  *
- * @param lastFailure the last refused push, even if a later one succeeded
+ * @param lastFailure why it is failing, or else the last refused push
  * @param times the two metrics that the gateway adds
  * @param lastSource host that replaced the group last; empty if unknown
  * @param otherHost another host that keeps replacing the group
@@ -30,6 +32,7 @@ import java.util.stream.Stream;
  */
 public record GroupView(
         GroupRow row,
+        GroupRules rules,
         Optional<GroupRow.Failure> lastFailure,
         List<FamilyView> times,
         String lastSource,
@@ -47,7 +50,7 @@ public record GroupView(
     private static final int SMALL_SERIES = 20;
     private static final int TEXT_BYTES_MAX = 16 << 10;
 
-    static GroupView of(Groups view, Group group, FailingGroups failing, NameRules names) {
+    static GroupView of(Groups view, Group group, JobJudge judge, NameRules names) {
         List<FamilyView> families = new ArrayList<>();
         int room = LINES_MAX;
         List<GroupFamily> held = group.families().all();
@@ -59,9 +62,12 @@ public record GroupView(
         ByteBuilder text = new ByteBuilder(TEXT_BYTES_MAX);
         boolean whole = appendText(text, held, TEXT_BYTES_MAX);
         return new GroupView(
-                GroupRow.of(view, group, failing, 0, names),
-                failing.of(group)
-                        .or(() -> Optional.of(group.failure()).filter(earlier -> earlier.timeNanos() != 0))
+                GroupRow.of(view, group, judge, 0, names),
+                GroupRules.of(view, group),
+                judge.faultOf(group)
+                        .or(() -> Optional.of(group.failure())
+                                .filter(earlier -> earlier.timeNanos() != 0)
+                                .map(earlier -> Fault.of(group.key(), earlier)))
                         .map(GroupRow.Failure::of),
                 Stream.of(TimeFamilies.PUSH_TIME, TimeFamilies.FAILURE_TIME)
                         .flatMap(time -> view.family(group.key(), time.name()).stream())

@@ -23,7 +23,7 @@ import java.util.Set;
  *
  * @param jobs the first jobs that a search has found
  * @param jobCount number of all jobs that it has found
- * @param failing number of groups found whose last push was refused
+ * @param failing number of groups found that are failing
  * @param stored number of groups in the store
  * @param series number of series in the store
  * @param mayDelete whether this node allows deleting all groups found
@@ -61,7 +61,7 @@ public record GroupsPage(
         Groups view = data.groups();
         List<Group> matching = query.groups(view);
         List<Group> failing = matching.stream()
-                .filter(group -> data.failing().of(group).isPresent())
+                .filter(group -> data.judge().faultOf(group).isPresent())
                 .toList();
         List<Group> listed = filter.isFailingOnly() ? failing : matching;
         GroupPage page = page(listed, query);
@@ -77,7 +77,7 @@ public record GroupsPage(
                         .toList(),
                 jobs.map(JobList::size).orElse(0),
                 page.groups().stream()
-                        .map(group -> GroupRow.of(view, group, data.failing(), values, names))
+                        .map(group -> GroupRow.of(view, group, data.judge(), values, names))
                         .toList(),
                 page,
                 failing.size(),
@@ -95,12 +95,18 @@ public record GroupsPage(
                 : page;
     }
 
-    /** Includes jobs that have no group because all their pushes were refused. */
+    /** Includes jobs that have no group because all their pushes were refused, or because they have never run. */
     private static JobList jobs(List<Group> groups, Search search, PageData data) throws TooMuchToMatchException {
         Set<String> refused = new HashSet<>();
         search.refusedPushes(data.refused()).forEach(push -> refused.add(push.job()));
         List<GroupingKey> keys = groups.stream().map(Group::key).toList();
-        return JobList.of(data.groups(), data.failing(), job -> refused.contains(job) || hasJob(keys, job), data.now());
+        return JobList.of(data.judge(), job -> refused.contains(job) || hasJob(keys, job) || namesJob(search, job));
+    }
+
+    private static boolean namesJob(Search search, String job) {
+        return search.words().isEmpty()
+                && search.selector().matchers().size() == 1
+                && search.selector().onlyJob().equals(Optional.of(job));
     }
 
     private static boolean hasJob(List<GroupingKey> sorted, String job) {

@@ -56,4 +56,9 @@ public final class Links {
                 .map(label -> Search.labelName(label.name()) + "=" + Search.quoted(label.value()))
                 .collect(Collectors.joining(",", start, "}"));
     }
+
+    /** Returns the search for the groups of a job. */
+    public static String jobTerm(String job) {
+        return Search.term(new Label(GroupingKey.JOB, job));
+    }
 }

@@ -8,6 +8,7 @@ import dev.quorumgate.http.pages.templates.JteinvalidGenerated;
 import dev.quorumgate.http.pages.templates.JtejobsGenerated;
 import dev.quorumgate.http.pages.templates.JtemanualGenerated;
 import dev.quorumgate.http.pages.templates.JterefusedGenerated;
+import dev.quorumgate.http.pages.templates.JterulesGenerated;
 import dev.quorumgate.http.pages.templates.JtestatusGenerated;
 import dev.quorumgate.http.pages.templates.JtetrashGenerated;
 import dev.quorumgate.metrics.format.NameRules;
@@ -41,7 +42,7 @@ public final class Pages {
 
     /** The details of one group. */
     public static byte[] group(Frame frame, PageData data, Group group, NameRules names) {
-        GroupView opened = GroupView.of(data.groups(), group, data.failing(), names);
+        GroupView opened = GroupView.of(data.groups(), group, data.judge(), names);
         return rendered(out -> JtegroupGenerated.render(out, null, frame, opened));
     }
 
@@ -56,6 +57,10 @@ public final class Pages {
     /** Takes the place of any list whose search or parameters are invalid. */
     public static byte[] invalid(Frame frame, String search, String mistake) {
         return rendered(out -> JteinvalidGenerated.render(out, null, frame, search, mistake));
+    }
+
+    public static byte[] rules(Frame frame, RulesPage page) {
+        return rendered(out -> JterulesGenerated.render(out, null, frame, page));
     }
 
     public static byte[] manual(Frame frame, ManualPage page) {

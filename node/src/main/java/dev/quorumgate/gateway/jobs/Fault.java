@@ -1,0 +1,93 @@
+package dev.quorumgate.gateway.jobs;
+
+import dev.quorumgate.common.text.Quantities;
+import dev.quorumgate.common.text.Utf16;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Label;
+import dev.quorumgate.state.rules.FailureCondition;
+import dev.quorumgate.state.runs.Pings;
+import dev.quorumgate.state.runs.Run;
+import dev.quorumgate.state.view.Group;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Why a group is failing.
+ *
+ * @param timeNanos when it failed, in Unix nanoseconds; for a run that never ended, its start
+ * @param reason a sentence for people
+ * @param source address of the client; empty if it is unknown
+ * @param output the end of the output of the run; empty if there is none
+ */
+public record Fault(Cause cause, GroupingKey key, long timeNanos, String reason, String source, String output) {
+    /** The kinds of faults. */
+    public enum Cause {
+        REFUSED,
+        CONDITION,
+        EXIT_CODE,
+        UNFINISHED;
+
+        public String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    public static Fault of(GroupingKey key, Group.Failure failure) {
+        return new Fault(Cause.REFUSED, key, failure.timeNanos(), failure.reason(), failure.source(), "");
+    }
+
+    static Fault of(GroupingKey key, Run failed, String output) {
+        Cause cause =
+                failed.isPing() ? Cause.EXIT_CODE : failed.kind() == Run.Kind.REFUSED ? Cause.REFUSED : Cause.CONDITION;
+        return new Fault(cause, key, failed.timeNanos(), reasonOf(failed), failed.source(), output);
+    }
+
+    static Fault of(GroupingKey key, FailureCondition.Match match, long pushedAtNanos) {
+        List<Label> own = match.labels().stream()
+                .filter(label -> !key.has(label.name()) && !label.value().isEmpty())
+                .toList();
+        String series = match.condition().metric() + (own.isEmpty() ? "" : Utf16.cut(Label.format(own), 200));
+        return new Fault(
+                Cause.CONDITION,
+                key,
+                pushedAtNanos,
+                series + " is " + number(match.value()) + " (failed_when: "
+                        + match.condition().text() + ")",
+                "",
+                "");
+    }
+
+    static Fault unfinished(GroupingKey key, Pings.Start start, Duration limit, String log) {
+        return new Fault(
+                Cause.UNFINISHED,
+                key,
+                start.timeNanos(),
+                "the run has not ended within " + Quantities.shortText(limit),
+                "",
+                log);
+    }
+
+    /** Older runs have lost their texts. */
+    static String reasonOf(Run failed) {
+        return switch (failed.kind()) {
+            case EXITED -> "exit code " + (long) failed.value();
+            case FAILED -> "the job reported a failure";
+            case CONDITION_MET ->
+                "the value " + number(failed.value()) + " was pushed (failed_when"
+                        + (failed.detail().isEmpty() ? "" : ": " + failed.detail()) + ")";
+            case REFUSED -> failed.detail().isEmpty() ? "the push was refused" : failed.detail();
+            case RECOVERED -> "";
+        };
+    }
+
+    private static String number(double value) {
+        return value == (double) (long) value ? Long.toString((long) value) : Double.toString(value);
+    }
+
+    /** Returns the later of two faults; the first one if they are simultaneous. */
+    static Fault later(@Nullable Fault one, Fault other) {
+        return one != null && one.timeNanos >= other.timeNanos ? one : other;
+    }
+}

@@ -1,0 +1,160 @@
+package dev.quorumgate.gateway.jobs;
+
+import dev.quorumgate.common.tree.Leaf;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.rules.FailureCondition;
+import dev.quorumgate.state.rules.Rule;
+import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.runs.Pings;
+import dev.quorumgate.state.runs.Run;
+import dev.quorumgate.state.select.Matching;
+import dev.quorumgate.state.view.Group;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the rules and the runs say about one group, whatever the time is. Lists and scrapes need that for all groups, so the leaves of a view keep
+ * it until their groups or the rules change.
+ *
+ * @param fault why its last push or run has failed; null if it has not
+ * @param rule the position of the rule that says when it runs; -1 if that is learned
+ * @param isAlone whether it is judged by itself, and not as a part of its job
+ * @param ownDue when it is due, if it is judged by itself and its schedule is known
+ * @param running the start of a run that has not ended
+ * @param runLimit the time that a run may take
+ */
+record GroupFacts(
+        @Nullable Fault fault,
+        int rule,
+        boolean isAlone,
+        @Nullable Due ownDue,
+        Pings.@Nullable Start running,
+        Duration runLimit) {
+    /** The facts of nearly all groups. */
+    private static final GroupFacts PLAIN = new GroupFacts(null, -1, false, null, null, Duration.ZERO);
+
+    private static final Duration RUN_LIMIT_MIN = Duration.ofHours(1);
+    private static final Duration FIRST_RUN_LIMIT = Duration.ofHours(12);
+
+    /** The facts of a leaf under one version of the rules. A leaf with only plain groups has an empty list. */
+    private record OfLeaf(long rulesVersion, List<GroupFacts> facts) {}
+
+    private static final class Kept {
+        private volatile @Nullable OfLeaf latest;
+    }
+
+    /** Returns the facts for each position in a leaf; an empty list if all its groups are {@link #plain}. */
+    static List<GroupFacts> of(Leaf<GroupingKey, Group> leaf, JobRules rules) {
+        Kept kept = leaf.derived(Kept.class, any -> new Kept());
+        OfLeaf known = kept.latest;
+        if (known == null || known.rulesVersion != rules.version()) {
+            List<GroupFacts> facts = IntStream.range(0, leaf.size())
+                    .mapToObj(i -> of(leaf.value(i), rules))
+                    .toList();
+            known = new OfLeaf(rules.version(), facts.stream().allMatch(PLAIN::equals) ? List.of() : facts);
+            kept.latest = known;
+        }
+        return known.facts;
+    }
+
+    static GroupFacts plain() {
+        return PLAIN;
+    }
+
+    static GroupFacts of(Group group, JobRules rules) {
+        if (!rules.judgesAny() && group.runs().isEmpty() && group.isLastPushSuccessful()) {
+            return PLAIN;
+        }
+        Rules document = rules.document();
+        int rule = document.positionOf(group.key(), Rule::timing);
+        boolean isAlone = document.isJudgedAlone(group.key(), Matching.DIRECT);
+        Pings.Start running = group.runs().pings().running().orElse(null);
+        Due due = isAlone
+                ? rules.ownSchedule(group, rule)
+                        .flatMap(schedule -> rules.due(schedule, rule, group))
+                        .orElse(null)
+                : null;
+        GroupFacts facts = new GroupFacts(
+                fault(group, document),
+                rule,
+                isAlone,
+                due,
+                running,
+                running == null ? Duration.ZERO : runLimit(group, document));
+        return facts.equals(PLAIN) ? PLAIN : facts;
+    }
+
+    /** Returns the time that a run of this group may take. */
+    static Duration runLimit(Group group, Rules rules) {
+        return rules.graceOf(group.key())
+                .orElseGet(() -> group.runs().pings().ended().stream()
+                        .flatMap(run -> run.duration().stream())
+                        .max(Comparator.naturalOrder())
+                        .map(longest ->
+                                Collections.max(List.of(RUN_LIMIT_MIN, Duration.ofMinutes(2 * longest.toMinutes()))))
+                        .orElse(FIRST_RUN_LIMIT));
+    }
+
+    private static @Nullable Fault fault(Group group, Rules rules) {
+        GroupingKey key = group.key();
+        Pings pings = group.runs().pings();
+        return Stream.of(
+                        Optional.of(group.failure())
+                                .filter(any -> !group.isLastPushSuccessful())
+                                .map(failure -> Fault.of(key, failure)),
+                        group.runs()
+                                .problem()
+                                .filter(run -> run.kind() == Run.Kind.REFUSED)
+                                .map(run -> Fault.of(key, run, "")),
+                        metCondition(group, rules),
+                        pings.last().filter(Run::isFailure).map(run -> Fault.of(key, run, pings.output())))
+                .flatMap(Optional::stream)
+                .reduce(Fault::later)
+                .orElse(null);
+    }
+
+    /** The stored values decide, so that a new rule has its effect at once. Totals and expired groups do not have the values of their last push. */
+    private static Optional<Fault> metCondition(Group group, Rules rules) {
+        List<FailureCondition> conditions = rules.conditionsOf(group.key(), Matching.DIRECT);
+        if (conditions.isEmpty()) {
+            return Optional.empty();
+        }
+        if (group.isExpired() || rules.aggregationOf(group.key()).isPresent()) {
+            return group.runs()
+                    .problem()
+                    .filter(run -> run.kind() == Run.Kind.CONDITION_MET
+                            && conditions.stream()
+                                    .anyMatch(condition -> condition.text().equals(run.detail())))
+                    .map(run -> Fault.of(group.key(), run, ""));
+        }
+        return conditions.stream()
+                .flatMap(condition -> Stream.ofNullable(group.families().get(condition.metric()))
+                        .flatMap(held -> condition
+                                .firstIn(held.family())
+                                .map(match -> Fault.of(group.key(), match, held.pushedAtNanos()))
+                                .stream()))
+                .findFirst();
+    }
+
+    /** Returns the time by which the open run has to end, in Unix seconds; 0 if there is none. */
+    long runEndsBy() {
+        return running == null ? 0 : TimeUnit.NANOSECONDS.toSeconds(running.timeNanos()) + runLimit.toSeconds();
+    }
+
+    /** Returns why the group is failing at this time; null if it is not. */
+    @Nullable
+    Fault faultAt(Instant now, Group group) {
+        return running != null && now.getEpochSecond() > runEndsBy()
+                ? Fault.unfinished(
+                        group.key(), running, runLimit, group.runs().pings().log())
+                : fault;
+    }
+}

@@ -1,0 +1,297 @@
+package dev.quorumgate.gateway.jobs;
+
+import dev.quorumgate.state.runs.Pings;
+import dev.quorumgate.state.runs.PushHistory;
+import dev.quorumgate.state.runs.PushHistory.Pause;
+import dev.quorumgate.state.runs.RefusedGroups;
+import dev.quorumgate.state.runs.Run;
+import dev.quorumgate.state.runs.Runs;
+import dev.quorumgate.state.view.Group;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the latest runs of a job. Its pushes come in bursts, and each burst is a run on all its hosts. The groups add what pings and problems say
+ * about a burst, and the schedule adds the runs that were missed between two. Times are Unix seconds. For one thread, and for one use.
+ */
+final class RunStrip {
+    static final int LENGTH = 20;
+
+    /** A longer pause always separates two runs. */
+    private static final long BURST_GAP_MAX = 3600;
+
+    private static final int MISSES_SEARCHED_MAX = 2000;
+
+    private final Optional<PushHistory> history;
+    private final JobRules rules;
+    private final Instant now;
+
+    /** The groups that have more to say than the history. */
+    private final List<Group> groups = new ArrayList<>();
+
+    private final List<Run> refusals = new ArrayList<>();
+    private final NavigableMap<Long, Burst> bursts = new TreeMap<>();
+    private long lastPush;
+    private long gap;
+
+    /** Before this time, some group has forgotten its failures. */
+    private long horizon;
+
+    /** A group that runs twice within a burst makes two runs of it. */
+    private static final class Burst {
+        final long first;
+        final long last;
+        final List<Cell> cells = new ArrayList<>();
+
+        Burst(long first, long last) {
+            this.first = first;
+            this.last = last;
+        }
+
+        /** A long run is punctual if it has started in time. */
+        long begin() {
+            return cells.stream()
+                    .filter(cell -> cell.durationNanos >= 0)
+                    .mapToLong(cell -> seconds(cell.timeNanos - cell.durationNanos))
+                    .reduce(first, Math::min);
+        }
+    }
+
+    private static final class Cell {
+        long timeNanos;
+        long durationNanos = -1;
+
+        @Nullable
+        Supplier<String> failure;
+    }
+
+    RunStrip(Optional<PushHistory> history, JobRules rules, Instant now) {
+        this.history = history;
+        this.rules = rules;
+        this.now = now;
+    }
+
+    void add(Group group) {
+        lastPush = Math.max(lastPush, seconds(group.pushTimeNanos()));
+        if (!group.runs().isEmpty() || rules.document().recordsRuns()) {
+            groups.add(group);
+        }
+    }
+
+    void add(RefusedGroups.Entry refused) {
+        refusals.add(refused.refusal());
+    }
+
+    Optional<Fault> lastOutput() {
+        return groups.stream()
+                .filter(group -> !group.runs().pings().output().isEmpty())
+                .flatMap(group -> group.runs().pings().ended().stream()
+                        .filter(Run::isFailure)
+                        .map(run ->
+                                Fault.of(group.key(), run, group.runs().pings().output())))
+                .reduce(Fault::later);
+    }
+
+    Optional<Instant> runningSince() {
+        return groups.stream()
+                .flatMap(group -> group.runs().pings().running().filter(start -> !isUnfinished(start, group)).stream())
+                .map(start -> Instant.ofEpochSecond(0, start.timeNanos()))
+                .min(Comparator.naturalOrder());
+    }
+
+    private boolean isUnfinished(Pings.Start start, Group group) {
+        return now.getEpochSecond()
+                > seconds(start.timeNanos())
+                        + GroupFacts.runLimit(group, rules.document()).toSeconds();
+    }
+
+    /**
+     * Returns the runs, the oldest one first.
+     *
+     * @param isOfOneGroup whether the expectation may be that of one group, while others have run
+     */
+    List<PastRun> runs(Optional<Job.Expectation> expectation, boolean isOfOneGroup) {
+        gap = burstGap(expectation);
+        history.ifPresentOrElse(this::addBursts, () -> {
+            if (lastPush != 0) { // an import has no history
+                bursts.put(lastPush, new Burst(lastPush, lastPush));
+            }
+        });
+        groups.forEach(this::addRuns);
+        refusals.forEach(refusal -> addRuns(List.of(refusal)));
+        Deque<PastRun> runs = new ArrayDeque<>();
+        long next = now.getEpochSecond();
+        boolean isAwaited = !isOfOneGroup
+                && expectation.filter(known -> !known.due().isOverdue(now)).isPresent();
+        for (Burst burst : bursts.descendingMap().values()) {
+            if (runs.size() >= LENGTH || burst.last < horizon) {
+                break;
+            }
+            if (burst.cells.isEmpty() && burst.first >= next && !runs.isEmpty()) {
+                continue; // a push in the middle of a long run
+            }
+            if (expectation.isPresent() && !(runs.isEmpty() && isAwaited)) {
+                prepend(
+                        runs,
+                        missed(
+                                expectation.get(),
+                                runs.isEmpty()
+                                        ? burst.last
+                                        : Math.max(burst.last, expectation.get().since()),
+                                next));
+            }
+            prepend(runs, runsOf(burst));
+            next = burst.begin();
+        }
+        if (runs.size() < LENGTH && bursts.isEmpty() && expectation.isPresent() && !isAwaited) {
+            prepend(runs, missed(expectation.get(), expectation.get().since(), next));
+        }
+        return runs.stream().skip(Math.max(0, runs.size() - LENGTH)).toList();
+    }
+
+    private static void prepend(Deque<PastRun> runs, List<PastRun> earlier) {
+        for (int i = earlier.size() - 1; i >= 0; i--) {
+            runs.addFirst(earlier.get(i));
+        }
+    }
+
+    private long burstGap(Optional<Job.Expectation> expectation) {
+        long longest = history.stream()
+                .flatMap(known -> known.pauses().stream())
+                .mapToLong(Pause::seconds)
+                .max()
+                .orElse(0);
+        return Stream.concat(
+                        expectation.map(Job.Expectation::schedule).stream(),
+                        history.flatMap(LearnedSchedule::of).stream())
+                .map(schedule -> schedule.interval().toSeconds() / 2)
+                .min(Comparator.naturalOrder())
+                .map(half -> Math.max(1, Math.min(half, BURST_GAP_MAX)))
+                .orElse(Math.max(1, Math.min(longest / 8, BURST_GAP_MAX)));
+    }
+
+    private void addBursts(PushHistory pushes) {
+        List<Pause> between =
+                pushes.pauses().stream().filter(pause -> pause.seconds() >= gap).toList();
+        long last = pushes.last();
+        for (int i = between.size() - 1; i >= 0 && bursts.size() < LENGTH; i--) {
+            bursts.put(between.get(i).end(), new Burst(between.get(i).end(), last));
+            last = between.get(i).start();
+        }
+        if (bursts.size() < LENGTH) {
+            bursts.put(pushes.first(), new Burst(pushes.first(), last));
+        } else {
+            horizon = bursts.firstKey();
+        }
+    }
+
+    private void addRuns(Group group) {
+        Runs runs = group.runs();
+        addRuns(runs.pings().ended());
+        addRuns(runs.pushes());
+        for (Pings.Start start : runs.pings().open()) {
+            if (isUnfinished(start, group)) {
+                cell(burstAt(seconds(start.timeNanos())), 0, start.timeNanos()).failure = () -> "the run never ended";
+            }
+        }
+        Fault stored =
+                runs.problem().isPresent() ? null : GroupFacts.of(group, rules).fault();
+        if (stored != null && stored.cause() == Fault.Cause.CONDITION) { // it was pushed before its rule
+            cell(burstAt(seconds(stored.timeNanos())), 0, stored.timeNanos()).failure = stored::reason;
+        }
+    }
+
+    /** Adds the pings or the pushes of one group. */
+    private void addRuns(List<Run> runs) {
+        if (runs.size() == Runs.KEPT) {
+            horizon = Math.max(horizon, seconds(runs.get(0).timeNanos()));
+        }
+        long previous = -1;
+        boolean hasFailed = false;
+        int position = 0;
+        for (Run run : runs) {
+            Burst burst = burstAt(seconds(run.timeNanos()));
+            // One run can have many pushes, but only one end.
+            position = burst.first != previous
+                    ? 0
+                    : run.isPing() || run.isFailure() != hasFailed ? position + 1 : position;
+            previous = burst.first;
+            hasFailed = run.isFailure();
+            Cell cell = cell(burst, position, run.timeNanos());
+            if (run.startNanos() != 0) {
+                cell.durationNanos = Math.max(cell.durationNanos, run.timeNanos() - run.startNanos());
+            }
+            if (run.isFailure()) {
+                cell.failure = () -> Fault.reasonOf(run);
+            }
+        }
+    }
+
+    private Burst burstAt(long time) {
+        Map.Entry<Long, Burst> before = bursts.floorEntry(time);
+        if (before != null && time < before.getValue().last + gap) {
+            return before.getValue();
+        }
+        Map.Entry<Long, Burst> after = bursts.higherEntry(time);
+        return after != null && after.getKey() - time < gap
+                ? after.getValue()
+                : bursts.computeIfAbsent(time, any -> new Burst(time, time));
+    }
+
+    private static Cell cell(Burst burst, int position, long timeNanos) {
+        while (burst.cells.size() <= position) {
+            burst.cells.add(new Cell());
+        }
+        Cell cell = burst.cells.get(position);
+        cell.timeNanos = Math.max(cell.timeNanos, timeNanos);
+        return cell;
+    }
+
+    private static List<PastRun> runsOf(Burst burst) {
+        if (burst.cells.isEmpty()) {
+            return List.of(new PastRun(PastRun.Result.OK, Instant.ofEpochSecond(burst.last), Optional.empty(), ""));
+        }
+        return burst.cells.stream()
+                .map(cell -> new PastRun(
+                        cell.failure == null ? PastRun.Result.OK : PastRun.Result.FAILED,
+                        Instant.ofEpochSecond(0, cell.timeNanos),
+                        cell.durationNanos < 0 ? Optional.empty() : Optional.of(Duration.ofNanos(cell.durationNanos)),
+                        cell.failure == null ? "" : cell.failure.get()))
+                .toList();
+    }
+
+    /** Returns the last runs that were missed between two times. A long silence is searched from its end. */
+    private static List<PastRun> missed(Job.Expectation expectation, long after, long before) {
+        long interval = Math.max(1, expectation.schedule().interval().toSeconds());
+        for (long steps = 2 * LENGTH; ; steps *= 4) {
+            long from = after + Math.max(0, (before - after) / interval - steps) * interval;
+            List<PastRun> missed = new ArrayList<>();
+            Due due = expectation.schedule().after(from).with(expectation.grace());
+            while (due.overdue() < before
+                    && missed.size() < (expectation.schedule().isRegular() ? MISSES_SEARCHED_MAX : 1)) {
+                missed.add(new PastRun(PastRun.Result.MISSED, due.expectedAt(), Optional.empty(), ""));
+                due = expectation.schedule().after(due.expected()).with(expectation.grace());
+            }
+            if (from == after || missed.size() >= LENGTH) {
+                return missed.subList(Math.max(0, missed.size() - LENGTH), missed.size());
+            }
+        }
+    }
+
+    private static long seconds(long nanos) {
+        return TimeUnit.NANOSECONDS.toSeconds(nanos);
+    }
+}

@@ -1,0 +1,52 @@
+package dev.quorumgate.gateway.push;
+
+import dev.quorumgate.common.text.Utf16;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Hash64;
+import dev.quorumgate.metrics.parse.PushBody;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.PushRules;
+import dev.quorumgate.state.runs.Pings;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
+
+/**
+ * A ping without its body.
+ *
+ * @param runId pairs a start with its end; empty if the client has sent none
+ */
+public record Ping(GroupingKey key, Command.Signal signal, int exitCode, String runId) {
+    /** Colours of terminals, and control characters other than the tab and the line feed. */
+    private static final Pattern UNREADABLE = Pattern.compile("\\e\\[[0-9;?]{0,32}[A-Za-z]|[\\p{Cc}&&[^\\t\\n]]");
+
+    private static final int BYTES_PER_CHARACTER_MAX = 3;
+
+    Command.Ping command(String output, PushRules rules, String source) {
+        return new Command.Ping(
+                key,
+                signal,
+                exitCode,
+                runId.isEmpty() ? 0 : Hash64.of(runId) | 1,
+                output,
+                rules.checked(),
+                rules.store(),
+                source);
+    }
+
+    /** Returns the end of a body as text, because programs report their errors last. A successful run keeps none. */
+    String outputIn(PushBody body) {
+        if (signal == Command.Signal.EXIT && exitCode == 0) {
+            return "";
+        }
+        try (InputStream bytes = body.stream()) {
+            bytes.skipNBytes(Math.max(0, body.length() - BYTES_PER_CHARACTER_MAX * Pings.OUTPUT_LENGTH_MAX));
+            String text = new String(bytes.readAllBytes(), StandardCharsets.UTF_8).replaceAll("\r\n?", "\n");
+            return Utf16.tail(UNREADABLE.matcher(text).replaceAll(""), Pings.OUTPUT_LENGTH_MAX);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,108 @@
+package dev.quorumgate.gateway.push;
+
+import dev.quorumgate.cluster.log.GroupsReader;
+import dev.quorumgate.common.concurrent.Moment;
+import dev.quorumgate.common.concurrent.RateLimit;
+import dev.quorumgate.common.text.Utf16;
+import dev.quorumgate.gateway.request.Client;
+import dev.quorumgate.gateway.request.CommandAppender;
+import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.metrics.format.NameRules;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.rules.Right;
+import dev.quorumgate.state.runs.RefusedGroups;
+import dev.quorumgate.state.runs.Run;
+import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.Groups;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Replicates why a push was refused, so that its job is failing on all nodes and after restarts. A flood of bad pushes must not fill the log, so
+ * repetitions are skipped, and the rate is limited for each user and job. Thread-safe.
+ */
+final class RefusalRecorder {
+    /** The answer waits for the record, so that the next push of the client comes after it. A record that is later than this is dropped. */
+    private static final Duration WAIT = CommandAppender.HELD;
+
+    /** The same refusal is recorded again after this time. */
+    private static final Duration REPEATED_WITHIN = Duration.ofMinutes(1);
+
+    private static final int REASON_LENGTH_MAX = 1000;
+    private static final int KEY_BYTES_MAX = 1000;
+
+    /** The others are no fault of the job, or the client may not push to the group. */
+    private static final Set<Reason> FAULTS = EnumSet.of(
+            Reason.MALFORMED,
+            Reason.PUSH_LIMIT,
+            Reason.TOO_LARGE,
+            Reason.INCONSISTENT,
+            Reason.NOT_ADDABLE,
+            Reason.KEY_REUSED,
+            Reason.STORE_LIMIT,
+            Reason.RULE_LIMIT,
+            Reason.GROUP_TOO_LARGE);
+
+    private final GroupsReader reader;
+    private final CommandAppender appender;
+    private final NameRules names;
+    private final RateLimit<List<String>> ofUser = new RateLimit<>(20, 500, System::nanoTime);
+    private final RateLimit<List<?>> ofJob = new RateLimit<>(2, 100, System::nanoTime);
+
+    RefusalRecorder(GroupsReader reader, CommandAppender appender, NameRules names) {
+        this.reader = reader;
+        this.appender = appender;
+        this.names = names;
+    }
+
+    /** Returns the same result, once it is recorded if it has to be. */
+    CompletableFuture<PushResult> record(Client client, PushResult result) {
+        if (!(result instanceof PushResult.Refused refused) || !FAULTS.contains(refused.reason())) {
+            return CompletableFuture.completedFuture(result);
+        }
+        Optional<GroupingKey> key = refused.key()
+                .filter(each -> each.encoded().length <= KEY_BYTES_MAX
+                        && PushPart.improperName(each.names(), names).isEmpty()
+                        && client.permissions(reader.latest()).may(Right.PUSH, each));
+        if (key.isEmpty()) {
+            return CompletableFuture.completedFuture(result);
+        }
+        Command.NoteRefusal note =
+                new Command.NoteRefusal(key.get(), Utf16.cut(refused.cause(), REASON_LENGTH_MAX), client.source());
+        // This node may not have seen yet that a later push has ended the failure.
+        CompletableFuture<Boolean> isKnown = has(reader.latest(), note)
+                ? reader.linearizable().thenApply(view -> has(view, note))
+                : CompletableFuture.completedFuture(false);
+        Moment begun = Moment.now();
+        return isKnown.thenCompose(known -> known || !admits(client, note)
+                        ? CompletableFuture.completedFuture(Outcome.ACCEPTED)
+                        : appender.log().append(client.signed(note), () -> !begun.isPast(WAIT)))
+                .orTimeout(WAIT.toMillis(), TimeUnit.MILLISECONDS)
+                .handleAsync((outcome, failure) -> result, client.executor());
+    }
+
+    private boolean admits(Client client, Command.NoteRefusal note) {
+        return ofJob.tryAcquire(List.of(client.userNames(), note.key().job())) && ofUser.tryAcquire(client.userNames());
+    }
+
+    private static boolean has(Groups view, Command.NoteRefusal note) {
+        Group group = view.byKey().get(note.key());
+        Optional<Run> last = group == null
+                ? Optional.ofNullable(view.history().refused().byKey().get(note.key()))
+                        .map(RefusedGroups.Entry::refusal)
+                : group.runs().problem();
+        return last.filter(run -> run.detail().equals(note.reason())
+                        && Instant.ofEpochSecond(0, run.timeNanos())
+                                .plus(REPEATED_WITHIN)
+                                .isAfter(Instant.now()))
+                .isPresent();
+    }
+}

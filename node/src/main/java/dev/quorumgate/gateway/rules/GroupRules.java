@@ -1,0 +1,54 @@
+package dev.quorumgate.gateway.rules;
+
+import dev.quorumgate.state.rules.Rule;
+import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.Groups;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * What the rules mean for one group.
+ *
+ * @param applied the rules that decide a setting or have a limit, in their order
+ * @param expiry when the group loses its metrics, or its push time if it has expired already, unless it is pushed again
+ */
+public record GroupRules(List<Applied> applied, Optional<Instant> expiry, boolean isSum) {
+    /**
+     * A rule that applies.
+     *
+     * @param number its position, from 1
+     * @param settings those that no earlier rule overrides, as {@code key: value}
+     */
+    public record Applied(int number, String selector, List<String> settings) {
+        @Override
+        public String toString() {
+            return "rule " + number + " " + selector + ": " + String.join(", ", settings);
+        }
+    }
+
+    public static GroupRules of(Groups view, Group group) {
+        Rules rules = view.rules().document();
+        Set<RuleKey> decided = EnumSet.noneOf(RuleKey.class);
+        List<Applied> applied = new ArrayList<>();
+        for (int i = 0; i < rules.list().size(); i++) {
+            Rule rule = rules.list().get(i);
+            List<String> settings =
+                    rule.selector().matches(group.key()) ? RuleKey.describe(rule, decided::add) : List.of();
+            if (!settings.isEmpty()) {
+                applied.add(new Applied(i + 1, rule.selector().toString(), settings));
+            }
+        }
+        // The leader advances the clock of expiry every few seconds, so the last entry is recent.
+        Instant last = Instant.ofEpochSecond(0, view.position().timeNanos()).truncatedTo(ChronoUnit.SECONDS);
+        return new GroupRules(
+                applied,
+                view.rules().untilDue(group).map(left -> last.plusSeconds(left.toSeconds())),
+                rules.aggregationOf(group.key()).isPresent());
+    }
+}

@@ -1,0 +1,107 @@
+package dev.quorumgate.gateway.rules;
+
+import dev.quorumgate.common.text.Quantities;
+import dev.quorumgate.metrics.sum.Aggregation;
+import dev.quorumgate.state.rules.FailureCondition;
+import dev.quorumgate.state.rules.Rule;
+import dev.quorumgate.state.rules.StoreLimits;
+import dev.quorumgate.state.rules.Timing;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The settings of a rule, by their keys in the document. Each comes from the first matching rule that has it, except the limits, which all apply. */
+public enum RuleKey {
+    EXPIRY(Rule::expiry),
+    SERIES_EXPIRY(Rule::seriesExpiry),
+    TIMING(Rule::timing),
+    GRACE(Rule::grace),
+    EACH_GROUP(Rule::eachGroup),
+    FAILED_WHEN(Rule::failedWhen),
+    AGGREGATION(Rule::aggregation);
+
+    @SuppressWarnings("ImmutableEnumChecker") // an accessor has no state
+    private final Function<Rule, Optional<?>> setting;
+
+    RuleKey(Function<Rule, Optional<?>> setting) {
+        this.setting = setting;
+    }
+
+    boolean isIn(Rule rule) {
+        return setting.apply(rule).isPresent();
+    }
+
+    /** Returns the settings of a rule as {@code key: value}. */
+    public static List<String> describe(Rule rule, Predicate<RuleKey> isWanted) {
+        List<String> lines = new ArrayList<>();
+        Stream.of(values())
+                .filter(key -> key.isIn(rule) && isWanted.test(key))
+                .forEach(key -> lines.addAll(key.describe(rule)));
+        if (rule.limits().groups() != StoreLimits.NONE) {
+            lines.add("max_groups: " + rule.limits().groups());
+        }
+        if (rule.limits().series() != StoreLimits.NONE) {
+            lines.add("max_series: " + rule.limits().series());
+        }
+        return lines;
+    }
+
+    /** Returns the key as a rule that has this setting writes it. */
+    String nameIn(Rule rule) {
+        return describe(rule).get(0).split(":", 2)[0];
+    }
+
+    private List<String> describe(Rule rule) {
+        return switch (this) {
+            case EXPIRY -> describe(rule.expiry().orElseThrow());
+            case SERIES_EXPIRY ->
+                List.of("expire_series_after: " + orNever(rule.seriesExpiry().orElseThrow()));
+            case TIMING -> describe(rule.timing().orElseThrow());
+            case GRACE -> List.of("grace: " + Quantities.shortText(rule.grace().orElseThrow()));
+            case EACH_GROUP -> List.of("each_group: " + rule.eachGroup().orElseThrow());
+            case FAILED_WHEN ->
+                List.of("failed_when: "
+                        + rule.failedWhen().orElseThrow().stream()
+                                .map(FailureCondition::text)
+                                .toList());
+            case AGGREGATION -> describe(rule.aggregation().orElseThrow());
+        };
+    }
+
+    private static List<String> describe(Rule.Expiry expiry) {
+        String after = "expire_after: " + orNever(expiry.after());
+        return expiry.after().isZero()
+                ? List.of(after)
+                : List.of(after, "keep_push_time: " + Quantities.shortText(expiry.keepPushTime()));
+    }
+
+    private static List<String> describe(Timing timing) {
+        return timing.hasCron()
+                ? List.of("schedule: " + timing.cron(), "timezone: " + timing.zone())
+                : List.of("expected_every: " + orNever(timing.interval()));
+    }
+
+    private static List<String> describe(Aggregation aggregation) {
+        List<String> lines = new ArrayList<>(List.of("aggregate: " + aggregation.isOn()));
+        if (!aggregation.gauges().isEmpty()) {
+            lines.add(aggregation.gauges().entrySet().stream()
+                    .map(gauge ->
+                            gauge.getKey() + ": " + gauge.getValue().name().toLowerCase(Locale.ROOT))
+                    .collect(Collectors.joining(", ", "gauges: {", "}")));
+        }
+        if (!aggregation.droppedLabels().isEmpty()) {
+            lines.add("drop_labels: " + aggregation.droppedLabels());
+        }
+        return lines;
+    }
+
+    private static String orNever(Duration duration) {
+        return duration.isZero() ? "never" : Quantities.shortText(duration);
+    }
+}

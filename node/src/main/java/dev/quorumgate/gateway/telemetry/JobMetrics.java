@@ -1,0 +1,48 @@
+package dev.quorumgate.gateway.telemetry;
+
+import dev.quorumgate.gateway.jobs.JobProblems;
+import io.prometheus.metrics.model.registry.MultiCollector;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import io.prometheus.metrics.model.snapshots.Labels;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.util.function.Supplier;
+
+/** The metrics of jobs with a problem. Their label is not {@code job}, so that queries for the metrics of a job find nothing new. */
+final class JobMetrics implements MultiCollector {
+    private static final String JOB = "pushed_job";
+
+    private final Supplier<JobProblems> problems;
+
+    JobMetrics(Supplier<JobProblems> problems) {
+        this.problems = problems;
+    }
+
+    @Override
+    public MetricSnapshots collect() {
+        JobProblems now = problems.get();
+        GaugeSnapshot.Builder overdue = GaugeSnapshot.builder()
+                .name("quorumgate_job_overdue_seconds")
+                .help(
+                        "Time since a job should have run, by its schedule or its usual interval. Only for overdue jobs: at most "
+                                + JobProblems.JOBS_MAX + ", those that became overdue last.");
+        now.overdue()
+                .forEach(job -> overdue.dataPoint(
+                        point(Labels.of(JOB, job.getKey()), job.getValue().toMillis() / 1e3)));
+        GaugeSnapshot.Builder failing = GaugeSnapshot.builder()
+                .name("quorumgate_job_failing")
+                .help(
+                        "1 for a failing job, with the latest cause: refused, condition, exit_code or unfinished. At most "
+                                + JobProblems.JOBS_MAX + " jobs, those that failed last.");
+        now.failing()
+                .forEach(fault -> failing.dataPoint(point(
+                        Labels.of(JOB, fault.key().job(), "cause", fault.cause().word()), 1)));
+        return MetricSnapshots.of(overdue.build(), failing.build());
+    }
+
+    private static GaugeSnapshot.GaugeDataPointSnapshot point(Labels labels, double value) {
+        return GaugeSnapshot.GaugeDataPointSnapshot.builder()
+                .labels(labels)
+                .value(value)
+                .build();
+    }
+}

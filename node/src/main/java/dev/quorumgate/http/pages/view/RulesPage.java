@@ -1,0 +1,60 @@
+package dev.quorumgate.http.pages.view;
+
+import dev.quorumgate.gateway.query.Search;
+import dev.quorumgate.gateway.rules.RuleKey;
+import dev.quorumgate.state.rules.Permissions;
+import dev.quorumgate.state.rules.Right;
+import dev.quorumgate.state.rules.Rule;
+import dev.quorumgate.state.rules.StoreLimits;
+import dev.quorumgate.state.select.TooMuchToMatchException;
+import dev.quorumgate.state.view.ActiveRules;
+import dev.quorumgate.state.view.Groups;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The rules, with the groups that they match.
+ *
+ * @param isComplete whether the user may scrape all groups. Otherwise the page has only the rules for its groups, because the others name jobs
+ */
+public record RulesPage(List<Row> rows, boolean isComplete) {
+    /**
+     * A rule.
+     *
+     * @param number its position, from 1
+     * @param groups number of the groups that it matches
+     */
+    public record Row(int number, String selector, List<String> settings, int groups, List<Limit> limits) {
+        public String search() {
+            return Links.to("groups", "q", selector.equals("{}") ? "" : selector);
+        }
+    }
+
+    /** A limit of a rule, and how much of it is used. */
+    public record Limit(String unit, long used, long max) {
+        public String percent() {
+            return max == 0 ? "100" : BarChart.percent((double) Math.min(used, max), (double) max);
+        }
+    }
+
+    public static RulesPage of(Groups view, Permissions user) throws TooMuchToMatchException {
+        List<Row> rows = new ArrayList<>();
+        List<Rule> rules = view.rules().document().list();
+        for (int i = 0; i < rules.size(); i++) {
+            Rule rule = rules.get(i);
+            int groups = new Search(rule.selector(), List.of()).groups(view).size();
+            ActiveRules.Usage used = view.rules().usage().get(i);
+            List<Limit> limits = Stream.of(
+                            new Limit("groups", used.groups(), rule.limits().groups()),
+                            new Limit("series", used.series(), rule.limits().series()))
+                    .filter(limit -> limit.max != StoreLimits.NONE)
+                    .toList();
+            if (groups > 0 || user.mayAll(Right.SCRAPE)) {
+                rows.add(new Row(
+                        i + 1, rule.selector().toString(), RuleKey.describe(rule, any -> true), groups, limits));
+            }
+        }
+        return new RulesPage(rows, user.mayAll(Right.SCRAPE));
+    }
+}

@@ -1,0 +1,109 @@
+package dev.quorumgate.state.apply;
+
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.runs.Pings;
+import dev.quorumgate.state.runs.Run;
+import dev.quorumgate.state.runs.RunFamilies;
+import dev.quorumgate.state.runs.Runs;
+import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.GroupFamily;
+import dev.quorumgate.state.view.Refusal;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/** Applies a ping: it changes the runs of its group, and the {@link RunFamilies} that show them. For one use. */
+final class PingExecutor {
+    private static final double NANOS_PER_SECOND = 1e9;
+
+    private final GroupsDelta delta;
+    private final HistoryDelta history;
+    private final Command.Ping ping;
+    private final long sequence;
+    private final long timeNanos;
+    private final GroupingKey key;
+    private final Map<RunFamilies, Double> values = new EnumMap<>(RunFamilies.class);
+
+    PingExecutor(GroupsDelta delta, HistoryDelta history, Command.Ping ping, long sequence, long timeNanos) {
+        this.delta = delta;
+        this.history = history;
+        this.ping = ping;
+        this.sequence = sequence;
+        this.timeNanos = timeNanos;
+        this.key = new Totals(delta, timeNanos).keyFor(ping.key()).orElse(ping.key());
+    }
+
+    Outcome apply() {
+        Optional<String> tooLong = delta.tooLong(key);
+        if (tooLong.isPresent()) {
+            return new Outcome.Rejected(Outcome.Cause.TOO_LARGE, tooLong.get(), 0);
+        }
+        Group old = Objects.requireNonNullElseGet(delta.group(key), () -> Group.empty(key, sequence, 0));
+        Pings pings = old.runs().pings();
+        Pings.Start start = new Pings.Start(timeNanos, ping.runId());
+        if (pings.hasEnded(ping.runId()) || (ping.signal() == Command.Signal.START && pings.repeats(start))) {
+            return Outcome.ACCEPTED;
+        }
+        Runs runs = switch (ping.signal()) {
+            case START -> {
+                values.put(RunFamilies.START, timeNanos / NANOS_PER_SECOND);
+                yield old.runs().with(pings.started(start).logged(ping.output()));
+            }
+            case LOG -> old.runs().with(pings.logged(ping.output()));
+            case EXIT -> ended(old.runs(), Run.Kind.EXITED, ping.exitCode());
+            case FAIL -> ended(old.runs(), Run.Kind.FAILED, 1);
+        };
+        Refusal refusal = new PushCheck(delta, ping.checked(), ping.limits()).change(key, () -> write(old, runs));
+        if (refusal == null && isEnd()) {
+            history.ran(key);
+        }
+        return refusal == null ? Outcome.ACCEPTED : refusal.ofPushAt(0);
+    }
+
+    private boolean isEnd() {
+        return values.containsKey(RunFamilies.END);
+    }
+
+    private Runs ended(Runs runs, Run.Kind kind, int exitCode) {
+        Pings pings = runs.pings()
+                .ended(new Run(kind, timeNanos, 0, ping.runId(), exitCode, "", ping.source()), ping.output());
+        pings.last()
+                .flatMap(Run::duration)
+                .ifPresent(duration -> values.put(RunFamilies.DURATION, duration.toNanos() / NANOS_PER_SECOND));
+        values.put(RunFamilies.END, timeNanos / NANOS_PER_SECOND);
+        values.put(RunFamilies.EXIT_CODE, (double) exitCode);
+        if (exitCode == 0) {
+            values.put(RunFamilies.SUCCESS, timeNanos / NANOS_PER_SECOND);
+        }
+        return new RunRecorder(delta, history, timeNanos).counted(key, runs.with(pings));
+    }
+
+    private void write(Group old, Runs runs) {
+        List<GroupFamily> written = new ArrayList<>();
+        values.forEach((family, value) ->
+                written.add(new GroupFamily(family.of(key, value), sequence, timeNanos, delta.renewal())));
+        String duration = RunFamilies.DURATION.metricName();
+        boolean losesDuration = isEnd()
+                && !values.containsKey(RunFamilies.DURATION)
+                && old.families().get(duration) != null;
+        // An end counts as a push, but it must not hide that the last push of metrics was refused.
+        long pushTimeNanos = isEnd() && old.isLastPushSuccessful() ? timeNanos : old.pushTimeNanos();
+        Group next = new Group(
+                old.key(),
+                old.since(),
+                sequence,
+                pushTimeNanos,
+                old.failure(),
+                old.sources(),
+                old.families(),
+                delta.rules().renewal(),
+                false,
+                runs);
+        delta.write(next, written, losesDuration ? List.of(duration) : List.of(), sequence);
+    }
+}

@@ -1,0 +1,97 @@
+package dev.quorumgate.state.apply;
+
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Hash64;
+import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.rules.FailureCondition;
+import dev.quorumgate.state.runs.RefusedGroups;
+import dev.quorumgate.state.runs.Run;
+import dev.quorumgate.state.runs.Runs;
+import dev.quorumgate.state.view.Group;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/** Records what pushes say about the runs of their groups: when they came, and whether they were refused or have met a condition for a failure. */
+final class RunRecorder {
+    private static final long SERIES_STEPS = 3;
+    private static final long EVICTION_STEPS = 4 * RefusedGroups.ENTRIES_MAX;
+
+    private final GroupsDelta delta;
+    private final HistoryDelta history;
+    private final long timeNanos;
+
+    RunRecorder(GroupsDelta delta, HistoryDelta history, long timeNanos) {
+        this.delta = delta;
+        this.history = history;
+        this.timeNanos = timeNanos;
+    }
+
+    /**
+     * Records an accepted push. It must not be an import, which says nothing about when the job runs.
+     *
+     * @param key of the group that the push has changed
+     */
+    void pushed(Command.Push push, GroupingKey key) {
+        history.ran(key);
+        history.forgetRefusal(key);
+        Group group = Objects.requireNonNull(delta.group(key));
+        if (delta.rules().document().recordsRuns() || !group.runs().isEmpty()) {
+            Runs runs = counted(key, group.runs());
+            delta.setRuns(
+                    group, verdict(push, key, runs.problem()).map(runs::with).orElse(runs));
+        }
+    }
+
+    /** Adds the present time to the runs of a group that is judged by itself. */
+    Runs counted(GroupingKey key, Runs runs) {
+        return delta.rules().document().isJudgedAlone(key, delta.matching())
+                ? runs.counting(TimeUnit.NANOSECONDS.toSeconds(timeNanos))
+                : runs.withoutTimes();
+    }
+
+    /** Looks only at the pushed values, because a total would meet its condition for ever. */
+    private Optional<Run> verdict(Command.Push push, GroupingKey key, Optional<Run> problem) {
+        List<FailureCondition> conditions = delta.rules().document().conditionsOf(key, delta.matching());
+        boolean hasJudgedMetric = false;
+        for (FailureCondition condition : conditions) {
+            delta.work().spendExcused(push.families().size() / 4, 0);
+            for (MetricFamily family : push.families()) {
+                if (family.name().equals(condition.metric())) {
+                    hasJudgedMetric = true;
+                    delta.work().spend(SERIES_STEPS * family.metricCount(), 0);
+                    Optional<FailureCondition.Match> match = condition.firstIn(family);
+                    if (match.isPresent()) {
+                        return Optional.of(Run.ofPush(
+                                Run.Kind.CONDITION_MET,
+                                timeNanos,
+                                match.get().value(),
+                                condition.text(),
+                                push.source()));
+                    }
+                }
+            }
+        }
+        // A POST of other metrics leaves the value that has met a condition in place.
+        boolean replacesValue = hasJudgedMetric || conditions.isEmpty() || push.scope() == Command.Scope.GROUP;
+        return problem.filter(run -> run.kind() == Run.Kind.REFUSED
+                        || replacesValue
+                        || delta.aggregationOf(key).isPresent())
+                .map(any -> Run.ofPush(Run.Kind.RECOVERED, timeNanos, 0, "", ""));
+    }
+
+    void refused(Command.NoteRefusal note, List<String> userNames) {
+        GroupingKey key = new Totals(delta, timeNanos).keyFor(note.key()).orElse(note.key());
+        Run refusal = Run.ofPush(Run.Kind.REFUSED, timeNanos, 0, note.reason(), note.source());
+        Group group = delta.group(key);
+        if (group != null) {
+            history.forgetRefusal(key);
+            delta.setRuns(group, group.runs().with(refusal));
+        } else {
+            delta.work().spend(EVICTION_STEPS, 0);
+            history.refused(new RefusedGroups.Entry(key, refusal, Hash64.of(String.join("\n", userNames))));
+        }
+    }
+}

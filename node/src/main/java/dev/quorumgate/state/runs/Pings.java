@@ -1,0 +1,101 @@
+package dev.quorumgate.state.runs;
+
+import dev.quorumgate.common.text.Utf16;
+import dev.quorumgate.metrics.model.Hash64;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What the pings of one group have reported. Runs can overlap. The limits here belong to the format of the log.
+ *
+ * @param ended the latest runs, the oldest one first
+ * @param open starts without an end, the oldest one first
+ * @param log the end of the text that was logged since the last start or end
+ * @param output the end of the output of the last failed run
+ */
+public record Pings(List<Run> ended, List<Start> open, String log, String output) {
+    public static final Pings NONE = new Pings(List.of(), List.of(), "", "");
+
+    /** The number of characters of output that are kept. */
+    public static final int OUTPUT_LENGTH_MAX = 2048;
+
+    /** Without an id, a start within this time is taken for a retry. */
+    private static final long RETRY_NANOS = Duration.ofSeconds(2).toNanos();
+
+    /** A start, with the hash of its id; 0 for none. */
+    public record Start(long timeNanos, long id) {}
+
+    public Pings {
+        ended = List.copyOf(ended);
+        open = List.copyOf(open);
+    }
+
+    public Optional<Run> last() {
+        return ended.isEmpty() ? Optional.empty() : Optional.of(ended.get(ended.size() - 1));
+    }
+
+    /** Returns the oldest start that still counts. Once a run that began later has ended, that one speaks for the group. */
+    public Optional<Start> running() {
+        return open.stream().filter(start -> runsAfter(start) == 0).findFirst();
+    }
+
+    private long runsAfter(Start start) {
+        return ended.stream().filter(run -> run.beginNanos() > start.timeNanos).count();
+    }
+
+    /** Returns whether the run with this id has ended, so that a further ping for it is a retry. */
+    public boolean hasEnded(long id) {
+        return id != 0 && ended.stream().anyMatch(run -> run.id() == id);
+    }
+
+    /** Returns whether a start repeats one that is open. */
+    public boolean repeats(Start start) {
+        return open.stream()
+                .anyMatch(known ->
+                        known.id == start.id && (start.id != 0 || start.timeNanos - known.timeNanos < RETRY_NANOS));
+    }
+
+    public Pings started(Start start) {
+        List<Start> next = new ArrayList<>(open);
+        if (next.size() == Runs.KEPT) {
+            // A job that crashes again and again is noticed by its oldest start.
+            next.remove(runsAfter(next.get(0)) == 0 ? 1 : 0);
+        }
+        next.add(start);
+        return new Pings(ended, next, "", output);
+    }
+
+    public Pings logged(String text) {
+        return new Pings(ended, open, Utf16.tail(joined(log, text), OUTPUT_LENGTH_MAX), output);
+    }
+
+    /** Ends the latest open run with this id. {@code end} has no start yet. */
+    public Pings ended(Run end, String text) {
+        List<Start> stillOpen = new ArrayList<>(open);
+        long startNanos = 0;
+        for (int i = open.size() - 1; i >= 0 && startNanos == 0; i--) {
+            // Without ids, a start that several runs have overtaken belongs to a run that has crashed.
+            if (open.get(i).id == end.id() && (end.id() != 0 || runsAfter(open.get(i)) <= 1)) {
+                startNanos = stillOpen.remove(i).timeNanos;
+            }
+        }
+        Run run = new Run(end.kind(), end.timeNanos(), startNanos, end.id(), end.value(), "", end.source());
+        return new Pings(Runs.latest(ended, run), stillOpen, "", run.isFailure() ? logged(text).log : output);
+    }
+
+    private static String joined(String earlier, String later) {
+        return earlier.isEmpty() || later.isEmpty() || earlier.endsWith("\n")
+                ? earlier + later
+                : earlier + "\n" + later;
+    }
+
+    long hash() {
+        long hash = Hash64.mix(Hash64.of(log), Hash64.of(output));
+        for (Start start : open) {
+            hash = Hash64.mix(Hash64.mix(hash, start.timeNanos), start.id);
+        }
+        return Runs.hash(hash, ended);
+    }
+}

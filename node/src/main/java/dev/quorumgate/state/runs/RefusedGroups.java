@@ -1,0 +1,117 @@
+package dev.quorumgate.state.runs;
+
+import dev.quorumgate.common.tree.SortedTree;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Hash64;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * The last refused push to groups that did not exist. Any client that may push can invent such groups, so their number is limited, and a flood
+ * displaces its own entries. The limits belong to the format of the log. Immutable.
+ */
+public final class RefusedGroups {
+    public static final RefusedGroups EMPTY = new RefusedGroups(SortedTree.empty(Comparator.naturalOrder()), 0);
+
+    /** After this time an entry no longer counts, because its job may never try again. */
+    public static final Duration RETENTION = Duration.ofDays(1);
+
+    public static final int ENTRIES_MAX = 500;
+    public static final int ENTRIES_PER_JOB_MAX = 20;
+
+    private final SortedTree<GroupingKey, Entry> byKey;
+    private final long hash;
+
+    /** A refusal, with the hash of the names of its user. */
+    public record Entry(GroupingKey key, Run refusal, long user) {
+        public boolean isExpired(long nowNanos) {
+            return nowNanos - refusal.timeNanos() > RETENTION.toNanos();
+        }
+
+        private long hash() {
+            return Hash64.mix(Hash64.mix(key.hash64(), refusal.hash()), user);
+        }
+    }
+
+    private RefusedGroups(SortedTree<GroupingKey, Entry> byKey, long hash) {
+        this.byKey = byKey;
+        this.hash = hash;
+    }
+
+    public SortedTree<GroupingKey, Entry> byKey() {
+        return byKey;
+    }
+
+    public long hash() {
+        return hash;
+    }
+
+    /** Returns the entries of a job, in the order of their keys. */
+    public List<Entry> ofJob(String job) {
+        List<Entry> found = new ArrayList<>();
+        if (!byKey.isEmpty()) {
+            byKey.visitFrom(GroupingKey.ofJob(job), (key, entry) -> key.job().equals(job) && found.add(entry));
+        }
+        return found;
+    }
+
+    /** Returns a part for readers. */
+    public RefusedGroups filter(Predicate<GroupingKey> isKept) {
+        return new RefusedGroups(byKey.filter(isKept), hash);
+    }
+
+    /** Adds a stored entry. */
+    public RefusedGroups with(Entry entry) {
+        RefusedGroups rest = without(entry.key);
+        return new RefusedGroups(rest.byKey.with(entry.key, entry), rest.hash + entry.hash());
+    }
+
+    public RefusedGroups without(GroupingKey key) {
+        Entry old = byKey.isEmpty() ? null : byKey.get(key);
+        return old == null ? this : new RefusedGroups(byKey.without(key), hash - old.hash());
+    }
+
+    /** Adds a new entry, and drops another one if there are too many. */
+    public RefusedGroups admitting(Entry entry) {
+        RefusedGroups next = with(entry);
+        List<Entry> own = next.ofJob(entry.key.job()).stream()
+                .filter(each -> each.user == entry.user)
+                .toList();
+        if (own.size() > ENTRIES_PER_JOB_MAX) {
+            return next.without(oldest(own).key);
+        }
+        if (next.byKey.size() <= ENTRIES_MAX) {
+            return next;
+        }
+        List<Entry> all = new ArrayList<>();
+        next.byKey.forEachEntry((key, each) -> all.add(each));
+        Entry oldest = oldest(all);
+        return next.without(
+                oldest.isExpired(entry.refusal.timeNanos())
+                        ? oldest.key
+                        : oldest(largest(largest(all, Entry::user), each -> each.key.job())).key);
+    }
+
+    private static Entry oldest(List<Entry> entries) {
+        return Collections.min(entries, Comparator.comparingLong(entry -> entry.refusal.timeNanos()));
+    }
+
+    /** Returns the largest set of entries with the same owner; of several, the one with the oldest entry. */
+    private static List<Entry> largest(List<Entry> entries, Function<Entry, Object> owner) {
+        Collection<List<Entry>> sets = entries.stream()
+                .collect(Collectors.groupingBy(owner, LinkedHashMap::new, Collectors.toList()))
+                .values();
+        return Collections.max(
+                sets,
+                Comparator.<List<Entry>>comparingInt(List::size)
+                        .thenComparingLong(set -> -oldest(set).refusal.timeNanos()));
+    }
+}

@@ -1,0 +1,61 @@
+package dev.quorumgate.state.runs;
+
+import dev.quorumgate.metrics.model.Hash64;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * The result of one run of a group, from a ping or from a push. Times are Unix nanoseconds.
+ *
+ * @param startNanos 0 if the start was not reported
+ * @param id the hash of the id that the client gave the run; 0 for none
+ * @param value the exit code, or the value that met the condition
+ * @param detail the condition, or the reason for the refusal
+ * @param source address of the client
+ */
+public record Run(Kind kind, long timeNanos, long startNanos, long id, double value, String detail, String source) {
+    /** The store and the state hash have the positions of these. */
+    public enum Kind {
+        /** A ping has reported an exit code, which is 0 for a success. */
+        EXITED,
+        /** A ping has reported a failure without an exit code. */
+        FAILED,
+        /** A pushed value has met a condition of {@code failed_when}. */
+        CONDITION_MET,
+        REFUSED,
+        /** A push had neither of these two problems, unlike the one before it. */
+        RECOVERED
+    }
+
+    public static Run ofPush(Kind kind, long timeNanos, double value, String detail, String source) {
+        return new Run(kind, timeNanos, 0, 0, value, detail, source);
+    }
+
+    public boolean isPing() {
+        return kind == Kind.EXITED || kind == Kind.FAILED;
+    }
+
+    public boolean isFailure() {
+        return kind == Kind.EXITED ? value != 0 : kind != Kind.RECOVERED;
+    }
+
+    public Optional<Duration> duration() {
+        return startNanos == 0 ? Optional.empty() : Optional.of(Duration.ofNanos(timeNanos - startNanos));
+    }
+
+    /** Returns the time of the start if that is known, or else that of the end. */
+    public long beginNanos() {
+        return startNanos == 0 ? timeNanos : startNanos;
+    }
+
+    /** Only the latest runs need their texts. */
+    Run withoutTexts() {
+        return detail.isEmpty() && source.isEmpty() ? this : new Run(kind, timeNanos, startNanos, id, value, "", "");
+    }
+
+    long hash() {
+        long hash = Hash64.mix(Hash64.mix(Hash64.mix(kind.ordinal(), timeNanos), startNanos), id);
+        return Hash64.mix(
+                Hash64.mix(Hash64.mix(hash, Double.doubleToLongBits(value)), Hash64.of(detail)), Hash64.of(source));
+    }
+}

@@ -1,0 +1,43 @@
+package dev.quorumgate.state.runs;
+
+import dev.quorumgate.metrics.model.FamilyMetadata;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.metrics.model.MetricType;
+import dev.quorumgate.state.command.TimeFamilies;
+import java.util.Optional;
+
+/** The gauges that pings set in their group. No push can have these names, and a PUT leaves them alone. They belong to the format of the log. */
+public enum RunFamilies {
+    // Sorted by name.
+    DURATION("duration_seconds", "Duration of the last run that has ended, if it has reported its start."),
+    END("end_time_seconds", "Unix time when the last run ended."),
+    EXIT_CODE(
+            "exit_code",
+            "Exit code of the last run that has ended: 0 for a success, and 1 for a failure without a code."),
+    START("start_time_seconds", "Unix time when the last run started."),
+    SUCCESS("success_time_seconds", "Unix time when the last successful run ended.");
+
+    private static final String PREFIX = "quorumgate_last_run_";
+
+    private final String suffix;
+    private final String help;
+
+    RunFamilies(String suffix, String help) {
+        this.suffix = suffix;
+        this.help = help;
+    }
+
+    public static boolean has(String name) {
+        return name.startsWith(PREFIX);
+    }
+
+    public String metricName() {
+        return PREFIX + suffix;
+    }
+
+    public MetricFamily of(GroupingKey key, double value) {
+        return TimeFamilies.gauge(
+                new FamilyMetadata(metricName(), MetricType.GAUGE, Optional.of(help), Optional.empty()), key, value);
+    }
+}

@@ -1,0 +1,103 @@
+package dev.quorumgate.storage.rocks;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.proto.store.JobRecord;
+import dev.quorumgate.proto.store.RefusedRecord;
+import dev.quorumgate.proto.store.RunRecord;
+import dev.quorumgate.proto.store.RunsRecord;
+import dev.quorumgate.state.runs.Pings;
+import dev.quorumgate.state.runs.PushHistory;
+import dev.quorumgate.state.runs.RefusedGroups;
+import dev.quorumgate.state.runs.Run;
+import dev.quorumgate.state.runs.Runs;
+import java.util.Optional;
+
+/** Converts the records of the runs of jobs and groups. */
+final class RunRecords {
+    private RunRecords() {}
+
+    static JobRecord job(PushHistory pushes) {
+        JobRecord.Builder record = JobRecord.newBuilder()
+                .setFirstPush(pushes.first())
+                .setLastPush(pushes.last())
+                .setHasRepeated(pushes.hasRepeated());
+        pushes.pauses()
+                .forEach(pause -> record.addPausesBuilder()
+                        .setStart(pause.start())
+                        .setEnd(pause.end())
+                        .setSlowdown(pause.isSlowdown()));
+        return record.build();
+    }
+
+    static PushHistory jobOf(JobRecord record) {
+        return PushHistory.of(
+                record.getFirstPush(),
+                record.getLastPush(),
+                record.getHasRepeated(),
+                record.getPausesList().stream()
+                        .map(pause -> new PushHistory.Pause(pause.getStart(), pause.getEnd(), pause.getSlowdown()))
+                        .toList());
+    }
+
+    static RunsRecord runs(Runs runs) {
+        Pings pings = runs.pings();
+        RunsRecord.Builder record = RunsRecord.newBuilder().setLog(pings.log()).setOutput(pings.output());
+        pings.ended().forEach(run -> record.addPings(run(run)));
+        pings.open()
+                .forEach(start ->
+                        record.addOpenBuilder().setTimeNanos(start.timeNanos()).setId(start.id()));
+        runs.pushes().forEach(run -> record.addPushes(run(run)));
+        runs.times().map(RunRecords::job).ifPresent(record::setTimes);
+        return record.build();
+    }
+
+    static Runs runsOf(RunsRecord record) {
+        return new Runs(
+                new Pings(
+                        record.getPingsList().stream().map(RunRecords::runOf).toList(),
+                        record.getOpenList().stream()
+                                .map(start -> new Pings.Start(start.getTimeNanos(), start.getId()))
+                                .toList(),
+                        record.getLog(),
+                        record.getOutput()),
+                record.getPushesList().stream().map(RunRecords::runOf).toList(),
+                record.hasTimes() ? Optional.of(jobOf(record.getTimes())) : Optional.empty());
+    }
+
+    static byte[] refused(RefusedGroups.Entry entry) {
+        return RefusedRecord.newBuilder()
+                .setRefusal(run(entry.refusal()))
+                .setUser(entry.user())
+                .build()
+                .toByteArray();
+    }
+
+    static RefusedGroups.Entry refusedOf(GroupingKey key, byte[] value) throws InvalidProtocolBufferException {
+        RefusedRecord record = RefusedRecord.parseFrom(value);
+        return new RefusedGroups.Entry(key, runOf(record.getRefusal()), record.getUser());
+    }
+
+    private static RunRecord run(Run run) {
+        return RunRecord.newBuilder()
+                .setKind(run.kind().ordinal())
+                .setTimeNanos(run.timeNanos())
+                .setStartNanos(run.startNanos())
+                .setId(run.id())
+                .setValue(run.value())
+                .setDetail(run.detail())
+                .setSource(run.source())
+                .build();
+    }
+
+    private static Run runOf(RunRecord record) {
+        return new Run(
+                Run.Kind.values()[record.getKind()],
+                record.getTimeNanos(),
+                record.getStartNanos(),
+                record.getId(),
+                record.getValue(),
+                record.getDetail(),
+                record.getSource());
+    }
+}

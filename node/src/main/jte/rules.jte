@@ -1,0 +1,28 @@
+@import dev.quorumgate.http.pages.view.Format
+@import dev.quorumgate.http.pages.view.Frame
+@import dev.quorumgate.http.pages.view.RulesPage
+@param Frame frame
+@param RulesPage page
+@template.layout(frame = frame, title = "Rules", content = @`
+<h1>Rules</h1>
+@if(page.rows().isEmpty())
+<div class="empty"><p>${page.isComplete() ? "There are no rules." : "No rule matches your groups."}</p></div>
+@else
+<table class="list rules" data-key="rules">
+<caption class="unseen">Rules</caption>
+<thead><tr><th scope="col">Rule</th><th scope="col">Limits</th><th scope="col" class="n">Matches</th></tr></thead>
+<tbody>
+@for(var row : page.rows())
+<tr id="rule-${row.number()}" data-key="${row.number()}">
+<th scope="row" class="what"><strong>${row.number()}.</strong> <code>${row.selector()}</code>
+<ul class="values">@for(var setting : row.settings())<li><b>${setting}</b></li>@endfor</ul>
+</th>
+<td>@for(var limit : row.limits())<p class="${limit.used() >= limit.max() ? "bad" : null}">${Format.count(limit.used())} of ${Format.count(limit.max())} ${limit.unit()}<svg class="hbar" viewBox="0 0 100 8" preserveAspectRatio="none" aria-hidden="true"><rect class="track" width="100" height="8"/><rect class="fill" width="${limit.percent()}" height="8"/></svg></p>@endfor</td>
+<td class="n"><a href="${row.search()}">${Format.count(row.groups(), "group")}</a></td>
+</tr>
+@endfor
+</tbody>
+</table>
+@endif
+<p class="note">Each setting of a group comes from the first matching rule that has it, and the limits of all matching rules apply. @if(!page.isComplete())This page has only the rules for your groups. @endif<code>quorumgate rules apply</code> changes them. <a href="docs?page=docs/rules.md">More about rules</a></p>
+`)
