@@ -70,7 +70,6 @@ class ArchitectureTest {
             "Groups.unloaded",
             "Position.<init>",
             "Failure.<init>",
-            "Pause.<init>",
             "ActiveRules.later",
             "ActiveRules.replacedBy");
 
@@ -130,7 +129,7 @@ class ArchitectureTest {
 
     private static boolean buildsAPartOfAView(AccessTarget target) {
         JavaClass owner = target.getOwner();
-        if (!owner.getPackageName().equals("dev.quorumgate.state.view")
+        if (!Set.of("dev.quorumgate.state.view", "dev.quorumgate.state.runs").contains(owner.getPackageName())
                 || !(target instanceof CodeUnitAccessTarget code)) {
             return false;
         }

@@ -110,9 +110,14 @@ public final class MemoryLog implements CommandLog, GroupsReader, AutoCloseable 
         readFailure = Optional.empty();
     }
 
-    /** All commands that came, failed ones too. */
+    /** All commands that came, failed ones too, except the records of refusals. */
     public synchronized List<Command> commands() {
-        return List.copyOf(commands);
+        return commands.stream().filter(command -> !(command instanceof Command.NoteRefusal)).toList();
+    }
+
+    /** The number of refusals that were to be recorded. */
+    public synchronized int refusalCount() {
+        return commands.size() - commands().size();
     }
 
     /** The keys of the pushes, failures and single deletions that came. */

@@ -1,5 +1,6 @@
 package dev.quorumgate.http;
 
+import dev.quorumgate.gateway.jobs.JobProblems;
 import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.Configuration;
 import dev.quorumgate.cluster.model.Member;
@@ -99,6 +100,7 @@ public final class TestServer implements AutoCloseable {
         readiness.ready();
         BuildInfo build = new BuildInfo("test");
         metrics = new NodeMetrics(build, setup.instance);
+        metrics.showJobs(() -> JobProblems.of(log.latest(), Instant.now()));
         memory = new MemoryBudget(setup.bodyMemory);
         CommandAppender appender = new CommandAppender(log, setup.pauses, setup.held);
         NodeConfig.Push push = new NodeConfig.Push(

@@ -1,5 +1,12 @@
 package dev.quorumgate.clustertests.features;
 
+import java.util.ArrayList;
+import dev.quorumgate.state.rules.StoreLimits;
+import dev.quorumgate.gateway.rules.RulesParser;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
+import java.util.TreeMap;
+import java.util.SortedMap;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
@@ -34,11 +41,12 @@ import java.util.Map;
  */
 public final class SampleJobs {
     private static final String CLUSTER = "11111111-1111-1111-1111-111111111111";
+    private static final String SOURCE = "10.0.0.7:40312";
     private static final int HOURS = 15 * 24;
     private static final int GROUPS_PER_JOB = 300;
 
     private final Instant now = Instant.now();
-    private Groups groups = Groups.EMPTY;
+    private final SortedMap<Instant, List<Command>> commands = new TreeMap<>();
 
     private SampleJobs() {}
 
@@ -50,7 +58,22 @@ public final class SampleJobs {
     public static TestCluster start(TestRun run, TestCluster.Builder builder, int moreGroups) throws Exception {
         SampleJobs jobs = new SampleJobs();
         jobs.pushAll(moreGroups);
-        Path backup = jobs.save(Files.createTempDirectory(run.folder("past"), "jobs"));
+        return jobs.start(run, builder);
+    }
+
+    /**
+     * Adds jobs with rules and pings. {@code db-dump} did not run tonight, {@code borg} has failed with output, {@code sync-prices} has pushed a
+     * failure, {@code report} is getting slower, and the host {@code web-4} of {@code updates} is silent.
+     */
+    public static TestCluster startWithRuns(TestRun run, TestCluster.Builder builder) throws Exception {
+        SampleJobs jobs = new SampleJobs();
+        jobs.pushAll(0);
+        jobs.reportRuns();
+        return jobs.start(run, builder);
+    }
+
+    private TestCluster start(TestRun run, TestCluster.Builder builder) throws Exception {
+        Path backup = save(Files.createTempDirectory(run.folder("past"), "jobs"));
         TestCluster cluster = builder.build();
         for (ClusterNode node : cluster.all()) {
             cluster.restore(node, backup);
@@ -80,6 +103,36 @@ public final class SampleJobs {
         }
     }
 
+    private void reportRuns() throws Exception {
+        OffsetDateTime night = now.minus(Duration.ofHours(5)).atOffset(ZoneOffset.UTC);
+        add(Duration.ofHours(HOURS + 1), new Command.SetRules(RulesParser.parse("""
+                rules:
+                  - {match: '{job="db-dump"}', schedule: '%d %d * * *', expire_after: 7d}
+                  - {match: '{job="sync-prices"}', failed_when: 'sync_success == 0'}
+                  - {match: '{job="updates"}', each_group: true, max_groups: 20}
+                """.formatted(night.getMinute(), night.getHour()))));
+        for (int days = HOURS / 24 - 1; days >= 0; days--) {
+            if (days > 0) {
+                ping(24 * days + 5, "db-dump", 11 + days % 3, 0, "");
+            }
+            ping(24 * days + 4, "borg", days == 0 ? 3 : 25 + days % 4, days == 0 || days == 9 ? 2 : 0, "Creating archive\nInsufficient free space on /mnt/backup\n");
+            ping(24 * days + 3, "report", 48 - 3 * days, 0, "");
+            push(24 * days + 2, "sync-prices", "batch-02", "sync_success " + (days == 0 ? 0 : 1) + "\nsync_bytes 29687012345\n");
+            for (int host = 1; host <= 6; host++) {
+                if (host != 4 || days > 2) {
+                    push(24 * days + 1, "updates", "web-" + host, "update_packages 31\n");
+                }
+            }
+        }
+    }
+
+    private void ping(int hoursAgo, String job, int minutes, int exitCode, String output) {
+        GroupingKey key = GroupingKey.ofJob(job);
+        Duration start = Duration.ofHours(hoursAgo);
+        add(start, new Command.Ping(key, Command.Signal.START, 0, 0, "", true, StoreLimits.UNLIMITED, SOURCE));
+        add(start.minusMinutes(minutes), new Command.Ping(key, Command.Signal.EXIT, exitCode, 0, output, true, StoreLimits.UNLIMITED, SOURCE));
+    }
+
     private void push(int hoursAgo, String job, String instance, String text) throws Exception {
         List<PushedFamily> families =
                 PushBody.of(text.getBytes(StandardCharsets.UTF_8)).parse("", NameRules.LEGACY);
@@ -88,13 +141,27 @@ public final class SampleJobs {
                 families,
                 Command.Scope.GROUP,
                 PushRules.CHECKED,
-                "10.0.0.7:40312");
-        long nanos = ChronoUnit.NANOS.between(Instant.EPOCH, now.minus(Duration.ofHours(hoursAgo)));
-        groups = CommandExecutor.apply(groups, new Batch(groups.position().appliedIndex() + 1, nanos, List.of(push)))
-                .next();
+                SOURCE);
+        add(Duration.ofHours(hoursAgo), push);
+    }
+
+    private void add(Duration ago, Command command) {
+        commands.computeIfAbsent(now.minus(ago), time -> new ArrayList<>()).add(command);
+    }
+
+    private Groups applyAll() {
+        Groups groups = Groups.EMPTY;
+        for (Map.Entry<Instant, List<Command>> entry : commands.entrySet()) {
+            long nanos = ChronoUnit.NANOS.between(Instant.EPOCH, entry.getKey());
+            for (Command command : entry.getValue()) {
+                groups = CommandExecutor.apply(groups, new Batch(groups.position().appliedIndex() + 1, nanos, List.of(command))).next();
+            }
+        }
+        return groups;
     }
 
     private Path save(Path folder) throws IOException {
+        Groups groups = applyAll();
         Path checkpoint = folder.resolve("checkpoint");
         try (GroupStore store = GroupStore.open(folder.resolve("live"), CLUSTER)) {
             store.load();

@@ -37,7 +37,7 @@ class JobPagesTest {
                         "backup",
                         "failing",
                         "invoices",
-                        "became overdue 4 h ago",
+                        "Did not run.",
                         "overdue",
                         "every 24 h",
                         "cleanup",
@@ -60,6 +60,32 @@ class JobPagesTest {
         browser.click("nav a[href=docs]");
         browser.click(".manual a[href$='jobs.md']");
         browser.await(".manual table", "overdue");
+        assertThat(browser.complaints()).isEmpty();
+    }
+
+    @Test
+    void showsRunsCausesAndSilentHosts(TestRun run) throws Exception {
+        Gateway gateway = SampleJobs.startWithRuns(run, run.cluster().nodes(1)).leader().gateway();
+        Browser browser = open(run, gateway, "/");
+
+        assertThat(browser.text(".jobs"))
+                .containsSubsequence("sync-prices", "sync_success is 0", "borg", "exit code 2", "13 ok, 2 failed", "db-dump", "Did not run.", "14 ok, 1 missed")
+                .containsSubsequence("updates", "1 of 6 overdue", "web-4")
+                .containsSubsequence("report", "took 48 min, up from")
+                .doesNotContain("Insufficient free space");
+        browser.click("[data-key=output] summary");
+        browser.await(".jobs", "Insufficient free space");
+
+        for (String page : List.of("/", "/rules", "/group?job=db-dump")) {
+            browser.asPhone(700);
+            browser.go(gateway.url() + page);
+            assertThat(browser.run("return document.documentElement.scrollWidth <= innerWidth")).as(page).isEqualTo(true);
+            for (String theme : List.of("light", "dark")) {
+                browser.theme(theme);
+                browser.go(gateway.url() + page);
+                assertThat(browser.violations()).as(page).isEmpty();
+            }
+        }
         assertThat(browser.complaints()).isEmpty();
     }
 

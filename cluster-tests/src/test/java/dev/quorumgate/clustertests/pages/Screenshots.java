@@ -31,13 +31,15 @@ final class Screenshots {
     public static void main(String[] arguments) throws Exception {
         Path folder = Files.createDirectories(Path.of(arguments[0]));
         try (TestRun run = new TestRun(Path.of("screenshots"))) {
-            TestCluster cluster = SampleJobs.start(
+            TestCluster cluster = SampleJobs.startWithRuns(
                     run,
-                    run.cluster().flags("--web.enable-admin-api", "--web.prometheus-url=https://prometheus.example"),
-                    0);
+                    run.cluster().flags("--web.enable-admin-api", "--web.prometheus-url=https://prometheus.example"));
             ClusterNode shown = cluster.followers().get(0);
             Screenshots screenshots = new Screenshots(Browser.open(run), folder);
             String url = shown.gateway().url();
+            screenshots.take("runs", url + "/", "tr.job");
+            screenshots.take("rules", url + "/rules", ".rules");
+            screenshots.take("pinged", url + "/group?job=db-dump", ".family");
             SampleGroups.pushTo(cluster.leader().gateway());
             shown.gateway().send("DELETE", "/api/v2/groups?search=job=~etl-(customers%7Cinvoices)", "");
             screenshots.take("jobs", url + "/", "tr.job");

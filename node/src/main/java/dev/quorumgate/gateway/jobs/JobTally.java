@@ -118,10 +118,13 @@ final class JobTally {
         if (failingGroups > 0) {
             return Job.State.FAILING;
         }
-        if (due.isPresent()) {
-            return due.get().isOverdue(judge.now()) ? Job.State.OVERDUE : Job.State.OK;
+        if (due.isEmpty()) {
+            return isNeverExpected() ? Job.State.OK : Job.State.NEW;
         }
-        return isNeverExpected() ? Job.State.OK : Job.State.NEW;
+        if (due.get().isOverdue(judge.now())) {
+            return Job.State.OVERDUE;
+        }
+        return lastRunNanos == 0 && judge.history(name).isEmpty() ? Job.State.NEW : Job.State.OK;
     }
 
     private boolean isNeverExpected() {

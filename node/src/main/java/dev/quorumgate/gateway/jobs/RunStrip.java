@@ -156,7 +156,8 @@ final class RunStrip {
             prepend(runs, runsOf(burst));
             next = burst.begin();
         }
-        if (runs.size() < LENGTH && bursts.isEmpty() && expectation.isPresent() && !isAwaited) {
+        boolean beginsWithSchedule = horizon == 0 && expectation.filter(known -> known.since() > 0).isPresent();
+        if (runs.size() < LENGTH && beginsWithSchedule && !(runs.isEmpty() && isAwaited)) {
             prepend(runs, missed(expectation.get(), expectation.get().since(), next));
         }
         return runs.stream().skip(Math.max(0, runs.size() - LENGTH)).toList();

@@ -1,5 +1,6 @@
 package dev.quorumgate.gateway.rules;
 
+import dev.quorumgate.state.command.ReservedFamilies;
 import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.metrics.sum.GaugeMode;
 import dev.quorumgate.state.command.TimeFamilies;
@@ -77,7 +78,7 @@ public final class IdleSettings {
     /** A mistake in the name would leave a failing job green. */
     private void checkCondition(String metric, String subject) {
         SharedFamily stored = view.byName().get(metric);
-        if (TimeFamilies.reserves(metric) || RunFamilies.has(metric)) {
+        if (ReservedFamilies.isSetByGateway(metric)) {
             warnings.add(subject
                     + "is not about a pushed metric; refused pushes and exit codes make a job fail without a rule");
         } else if (stored == null) {

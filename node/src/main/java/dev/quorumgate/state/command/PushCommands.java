@@ -70,7 +70,7 @@ public final class PushCommands {
         List<MetricFamily> families = new ArrayList<>(pushed.size());
         Map<String, MetricType> types = new HashMap<>();
         for (PushedFamily family : pushed) {
-            if (!TimeFamilies.reserves(family.name())) {
+            if (!ReservedFamilies.isSetByGateway(family.name())) {
                 families.add(canonical(family));
                 if (!family.metrics().isEmpty()) {
                     types.put(family.name(), family.type());

@@ -19,6 +19,9 @@ public final class ReservedFamilies {
     /** The prefix of names that no push can have, because they could hide the metrics of the gateway. */
     static final String PREFIX = "quorumgate_";
 
+    /** The prefix of the gauges that pings set. */
+    public static final String RUN_PREFIX = PREFIX + "last_run_";
+
     private static final Map<String, MetricType> TYPES = Map.ofEntries(
             Map.entry("pushgateway_build_info", GAUGE),
             Map.entry("pushgateway_http_requests_total", COUNTER),
@@ -32,6 +35,11 @@ public final class ReservedFamilies {
             Map.entry("process_virtual_memory_bytes", GAUGE));
 
     private ReservedFamilies() {}
+
+    /** Returns whether the gateway adds this family to groups. A push drops it, so that a copy of a group can be pushed again. */
+    public static boolean isSetByGateway(String name) {
+        return TimeFamilies.reserves(name) || name.startsWith(RUN_PREFIX);
+    }
 
     /** Returns whether a name begins with the prefix, even if only after escaping with underscores. */
     static boolean isPrefixed(String name) {

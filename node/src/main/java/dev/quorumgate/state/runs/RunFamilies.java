@@ -1,5 +1,6 @@
 package dev.quorumgate.state.runs;
 
+import dev.quorumgate.state.command.ReservedFamilies;
 import dev.quorumgate.metrics.model.FamilyMetadata;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricFamily;
@@ -18,8 +19,6 @@ public enum RunFamilies {
     START("start_time_seconds", "Unix time when the last run started."),
     SUCCESS("success_time_seconds", "Unix time when the last successful run ended.");
 
-    private static final String PREFIX = "quorumgate_last_run_";
-
     private final String suffix;
     private final String help;
 
@@ -29,11 +28,11 @@ public enum RunFamilies {
     }
 
     public static boolean has(String name) {
-        return name.startsWith(PREFIX);
+        return name.startsWith(ReservedFamilies.RUN_PREFIX);
     }
 
     public String metricName() {
-        return PREFIX + suffix;
+        return ReservedFamilies.RUN_PREFIX + suffix;
     }
 
     public MetricFamily of(GroupingKey key, double value) {

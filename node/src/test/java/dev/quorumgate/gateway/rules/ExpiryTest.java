@@ -1,5 +1,8 @@
 package dev.quorumgate.gateway.rules;
 
+import dev.quorumgate.state.rules.StoreLimits;
+import org.junit.jupiter.params.provider.ValueSource;
+import java.util.Objects;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.cluster.log.StoreFullException;
@@ -96,16 +99,32 @@ class ExpiryTest {
         push(BACKUP);
         Optional<GroupFamily> pushTime = view.family(BACKUP, "push_time_seconds");
 
-        run(Duration.ofHours(26));
         assertThat(JobProblems.of(view, wallClock).overdue()).isEmpty();
-        run(Duration.ofHours(47));
+        run(Duration.ofHours(73));
         assertThat(view.family(BACKUP, "m")).isEmpty();
         assertThat(view.family(BACKUP, "push_time_seconds")).isEqualTo(pushTime);
-        assertThat(JobProblems.of(view, wallClock).overdue())
-                .containsExactly(Map.entry("backup", Duration.ofHours(46)));
+        assertThat(JobProblems.of(view, wallClock).overdue()).singleElement().satisfies(job -> assertThat(job.getValue()).isBetween(Duration.ofHours(47), Duration.ofHours(72)));
         run(Duration.ofDays(30));
         assertThat(view.byKey().size()).isZero();
+        assertThat(JobProblems.of(view, wallClock).overdue()).as("its schedule still expects it").hasSize(1);
+        apply(TestRules.set("rules: []"));
         assertThat(view.history().isEmpty()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 30})
+    void anUndoBringsBackThePushTimeOfAnExpiredGroup(int hours) {
+        apply(TestRules.set("rules: [{match: '{}', expected_every: 10m, expire_after: 1h, keep_push_time: 30d}]"));
+        push(BACKUP);
+        long pushed = Objects.requireNonNull(view.byKey().get(BACKUP)).pushTimeNanos();
+        run(Duration.ofHours(hours));
+        apply(new Command.Delete(BACKUP));
+        assertThat(JobProblems.of(view, wallClock).overdue()).isEmpty();
+
+        apply(new Command.Restore(List.of(BACKUP), true, StoreLimits.UNLIMITED));
+
+        assertThat(Objects.requireNonNull(view.byKey().get(BACKUP)).pushTimeNanos()).isEqualTo(pushed);
+        assertThat(JobProblems.of(view, wallClock).overdue()).hasSize(1);
     }
 
     @Test

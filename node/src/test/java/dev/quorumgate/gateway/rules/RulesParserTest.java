@@ -26,6 +26,13 @@ class RulesParserTest {
             rules: [{match: '{}', max_series: 1.000}]      | 1:35: max_series: expected a whole number
             rules: [{match: '{}', keep_push_time: 1h}]     | 1:23: keep_push_time: this key needs expire_after
             rules: [{match: '{}', gauges: sum}]            | 1:23: gauges: this key needs 'aggregate: true'
+            rules: [{match: '{}', schedule: '0 3 * *'}]    | 1:33: schedule: expected five fields
+            rules: [{match: '{}', schedule: '0 0 30 2 *'}] | 1:33: schedule: this day does not occur
+            rules: [{match: '{}', timezone: UTC}]          | 1:23: timezone: this key needs schedule
+            rules: [{match: '{}', schedule: '@daily', timezone: CEST}]      | 1:53: timezone: expected the name of a time zone
+            rules: [{match: '{}', schedule: '@daily', expected_every: 1h}]  | 1:23: schedule: a rule takes either
+            rules: [{match: '{}', failed_when: 'a = 0'}]   | 1:36: failed_when: expected the name of a metric
+            rules: [{match: '{}', failed_when: 'a > 0 or b > 0'}]           | 1:36: failed_when: expected the name of a metric
             access: [{user: a, match: '', may: push}]      | 1:20: match: the value is missing
             access: [{user: a, may: [psh]}]                | 1:26: may: expected one of [push, delete, scrape, admin], got 'psh'
             access: [{user: *}]                            | 1:18: this is not YAML: a value that begins with *

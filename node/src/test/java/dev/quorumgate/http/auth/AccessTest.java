@@ -92,6 +92,43 @@ class AccessTest {
     }
 
     @Test
+    void aUserWithoutTheRightCanNeitherCauseNorHideAFailure() throws IOException {
+        String jobs = server.get("/api/v2/jobs", as("ops")).text();
+
+        for (String user : List.of("etl", "guest")) {
+            server.post("/api/v2/push", "{\"pushes\":[{\"labels\":{\"job\":\"payroll\",\"no-name\":\"x\"},\"body\":\"m 1\\n\"}]}", as(user), "Content-Type: application/json");
+            for (int i = 0; i < 25; i++) {
+                server.put("/metrics/job/payroll/zone/" + i, "m x\n", as(user));
+            }
+        }
+
+        assertThat(server.get("/api/v2/jobs", as("ops")).text()).isEqualTo(jobs).contains("failing");
+        assertThat(server.get("/api/v2/refused-pushes?job=payroll", as("ops")).text()).contains("\"zone\":\"bad\"");
+    }
+
+    @Test
+    void theRightToDeleteRevealsNoGroups() throws IOException {
+        server.rules("access: [{user: guest, may: [delete]}]");
+
+        Reply dryRun = server.delete("/api/v2/groups?all=true&dry_run=true", as("guest"));
+        Reply wrongCount = server.delete("/api/v2/groups?match=job=%22payroll%22&expected_count=7", as("guest"));
+
+        assertThat(dryRun.status()).isEqualTo(403);
+        assertThat(wrongCount.text()).contains("nothing was deleted").doesNotContainPattern("\\b1\\b");
+    }
+
+    @Test
+    void rulesNameNoJobThatTheUserMayNotScrape() throws IOException {
+        server.rules(TestRules.example("rules.md", "Give each team its own jobs")
+                + "rules: [{match: '{job=\"payday\"}', schedule: '@daily'}, {match: '{job=\"etl-1\"}', grace: 5m}]\n");
+
+        for (String path : List.of("/", "/rules", "/api/v2/jobs")) {
+            assertThat(server.get(path, as("prometheus")).text()).as(path).contains("etl-1", "payday");
+            assertThat(server.get(path, as("etl")).text()).as(path).contains("etl-1").doesNotContain("payday");
+        }
+    }
+
+    @Test
     void aNodeWithoutAQuorumDoesNotDenyPushesByItsOldRules() throws IOException {
         server.log.failReads(new ReadUnavailableException("no leader"));
 
@@ -102,6 +139,8 @@ class AccessTest {
     @ParameterizedTest
     @CsvSource({
         "etl, PUT, /metrics/job/payroll, push",
+        "etl, GET, /ping/job/payroll/zone/eu/1, push",
+        "prometheus, POST, /ping/job/etl-1/start, push",
         "etl, DELETE, /metrics/job/payroll/zone/eu, delete",
         "etl, DELETE, /api/v2/groups/job/payroll/zone/eu, delete",
         "etl, DELETE, /api/v2/series/job/payroll/zone/eu?match=shared, delete",

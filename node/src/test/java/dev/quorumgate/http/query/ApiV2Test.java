@@ -75,7 +75,7 @@ class ApiV2Test extends SharedServer {
                         + group.at("/labels/zone").asText()));
         assertThat(String.join(" ", groups)).isEqualTo(expected == null ? "" : expected);
         assertThat(page.get("total").asInt()).isEqualTo(query.equals("limit=2") ? 3 : groups.size());
-        assertThat(page.get("applied_index").asLong()).isEqualTo(3);
+        assertThat(page.get("applied_index").asLong()).isEqualTo(4);
     }
 
     @ParameterizedTest(name = "sort={0}")

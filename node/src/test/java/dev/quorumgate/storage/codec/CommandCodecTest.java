@@ -1,5 +1,8 @@
 package dev.quorumgate.storage.codec;
 
+import java.util.ArrayList;
+import dev.quorumgate.state.apply.RandomRunLog;
+import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -126,8 +129,10 @@ class CommandCodecTest {
     }
 
     @Test
-    void readsRulesAndClients() throws IOException {
-        for (Batch batch : new RandomRuleLog(1, Groups.EMPTY).batches(1000)) {
+    void readsRulesClientsAndPings() throws IOException {
+        List<Batch> batches = new ArrayList<>(new RandomRuleLog(1, Groups.EMPTY).batches(1000));
+        batches.addAll(new RandomRunLog(1).batches(300));
+        for (Batch batch : batches) {
             byte[] entry = CommandCodec.encode(
                     batch.commands().stream().map(CommandCodec::encode).toList());
 
@@ -175,6 +180,12 @@ class CommandCodecTest {
                 .as("an earlier version ignores the new fields")
                 .isEqualTo(5);
         assertThat(formatOf(steps.get(2))).isEqualTo(7);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {"expected_every: 1h | 6", "expected_every: never | 7", "schedule: \"@daily\" | 7", "grace: 1h | 7", "each_group: true | 7", "failed_when: m == 0 | 7"})
+    void rulesThatAnEarlierVersionWouldMisreadNeedFormat7(String setting, int format) throws IOException {
+        assertThat(formatOf(TestRules.set("rules: [{match: '{}', " + setting + "}]"))).isEqualTo(format);
     }
 
     /** Such a node, for example one without a vote, must not take them for a success. */

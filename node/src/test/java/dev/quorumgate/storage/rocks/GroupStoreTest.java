@@ -1,5 +1,6 @@
 package dev.quorumgate.storage.rocks;
 
+import dev.quorumgate.state.apply.RandomRunLog;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -57,9 +58,11 @@ class GroupStoreTest {
     @MethodSource("seeds")
     void loadsTheViewOfACheckpoint(int seed) throws IOException {
         Random random = new Random(seed);
-        List<Batch> log = seed % 2 == 0
-                ? new RandomLog(seed, 30).batchesWithHistory(80)
-                : new RandomRuleLog(seed, Groups.EMPTY).batches(200);
+        List<Batch> log = switch (seed % 3) {
+            case 0 -> new RandomLog(seed, 30).batchesWithHistory(80);
+            case 1 -> new RandomRuleLog(seed, Groups.EMPTY).batches(200);
+            default -> new RandomRunLog(seed).batches(200);
+        };
         Groups atCheckpoint = Groups.EMPTY;
         try (GroupStore store = GroupStore.open(folder.resolve("live"), CLUSTER)) {
             Groups groups = store.load().groups();

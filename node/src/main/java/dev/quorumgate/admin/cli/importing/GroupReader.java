@@ -1,5 +1,6 @@
 package dev.quorumgate.admin.cli.importing;
 
+import dev.quorumgate.state.command.ReservedFamilies;
 import dev.quorumgate.admin.cli.importing.ImportWarnings.Loss;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
@@ -66,7 +67,7 @@ final class GroupReader {
         List<MetricFamily> families = new ArrayList<>();
         for (Map.Entry<?, ?> each : told.entrySet()) {
             String name = String.valueOf(each.getKey());
-            if (each.getValue() instanceof Map<?, ?> family && isFamily(family) && !TimeFamilies.reserves(name)) {
+            if (each.getValue() instanceof Map<?, ?> family && isFamily(family) && !ReservedFamilies.isSetByGateway(name)) {
                 ImportWarnings counted = isChosen ? losses : new ImportWarnings();
                 family(name, family, group, counted).ifPresent(families::add);
             }

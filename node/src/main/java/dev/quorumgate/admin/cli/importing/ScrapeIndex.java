@@ -1,5 +1,6 @@
 package dev.quorumgate.admin.cli.importing;
 
+import dev.quorumgate.state.command.ReservedFamilies;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.Label;
@@ -47,7 +48,7 @@ final class ScrapeIndex {
         for (MetricFamily family = MetricFamily.parseDelimitedFrom(in);
                 family != null;
                 family = MetricFamily.parseDelimitedFrom(in)) {
-            if (!TimeFamilies.reserves(family.getName())) {
+            if (!ReservedFamilies.isSetByGateway(family.getName())) {
                 index.add(family);
             }
         }

@@ -1,0 +1,235 @@
+package dev.quorumgate.http.push;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import java.time.Instant;
+import com.fasterxml.jackson.databind.JsonNode;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import dev.quorumgate.http.JobScene;
+import java.util.Objects;
+import dev.quorumgate.http.Reply;
+import dev.quorumgate.http.TestServer;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.io.IOException;
+import java.util.List;
+import dev.quorumgate.state.runs.Pings;
+
+/** Goal: a job that reports with nothing but curl gets the right state, runs and metrics. */
+class PingTest {
+    private static final String PING = "/ping/job/backup";
+    private static final String GAUGES = "quorumgate_last_run_";
+
+    private JobScene scene;
+    private TestServer server;
+
+    @BeforeEach
+    void start() throws IOException {
+        scene = new JobScene(TestServer.with());
+        server = scene.server;
+    }
+
+    @AfterEach
+    void stop() {
+        scene.close();
+    }
+
+    @ParameterizedTest(name = "{0} {1}")
+    @CsvSource(delimiter = '|', textBlock = """
+            GET  |                          | backup new
+            HEAD | /                        | backup new
+            POST | /0?create=1              | backup new
+            PUT  | /instance/fail           | backup new
+            GET  | /instance/1/             | backup new
+            GET  | /instance/db-1/2         | backup failing, exit_code: exit code 2
+            GET  | /path@base64/L3Zhcg/137  | backup failing, exit_code: exit code 137
+            HEAD | /3221225477              | backup failing, exit_code: exit code -1073741819
+            POST | /fail                    | backup failing, exit_code: the job reported a failure
+            POST | /start                   | backup new
+            POST | /log                     | backup new
+            """)
+    void anOddLastPartOfThePathIsTheSignal(String method, @Nullable String rest, String state) throws IOException {
+        Reply reply = server.ask(method, PING + Objects.toString(rest, ""), "");
+
+        assertThat(reply.status()).isEqualTo(200);
+        assertThat(reply.header("Cache-Control")).isEqualTo("no-store");
+        assertThat(scene.states()).containsExactly(state);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/ping/job/backup/done, neither start", "/ping/job/backup/$?, neither start", "/ping/job/backup/4294967296, neither start",
+        "/ping/job/backup/__a/b/0, improper label name", "/ping/job/, job name is required"})
+    void refusesAMalformedPath(String path, String cause) throws IOException {
+        Reply reply = server.get(path);
+
+        assertThat(reply.status()).isEqualTo(400);
+        assertThat(reply.text()).contains(cause);
+        assertThat(server.log.commands()).isEmpty();
+    }
+
+    @Test
+    void theGaugesShowTheLastRunAndOutliveAPut() throws IOException {
+        scene.at(Instant.ofEpochSecond(100)).get(PING + "/start");
+        scene.at(Instant.ofEpochSecond(160)).get(PING + "/0");
+        scene.at(Instant.ofEpochSecond(200)).get(PING + "/start");
+        scene.at(Instant.ofEpochSecond(210)).put("/metrics/job/backup", "backup_bytes 1\n");
+        scene.at(Instant.ofEpochSecond(230)).get(PING + "/3");
+        server.put("/metrics/job/backup", "other 1\n");
+
+        assertThat(gauges()).containsExactly("duration_seconds 30", "end_time_seconds 230", "exit_code 3", "start_time_seconds 200", "success_time_seconds 160");
+        assertThat(scene.samples("backup_bytes")).isEmpty();
+        assertThat(scene.states()).containsExactly("backup failing, exit_code: exit code 3");
+
+        scene.at(Instant.ofEpochSecond(300)).get(PING);
+        assertThat(gauges()).containsExactly("end_time_seconds 300", "exit_code 0", "start_time_seconds 200", "success_time_seconds 300");
+        assertThat(scene.samples("other")).hasSize(1);
+    }
+
+    @Test
+    void aCopyOfTheGroupCanBePushedButDoesNotSetTheGauges() throws IOException {
+        server.get(PING + "/0");
+        String copy = server.get("/group.txt?job=backup").text();
+        server.get(PING + "/3");
+
+        assertThat(server.put("/metrics/job/backup", copy).status()).isEqualTo(200);
+        assertThat(copy).contains("exit_code");
+        assertThat(gauges()).contains("exit_code 3");
+    }
+
+    @Test
+    void anIdPairsOverlappingRunsAndMakesARetryHarmless() throws IOException {
+        scene.ago("50M").get(PING + "/start?rid=a");
+        scene.ago("40M").get(PING + "/start?rid=b");
+        scene.ago("39M").get(PING + "/start?rid=b");
+        scene.ago("30M").get(PING + "/1?rid=a");
+        scene.ago("10M").get(PING + "/0?rid=b");
+        scene.ago("5M").get(PING + "/1?rid=a");
+
+        assertThat(scene.strip("backup")).isEqualTo("failed:1200 ok:1800");
+        assertThat(scene.states()).containsExactly("backup new");
+    }
+
+    @Test
+    void aRunThatNeverEndsFailsUntilTheNextOneSucceeds() throws IOException {
+        scene.ago("26H").get(PING + "/start");
+        scene.ago("25H50M").get(PING);
+        scene.ago("2H").get(PING + "/start");
+        scene.ago("1H59M").post(PING + "/log", "copying /var");
+
+        assertThat(scene.states()).containsExactly("backup failing, unfinished: the run has not ended within 1h");
+        assertThat(scene.job("backup").at("/last_output/text").asText()).isEqualTo("copying /var");
+        assertThat(scene.samples("quorumgate_job_failing")).singleElement().asString().contains("cause=\"unfinished\"", "pushed_job=\"backup\"");
+
+        scene.ago("10M").get(PING + "/start");
+        scene.ago("5M").get(PING);
+        assertThat(scene.states()).containsExactly("backup new");
+        assertThat(scene.strip("backup")).isEqualTo("ok:600 failed ok:300");
+    }
+
+    @Test
+    void theGraceLimitsTheTimeOfARun() throws IOException {
+        scene.ago("3H").get(PING + "/start");
+        assertThat(scene.states()).containsExactly("backup new");
+        assertThat(scene.job("backup").get("running_since").isNull()).isFalse();
+
+        server.rules("rules: [{match: '{}', grace: 2h}]");
+        assertThat(scene.states()).containsExactly("backup failing, unfinished: the run has not ended within 2h");
+    }
+
+    @Test
+    void aStartIsNoRunForTheLearnedInterval() throws IOException {
+        for (int hours = 30; hours > 0; hours--) {
+            scene.ago(hours + "H").get(PING + "/start");
+            scene.ago(hours + "H-25M").get(PING);
+        }
+
+        assertThat(scene.job("backup").at("/schedule/interval_seconds").asInt()).isEqualTo(3600);
+        assertThat(scene.strip("backup").split(" ")).hasSize(20).containsOnly("ok:1500");
+    }
+
+    @Test
+    void keepsTheEndOfTheOutputOfTheLastFailureAsText() throws IOException {
+        server.post(PING + "/fail", "x".repeat(100_000) + "\r\n\u001b[31m<script>disk full\u001b[0m\0");
+        server.post(PING, "all is well");
+
+        assertThat(scene.job("backup").at("/last_output/text").asText()).hasSize(Pings.OUTPUT_LENGTH_MAX).endsWith("x\n<script>disk full");
+        assertThat(server.get("/").text()).contains("&lt;script&gt;disk full").doesNotContain("all is well");
+    }
+
+    @Test
+    void aFailureCountsEvenIfItsOutputCannotBeRead() throws IOException {
+        Reply reply = server.post(PING + "/fail", "this is no gzip", "Content-Encoding: gzip");
+
+        assertThat(reply.status()).isEqualTo(400);
+        assertThat(reply.text()).contains("stored without its output");
+        assertThat(scene.states()).containsExactly("backup failing, exit_code: the job reported a failure");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Sec-Fetch-Site: cross-site", "Accept-Language: en-US,en;q=0.5"})
+    void anImageOnAnotherSiteCannotPing(String header) throws IOException {
+        assertThat(server.get(PING + "/fail", header).status()).isEqualTo(403);
+        assertThat(server.ask("HEAD", PING + "/fail", "", header).status()).isEqualTo(403);
+        assertThat(scene.states()).isEmpty();
+    }
+
+    @Test
+    void aSuccessfulExitDoesNotHideARefusedPush() throws IOException {
+        server.put("/metrics/job/backup", "backup_bytes 1,5\n");
+        server.get(PING + "/0");
+
+        assertThat(scene.states()).singleElement().asString().startsWith("backup failing, refused: ");
+        server.put("/metrics/job/backup", "backup_bytes 1.5\n");
+        assertThat(scene.states()).containsExactly("backup new");
+    }
+
+    @Test
+    void theGaugesOfASumAreNotAddedUp() throws IOException {
+        server.rules("rules: [{match: '{}', aggregate: true, gauges: sum, drop_labels: [pod]}]");
+
+        server.get(PING + "/pod/a/2");
+        server.put("/metrics/job/backup/pod/b", "files_total 1\n");
+        server.get(PING + "/pod/b/2");
+
+        assertThat(gauges()).contains("exit_code 2");
+        assertThat(scene.job("backup").get("group_count").asInt()).isEqualTo(1);
+    }
+
+    @Test
+    void theLimitsOfGroupsApply() throws IOException {
+        server.rules("rules: [{match: '{}', max_groups: 1}]");
+
+        assertThat(server.get(PING + "/i/1/log").status()).isEqualTo(200);
+        assertThat(server.get(PING + "/i/1/start").status()).isEqualTo(200);
+        assertThat(server.get(PING + "/i/2/start").status()).isEqualTo(429);
+        assertThat(server.get(PING + "/i/3/log").status()).isEqualTo(429);
+        assertThat(server.log.latest().byKey().size()).isEqualTo(1);
+    }
+
+    @Test
+    void anUndoBringsTheRunsBack() throws IOException {
+        server.post(PING + "/7", "disk full");
+        JsonNode before = scene.job("backup");
+
+        server.delete("/metrics/job/backup");
+        assertThat(scene.states()).isEmpty();
+        server.post("/api/v2/trash/restore?all=true", "");
+
+        assertThat(scene.job("backup")).isEqualTo(before);
+        assertThat(gauges()).contains("exit_code 7");
+    }
+
+    @Test
+    void aScrapeHoldsNothingNewWithoutPingsOrFailures() throws IOException {
+        server.put("/metrics/job/a", "m 1\n");
+
+        assertThat(server.get("/metrics").text()).doesNotContain(GAUGES, "quorumgate_job_", "\"ping\"");
+    }
+
+    private List<String> gauges() throws IOException {
+        return scene.samples(GAUGES).stream().map(line -> line.replace(GAUGES, "").replaceAll("\\{.*}", "")).toList();
+    }
+}

@@ -1,0 +1,39 @@
+package dev.quorumgate.state.apply;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import java.time.Instant;
+import dev.quorumgate.gateway.jobs.JobList;
+import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.gateway.jobs.JobJudge;
+import dev.quorumgate.state.view.Views;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import dev.quorumgate.state.rules.Permissions;
+import dev.quorumgate.gateway.jobs.JobProblems;
+import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.gateway.jobs.Job;
+import java.util.List;
+
+/** Goal: a node that has restarted goes on like one that has not, and agrees with it on all jobs. */
+class RunsModelTest {
+    @ParameterizedTest(name = "seed {0}")
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6})
+    void aRestartChangesNeitherTheStateNorTheJobs(int seed) {
+        Groups running = Groups.EMPTY;
+        Groups restarted = Groups.EMPTY;
+        for (Batch batch : new RandomRunLog(seed).batches(200)) {
+            running = CommandExecutor.apply(running, batch).next();
+            restarted = Views.restored(CommandExecutor.apply(restarted, batch).next());
+
+            Instant now = Instant.ofEpochSecond(100, running.position().timeNanos());
+            List<Job> jobs = jobs(running, now);
+            assertThat(Views.dump(restarted)).isEqualTo(Views.dump(running));
+            assertThat(jobs(restarted, now)).hasToString(jobs.toString());
+            assertThat(JobProblems.of(running, now).failing()).containsExactlyInAnyOrderElementsOf(jobs.stream().flatMap(job -> job.failure().stream()).toList());
+        }
+    }
+
+    private static List<Job> jobs(Groups view, Instant now) {
+        return JobList.of(new JobJudge(view, Permissions.ALL, now), name -> true).page(0, 10);
+    }
+}
