@@ -69,7 +69,7 @@ public final class Cron {
                         : range.group(1) == null || step != null ? max : from;
                 to = this == WEEKDAY && to == 0 && from > 0 ? SUNDAY : to;
                 int by = step == null ? 1 : Integer.parseInt(step);
-                if (to < from || by == 0 || by > max) {
+                if (to < from || by == 0 || by > max + 1) {
                     throw invalid(part);
                 }
                 for (int value = from; value <= to; value += by) {
@@ -91,7 +91,7 @@ public final class Cron {
         private IllegalArgumentException invalid(String part) {
             return new IllegalArgumentException("'" + Utf16.cut(part, 20) + "' is no " + title + "; write " + min
                     + " to " + max + (names.isEmpty() ? "" : ", a name such as " + names.substring(4, 7))
-                    + ", a rising range, a list, or a step up to */" + max);
+                    + ", a rising range, a list, or a step up to */" + (max + 1));
         }
     }
 

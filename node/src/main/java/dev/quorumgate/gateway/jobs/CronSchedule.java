@@ -12,7 +12,7 @@ import java.util.List;
 
 /**
  * A cron expression in a time zone. Schedulers disagree about a change of the clocks. So no run is demanded at a time that does not exist, and
- * at a time that occurs twice, either run counts.
+ * at a time that occurs twice, either run counts. See {@code docs/schedules.md}.
  */
 public record CronSchedule(Cron cron, ZoneId zone) implements Schedule {
     public static final Duration DEFAULT_GRACE = Duration.ofHours(1);

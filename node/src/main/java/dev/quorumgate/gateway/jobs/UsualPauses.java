@@ -35,7 +35,7 @@ final class UsualPauses {
     }
 
     private final long first;
-    private final List<Pause> pauses;
+    private final List<Pause> pauses = new ArrayList<>();
 
     /**
      * @param first the time of the first push
@@ -43,9 +43,11 @@ final class UsualPauses {
      */
     UsualPauses(long first, List<Pause> all, long punctual) {
         this.first = first;
-        this.pauses = all.stream()
-                .filter(pause -> pause.seconds() > punctual || pause.isSlowdown())
-                .toList();
+        for (Pause pause : all) {
+            if (pause.seconds() > punctual) {
+                pauses.add(pause);
+            }
+        }
     }
 
     /** Returns when a silence usually ends, if the job usually has it from the first to the second time; otherwise 0. */

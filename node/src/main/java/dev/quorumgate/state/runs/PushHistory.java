@@ -3,7 +3,6 @@ package dev.quorumgate.state.runs;
 import dev.quorumgate.metrics.model.Hash64;
 import java.util.Arrays;
 import java.util.List;
-import java.util.stream.IntStream;
 
 /**
  * When a job has pushed, to any of its groups, or when one group was pushed. It keeps the latest pauses of each order of magnitude. So a thousand
@@ -31,6 +30,11 @@ public final class PushHistory {
             this.shortPauses = shortPauses;
             this.longPauses = longPauses;
             this.olderSlowdowns = olderSlowdowns;
+        }
+
+        /** Returns how many of the latest pauses of a magnitude are kept without a gap. */
+        public int latest(int magnitude) {
+            return magnitude >= LONG_MAGNITUDE ? longPauses : shortPauses;
         }
     }
 
@@ -98,7 +102,9 @@ public final class PushHistory {
 
     /** Returns the pauses, the oldest one first. */
     public List<Pause> pauses() {
-        return IntStream.range(0, size()).mapToObj(this::pause).toList();
+        Pause[] all = new Pause[size()];
+        Arrays.setAll(all, this::pause);
+        return List.of(all);
     }
 
     int size() {
@@ -132,7 +138,7 @@ public final class PushHistory {
 
     /** Returns the position of the pause that makes room; -1 if there is room. A slowdown is kept for longer. */
     private int displacedBy(Pause latest, Depth depth) {
-        int recent = latest.magnitude() >= LONG_MAGNITUDE ? depth.longPauses : depth.shortPauses;
+        int recent = depth.latest(latest.magnitude());
         int seen = 0;
         for (int i = size() - 1; i >= 0; i--) {
             Pause pause = pause(i);

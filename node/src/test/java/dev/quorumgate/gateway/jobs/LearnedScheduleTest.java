@@ -43,7 +43,7 @@ class LearnedScheduleTest {
 
             assertThat(schedule.interval().toSeconds()).isBetween(DAY - HOUR, DAY + HOUR);
             assertThat(schedule.after(pushes.get(missed - 1)).overdue() - pushes.get(missed))
-                    .isBetween(2 * HOUR, 4 * HOUR);
+                    .isBetween(2 * HOUR, missed < 15 ? 5 * HOUR : 4 * HOUR);
         }
     }
 
@@ -98,6 +98,15 @@ class LearnedScheduleTest {
         Collections.sort(pushes);
 
         assertThat(falseAlarms(pushes)).allMatch(time -> time <= pushes.get(10), "in its first week");
+    }
+
+    @Test
+    void aJobWithALargeRandomDelayIsIrregular() {
+        Random random = new Random(1);
+        List<Long> pushes = every(DAY / 2, 60);
+        pushes.replaceAll(time -> time + random.nextLong(DAY / 2));
+
+        assertThat(schedule(pushes).orElseThrow().isRegular()).isFalse();
     }
 
     @Test

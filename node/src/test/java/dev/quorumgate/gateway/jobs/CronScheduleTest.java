@@ -1,0 +1,66 @@
+package dev.quorumgate.gateway.jobs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.time.OffsetDateTime;
+import java.time.ZoneId;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Goal: a punctual job is not overdue with any scheduler. Method: times in Berlin, whose clocks change on 28 March and 31 October 2027. */
+class CronScheduleTest {
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', textBlock = """
+            punctual            | 0 3 * * *    | 01-04T03:00:05+01 | 01-05T03:00+01 | 01-05T04:00+01
+            a minute early      | 0 3 * * *    | 01-04T02:59:00+01 | 01-05T03:00+01 | 01-05T04:00+01
+            too early           | 0 3 * * *    | 01-04T02:58:59+01 | 01-04T03:00+01 | 01-04T04:00+01
+            not the next minute | * * * * *    | 01-04T03:00:20+01 | 01-04T03:01+01 | 01-04T04:01+01
+            weekend             | 0 3 * * 1-5  | 01-01T03:10:00+01 | 01-04T03:00+01 | 01-04T04:00+01
+            skipped time        | 30 2 * * *   | 03-27T02:30:00+01 | 03-29T02:30+02 | 03-29T03:30+02
+            run after the jump  | 30 2 * * *   | 03-28T03:00:00+02 | 03-29T02:30+02 | 03-29T03:30+02
+            grace over the jump | 30 1 * * *   | 03-27T01:30:00+01 | 03-28T01:30+01 | 03-28T03:30+02
+            doubled time        | 30 2 * * *   | 10-30T02:30:00+02 | 10-31T02:30+02 | 10-31T03:30+01
+            first of two        | 30 2 * * *   | 10-31T02:30:00+02 | 11-01T02:30+01 | 11-01T03:30+01
+            second of two       | 30 2 * * *   | 10-31T02:30:00+01 | 11-01T02:30+01 | 11-01T03:30+01
+            in the second hour  | */20 * * * * | 10-31T02:00:00+01 | 10-31T03:00+01 | 10-31T04:00+01
+            """)
+    void findsTheNextRun(String name, String cron, String lastRun, String expected, String overdue) {
+        Due due = schedule(cron).after(time(lastRun));
+
+        assertThat(due.expected()).isEqualTo(time(expected));
+        assertThat(due.overdue()).isEqualTo(time(overdue));
+    }
+
+    @Test
+    void theGraceOfARuleCountsFromTheSecondOfTwoTimes() {
+        Due due = schedule("30 2 * * *").after(time("10-30T02:30+02")).with(Optional.of(Duration.ofMinutes(5)));
+
+        assertThat(due.overdue()).isEqualTo(time("10-31T02:35+01"));
+        assertThat(due.isOverdue(due.overdueAt())).isFalse();
+        assertThat(due.isOverdue(due.overdueAt().plusSeconds(1))).isTrue();
+    }
+
+    @Test
+    void aTimeThatIsSkippedEachYearIsNotDueForCenturies() {
+        Due due = schedule("30 2 25-31 3 */7").after(time("01-01T00:00+01"));
+
+        assertThat(due.expected()).isGreaterThan(time("01-01T00:00+01") + Duration.ofDays(200 * 365).toSeconds());
+    }
+
+    @Test
+    void theIntervalIsTheShortestPause() {
+        assertThat(schedule("0 9,17 * * 1-5").interval()).hasHours(8);
+        assertThat(schedule("@monthly").interval()).hasDays(28);
+    }
+
+    private static CronSchedule schedule(String cron) {
+        return new CronSchedule(Cron.parse(cron), ZoneId.of("Europe/Berlin"));
+    }
+
+    private static long time(String text) {
+        return OffsetDateTime.parse("2027-" + text + ":00").toEpochSecond();
+    }
+}

@@ -1,0 +1,157 @@
+package dev.quorumgate.gateway.jobs;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.LocalDate;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Goal: schedules agree with an independent library. Method: Debian's croniter finds local times over ten years, and Python's zoneinfo turns
+ * them into instants. The script says where the library is not followed.
+ */
+@Tag("long")
+class CroniterTest {
+    private static final Path FETCH = Path.of("../cluster-tests/src/test/clients/fetch");
+
+    /** Past years, because Java and Python may have different forecasts for a zone. */
+    private static final int FIRST_YEAR = 2012;
+
+    private static final int YEARS = 10;
+    private static final int RANDOM_EXPRESSIONS = 140;
+
+    private static final List<String> ZONES = List.of(
+            "UTC", "Europe/Berlin", "America/New_York", "Australia/Lord_Howe", "America/Santiago", "Asia/Kolkata", "Pacific/Chatham");
+
+    private static final List<String> FIXED = List.of(
+            "@daily", "@weekly", "@monthly", "@yearly", "30 2 * * *", "0 3 * * 1-5", "*/15 0-3 * 3-5,8-11 sun",
+            "45 23 * * sat", "0 3 1,15 * *", "0 0 29 2 *", "0 0 31 * *", "0 12 13 * fri", "0 4 */2 * mon", "0 1 1-7 * */7",
+            "5 4 * jan-mar 7", "0 5 1 */3 *");
+
+    private static final String SCRIPT = """
+            import sys
+            from datetime import datetime, timedelta
+            from zoneinfo import ZoneInfo
+            from croniter import croniter
+
+            def local_times(text, first, last):
+                fields = text.split()
+                # Debian's cron wants both fields of days if one begins with a star. croniter only does so for a plain star.
+                either = len(fields) < 5 or '*' not in (fields[2][0], fields[4][0])
+                time = datetime(first, 1, 1)
+                times = croniter(text, time, day_or=either)
+                while True:
+                    march = datetime(time.year + (time.month >= 3), 3, 1)
+                    time = times.get_next(datetime)
+                    # croniter 1.3.5 can pass over 1 March if the expression also has a day that February lacks.
+                    if time > march:
+                        time = times.get_next(datetime, march - timedelta(seconds=1))
+                    if time.year >= last:
+                        return
+                    yield time
+
+            for line in sys.stdin:
+                text, zones, first, last = line.strip().split('|')
+                times = list(local_times(text, int(first), int(last)))
+                for zone in map(ZoneInfo, zones.split()):
+                    # croniter moves a skipped time and picks one of two doubled ones. We demand no run, and accept both.
+                    pairs = ([int(time.replace(tzinfo=zone, fold=fold).timestamp()) for fold in (0, 1)] for time in times)
+                    print(*(f'{one}-{other}' for one, other in pairs if one <= other))
+            """;
+
+    @TempDir
+    Path folder;
+
+    @Test
+    void schedulesAgreeWithCroniter() throws IOException, InterruptedException {
+        assumeTrue(run(new ProcessBuilder(FETCH.toString(), "croniter")), "skipped: croniter cannot be had");
+        String library = Files.readString(folder.resolve("out")).strip();
+        List<String> expressions = new ArrayList<>(FIXED);
+        Random random = new Random(1);
+        for (int i = 0; i < RANDOM_EXPRESSIONS; i++) {
+            expressions.add(expression(random));
+        }
+        String rest = "|" + String.join(" ", ZONES) + "|" + FIRST_YEAR + "|" + (FIRST_YEAR + YEARS);
+        Path input = Files.write(folder.resolve("in"), expressions.stream().map(text -> text + rest).toList());
+        ProcessBuilder python = new ProcessBuilder("python3", "-B", "-c", SCRIPT).redirectInput(input.toFile());
+        python.environment().put("PYTHONPATH", library);
+        assertThat(run(python)).as(Files.readString(folder.resolve("err"))).isTrue();
+
+        SoftAssertions softly = new SoftAssertions();
+        try (var lines = Files.newBufferedReader(folder.resolve("out"), UTF_8)) {
+            for (String text : expressions) {
+                for (String zone : ZONES) {
+                    List<String> theirs = List.of(lines.readLine().split(" ", -1));
+                    List<String> ours = times(new CronSchedule(Cron.parse(text), ZoneId.of(zone)));
+                    int same = 0;
+                    while (same < Math.min(ours.size(), theirs.size()) && ours.get(same).equals(theirs.get(same))) {
+                        same++;
+                    }
+                    softly.assertThat(ours.stream().skip(same).findFirst())
+                            .as("%s in %s", text, zone)
+                            .isEqualTo(theirs.stream().skip(same).findFirst());
+                }
+            }
+        }
+        softly.assertAll();
+    }
+
+    private static List<String> times(CronSchedule schedule) {
+        LocalDate first = LocalDate.of(FIRST_YEAR, 1, 1);
+        long end = first.plusYears(YEARS).atStartOfDay(schedule.zone()).toEpochSecond();
+        List<String> times = new ArrayList<>();
+        for (Due due = schedule.next(first.atStartOfDay(schedule.zone()).toEpochSecond());
+                due.expected() < end;
+                due = schedule.next(due.expected())) {
+            times.add(due.expected() + "-" + due.latest());
+        }
+        return times;
+    }
+
+    /** The library is slow, so an expression has few times in a day. Half of them are in the hours in which clocks change. */
+    private static String expression(Random random) {
+        return String.join(
+                " ",
+                random.nextInt(4) == 0 ? "*/" + random.nextInt(30, 60) : "" + random.nextInt(60),
+                random.nextBoolean() ? "" + random.nextInt(4) : random.nextInt(12) + "-23/" + random.nextInt(8, 20),
+                field(random, 1, 28),
+                field(random, 1, 12),
+                field(random, 0, 6));
+    }
+
+    private static String field(Random random, int min, int max) {
+        int low = random.nextInt(min + 1, max);
+        int high = random.nextInt(low + 1, max + 1);
+        return switch (random.nextInt(7)) {
+            case 0 -> "" + random.nextInt(min, max + 1);
+            case 1 -> min + "," + high;
+            case 2 -> low + "-" + high;
+            case 3 -> low + "-" + high + "/" + random.nextInt(2, 4);
+            case 4 -> "*/" + random.nextInt(2, 6);
+            default -> "*";
+        };
+    }
+
+    private boolean run(ProcessBuilder command) throws IOException, InterruptedException {
+        Process process = command.redirectOutput(folder.resolve("out").toFile())
+                .redirectError(folder.resolve("err").toFile())
+                .start();
+        try {
+            return process.waitFor(5, TimeUnit.MINUTES) && process.exitValue() == 0;
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+}

@@ -1,0 +1,143 @@
+package dev.quorumgate.gateway.jobs;
+
+import dev.quorumgate.state.runs.PushHistory;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
+
+/**
+ * A punctual job, and how a learned schedule judges it. Times are Unix seconds.
+ *
+ * @param delay each push is up to this many seconds late
+ * @param pushes of each host in one run, a minute apart
+ */
+record SimulatedJob(Scheduler scheduler, int delay, int hosts, int pushes) {
+    private static final long DAY = 86_400;
+
+    /** Returns the times at which runs start. */
+    interface Scheduler {
+        LongStream starts(ZonedDateTime from, ZonedDateTime to, Random random);
+    }
+
+    private record Push(long time, int run, int host) {}
+
+    /** The results of any number of simulated jobs. */
+    static final class Tally {
+        final List<String> lateAlarms = new ArrayList<>();
+
+        /** For each run after the learning phase: how long after it the job would have been overdue, had it stopped before. */
+        final LongStream.Builder notices = LongStream.builder();
+
+        /** The most false alarms of one job in its learning phase. */
+        int mostEarlyAlarms;
+
+        long irregular;
+        long unjudged;
+    }
+
+    static SimulatedJob of(Scheduler scheduler, int delay) {
+        return new SimulatedJob(scheduler, delay, 1, 1);
+    }
+
+    static Scheduler cron(String... lines) {
+        return (from, to, random) ->
+                List.of(lines).stream().flatMapToLong(line -> cron(line, any -> true).starts(from, to, random));
+    }
+
+    /** As in Debian's cron, a fixed time runs once on the day of a clock change, and a line with a star follows the clock. */
+    static Scheduler cron(String line, Predicate<LocalDate> onDay) {
+        Cron cron = Cron.parse(line);
+        boolean followsClock = line.matches("(\\S+ )?\\*.*");
+        return (from, to, random) -> {
+            LongStream.Builder starts = LongStream.builder();
+            ZoneId zone = from.getZone();
+            for (LocalDateTime time = cron.next(from.toLocalDateTime());
+                    time.isBefore(to.toLocalDateTime());
+                    time = cron.next(time)) {
+                if (followsClock) {
+                    zone.getRules().getValidOffsets(time).stream()
+                            .mapToLong(time::toEpochSecond)
+                            .forEach(starts);
+                } else if (onDay.test(time.toLocalDate())) {
+                    starts.add(time.atZone(zone).toEpochSecond());
+                }
+            }
+            return starts.build();
+        };
+    }
+
+    /** systemd's OnUnitInactiveSec: a pause begins when the run ends, and AccuracySec adds up to a minute. */
+    static Scheduler afterInactive(int pause, int shortestRun, int longestRun) {
+        return (from, to, random) -> LongStream.iterate(
+                from.toEpochSecond(),
+                time -> time < to.toEpochSecond(),
+                time -> time + pause + random.nextInt(60) + random.nextInt(shortestRun, longestRun));
+    }
+
+    /** A CI service in UTC: most runs wait some minutes for a runner, and one in twenty waits up to the longest time. */
+    static Scheduler queued(String line, int longestWait) {
+        return (from, to, random) -> cron(line)
+                .starts(from.withZoneSameInstant(ZoneId.of("UTC")), to, random)
+                .map(time -> time + random.nextInt(120, random.nextInt(20) == 0 ? longestWait : longestWait / 4));
+    }
+
+    /** Judges the job before each of its pushes. The learning phase lasts 22 days, and at least 13 runs. */
+    void run(ZonedDateTime from, ZonedDateTime to, Random random, Tally tally) {
+        List<Push> all = pushes(from, to, random);
+        Push previous = all.get(0);
+        PushHistory history = PushHistory.of(previous.time);
+        long hostsSeen = 1L << previous.host;
+        int earlyAlarms = 0;
+        for (Push push : all.subList(1, all.size())) {
+            boolean isLearning = push.run < 13 || push.time < history.first() + 22 * DAY;
+            // No schedule allows less than its tolerance, and this saves much time.
+            boolean isSafe = push.run == previous.run && push.time - previous.time <= Due.tolerance(0);
+            Optional<LearnedSchedule> schedule = isSafe ? Optional.empty() : LearnedSchedule.of(history);
+            long overdue = schedule.isEmpty()
+                    ? Long.MAX_VALUE
+                    : schedule.get().after(history.last()).overdue();
+            if (overdue < push.time) {
+                earlyAlarms += isLearning ? 1 : 0;
+                if (!isLearning) {
+                    tally.lateAlarms.add(Instant.ofEpochSecond(overdue).atZone(from.getZone()) + ": " + schedule);
+                }
+            }
+            if (!isLearning && push.run > previous.run) {
+                if (schedule.isEmpty()) {
+                    tally.unjudged++;
+                } else {
+                    tally.notices.add(overdue - push.time);
+                    tally.irregular += schedule.get().isRegular() ? 0 : 1;
+                }
+            }
+            history = history.with(push.time, (hostsSeen & (1L << push.host)) != 0, PushHistory.Depth.FULL);
+            hostsSeen |= 1L << push.host;
+            previous = push;
+        }
+        tally.mostEarlyAlarms = Math.max(tally.mostEarlyAlarms, earlyAlarms);
+    }
+
+    private List<Push> pushes(ZonedDateTime from, ZonedDateTime to, Random random) {
+        long[] starts = scheduler.starts(from, to, random).sorted().toArray();
+        List<Push> all = new ArrayList<>();
+        for (int run = 0; run < starts.length; run++) {
+            for (int host = 0; host < hosts; host++) {
+                long time = starts[run] + random.nextInt(delay + 1);
+                for (int push = 0; push < pushes; push++) {
+                    all.add(new Push(time + 60L * push, run, host));
+                }
+            }
+        }
+        all.sort(Comparator.comparingLong(Push::time));
+        return all;
+    }
+}
