@@ -44,6 +44,7 @@ public final class LearnedSchedule implements Schedule {
     /** The longest pause that is punctual at any time of the day. */
     private final long allowed;
 
+    /** An hour if the job may be waiting in a queue; otherwise 0. */
     private final long toleranceMin;
 
     /** @param pauses the usual ones and longer ones, the latest first */

@@ -47,7 +47,9 @@ class CronScheduleTest {
     void aTimeThatIsSkippedEachYearIsNotDueForCenturies() {
         Due due = schedule("30 2 25-31 3 */7").after(time("01-01T00:00+01"));
 
-        assertThat(due.expected()).isGreaterThan(time("01-01T00:00+01") + Duration.ofDays(200 * 365).toSeconds());
+        assertThat(due.expected())
+                .isGreaterThan(
+                        time("01-01T00:00+01") + Duration.ofDays(200 * 365).toSeconds());
     }
 
     @Test

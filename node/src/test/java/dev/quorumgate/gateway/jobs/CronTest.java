@@ -79,6 +79,8 @@ class CronTest {
 
     @Test
     void ignoresExtraBlanks() {
-        assertThat(Cron.parse(" 0\t3  * * *\n")).isEqualTo(Cron.parse("0 3 * * *")).hasToString("0 3 * * *");
+        assertThat(Cron.parse(" 0\t3  * * *\n"))
+                .isEqualTo(Cron.parse("0 3 * * *"))
+                .hasToString("0 3 * * *");
     }
 }

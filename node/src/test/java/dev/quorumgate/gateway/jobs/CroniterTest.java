@@ -33,12 +33,31 @@ class CroniterTest {
     private static final int RANDOM_EXPRESSIONS = 140;
 
     private static final List<String> ZONES = List.of(
-            "UTC", "Europe/Berlin", "America/New_York", "Australia/Lord_Howe", "America/Santiago", "Asia/Kolkata", "Pacific/Chatham");
+            "UTC",
+            "Europe/Berlin",
+            "America/New_York",
+            "Australia/Lord_Howe",
+            "America/Santiago",
+            "Asia/Kolkata",
+            "Pacific/Chatham");
 
     private static final List<String> FIXED = List.of(
-            "@daily", "@weekly", "@monthly", "@yearly", "30 2 * * *", "0 3 * * 1-5", "*/15 0-3 * 3-5,8-11 sun",
-            "45 23 * * sat", "0 3 1,15 * *", "0 0 29 2 *", "0 0 31 * *", "0 12 13 * fri", "0 4 */2 * mon", "0 1 1-7 * */7",
-            "5 4 * jan-mar 7", "0 5 1 */3 *");
+            "@daily",
+            "@weekly",
+            "@monthly",
+            "@yearly",
+            "30 2 * * *",
+            "0 3 * * 1-5",
+            "*/15 0-3 * 3-5,8-11 sun",
+            "45 23 * * sat",
+            "0 3 1,15 * *",
+            "0 0 29 2 *",
+            "0 0 31 * *",
+            "0 12 13 * fri",
+            "0 4 */2 * mon",
+            "0 1 1-7 * */7",
+            "5 4 * jan-mar 7",
+            "0 5 1 */3 *");
 
     private static final String SCRIPT = """
             import sys
@@ -84,7 +103,9 @@ class CroniterTest {
             expressions.add(expression(random));
         }
         String rest = "|" + String.join(" ", ZONES) + "|" + FIRST_YEAR + "|" + (FIRST_YEAR + YEARS);
-        Path input = Files.write(folder.resolve("in"), expressions.stream().map(text -> text + rest).toList());
+        Path input = Files.write(
+                folder.resolve("in"),
+                expressions.stream().map(text -> text + rest).toList());
         ProcessBuilder python = new ProcessBuilder("python3", "-B", "-c", SCRIPT).redirectInput(input.toFile());
         python.environment().put("PYTHONPATH", library);
         assertThat(run(python)).as(Files.readString(folder.resolve("err"))).isTrue();
@@ -96,7 +117,8 @@ class CroniterTest {
                     List<String> theirs = List.of(lines.readLine().split(" ", -1));
                     List<String> ours = times(new CronSchedule(Cron.parse(text), ZoneId.of(zone)));
                     int same = 0;
-                    while (same < Math.min(ours.size(), theirs.size()) && ours.get(same).equals(theirs.get(same))) {
+                    while (same < Math.min(ours.size(), theirs.size())
+                            && ours.get(same).equals(theirs.get(same))) {
                         same++;
                     }
                     softly.assertThat(ours.stream().skip(same).findFirst())

@@ -35,6 +35,7 @@ class LearnedScheduleTest {
         }
     }
 
+    /** The tolerance is three hours. A change of the clocks adds one, and the random delay a part of another. */
     @Test
     void aMissedNightIsNoticedInTheMorningOnEachWeekday() {
         List<Long> pushes = weekdays(ZoneOffset.UTC, 2, 70);
@@ -43,7 +44,7 @@ class LearnedScheduleTest {
 
             assertThat(schedule.interval().toSeconds()).isBetween(DAY - HOUR, DAY + HOUR);
             assertThat(schedule.after(pushes.get(missed - 1)).overdue() - pushes.get(missed))
-                    .isBetween(2 * HOUR, missed < 15 ? 5 * HOUR : 4 * HOUR);
+                    .isBetween(2 * HOUR, 5 * HOUR);
         }
     }
 

@@ -61,17 +61,52 @@ class ScheduleSimulationTest {
             new Kind("weekly, 10 hosts", new SimulatedJob(cron("0 4 * * 6"), 30 * MINUTE, 10, 1), 12, 0, 23 * HOUR),
             new Kind("1st and 15th", of(cron("0 3 1,15 * *"), 10 * MINUTE), RARE, 0, 6 * DAY),
             new Kind("monthly", of(cron("52 6 1 * *"), HOUR), RARE, 0, 5 * DAY),
-            new Kind("first Sunday of the month", of(cron("0 1 1-7 * *", day -> day.getDayOfWeek() == DayOfWeek.SUNDAY), HOUR), RARE, 0, 12 * DAY),
-            new Kind("last day of the month", of(cron("0 23 28-31 * *", day -> day.getDayOfMonth() == day.lengthOfMonth()), 10 * MINUTE), RARE, 0, 5 * DAY),
+            new Kind(
+                    "first Sunday of the month",
+                    of(cron("0 1 1-7 * *", day -> day.getDayOfWeek() == DayOfWeek.SUNDAY), HOUR),
+                    RARE,
+                    0,
+                    12 * DAY),
+            new Kind(
+                    "last day of the month",
+                    of(cron("0 23 28-31 * *", day -> day.getDayOfMonth() == day.lengthOfMonth()), 10 * MINUTE),
+                    RARE,
+                    0,
+                    5 * DAY),
             new Kind("quarterly", of(cron("0 5 1 */3 *"), HOUR), RARE, 0, 12 * DAY),
             new Kind("systemd: daily, AccuracySec=1h", of(cron("0 0 * * *"), HOUR), 24, 0, 6 * HOUR),
             new Kind("systemd: hourly, RandomizedDelaySec=1h", of(cron("0 * * * *"), HOUR), 3, 0, 6 * HOUR),
             new Kind("systemd: daily, RandomizedDelaySec=12h", of(cron("0 0 * * *"), 12 * HOUR), 24, 0, 4 * DAY),
-            new Kind("systemd: twice a day, RandomizedDelaySec=12h", of(cron("0 6,18 * * *"), 12 * HOUR), 24, 1, 3 * DAY),
-            new Kind("systemd: weekly, RandomizedDelaySec=100min", of(cron("0 0 * * 1"), 100 * MINUTE), 24, 0, 23 * HOUR),
-            new Kind("systemd: OnUnitInactiveSec=15min", of(afterInactive(15 * MINUTE, 10, 5 * MINUTE), 0), 1, 0, 30 * MINUTE),
-            new Kind("systemd: OnUnitInactiveSec=6h", of(afterInactive(6 * HOUR, 10 * MINUTE, 2 * HOUR), 0), 12, 0, 5 * HOUR),
-            new Kind("CI: every 15 minutes, waits up to an hour", of(queued("*/15 * * * *", HOUR), MINUTE), 1, 0, 3 * HOUR),
+            new Kind(
+                    "systemd: twice a day, RandomizedDelaySec=12h",
+                    of(cron("0 6,18 * * *"), 12 * HOUR),
+                    24,
+                    1,
+                    3 * DAY),
+            new Kind(
+                    "systemd: weekly, RandomizedDelaySec=100min",
+                    of(cron("0 0 * * 1"), 100 * MINUTE),
+                    24,
+                    0,
+                    23 * HOUR),
+            new Kind(
+                    "systemd: OnUnitInactiveSec=15min",
+                    of(afterInactive(15 * MINUTE, 10, 5 * MINUTE), 0),
+                    1,
+                    0,
+                    30 * MINUTE),
+            new Kind(
+                    "systemd: OnUnitInactiveSec=6h",
+                    of(afterInactive(6 * HOUR, 10 * MINUTE, 2 * HOUR), 0),
+                    12,
+                    0,
+                    5 * HOUR),
+            new Kind(
+                    "CI: every 15 minutes, waits up to an hour",
+                    of(queued("*/15 * * * *", HOUR), MINUTE),
+                    1,
+                    0,
+                    3 * HOUR),
             new Kind("CI: hourly, waits up to an hour", of(queued("0 * * * *", HOUR), MINUTE), 3, 0, 2 * HOUR),
             new Kind("CI: nightly, waits up to an hour", of(queued("0 0 * * *", HOUR), 10 * MINUTE), 24, 0, 5 * HOUR));
 
@@ -94,7 +129,8 @@ class ScheduleSimulationTest {
     @Tag("long")
     void punctualJobsRaiseNoFalseAlarmInTwoYearsAndStoppedOnesAreNoticed() {
         SoftAssertions softly = new SoftAssertions();
-        System.out.println("| schedule | jobs | runs | false alarms while learning | later | noticed after | 99 % | irregular |");
+        System.out.println(
+                "| schedule | jobs | runs | false alarms while learning | later | noticed after | 99 % | irregular |");
         for (Kind kind : KINDS) {
             SimulatedJob.Tally tally = new SimulatedJob.Tally();
             Random random = random(kind);
@@ -110,10 +146,18 @@ class ScheduleSimulationTest {
             System.out.printf(
                     Locale.ROOT,
                     "| %s | %d | %,d | %d | %d | %s | %s | %d %% |%n",
-                    kind.name, kind.jobs, notices.length, tally.mostEarlyAlarms, tally.lateAlarms.size(),
-                    text(median), text(notices[notices.length * 99 / 100]), Math.round(100.0 * tally.irregular / notices.length));
+                    kind.name,
+                    kind.jobs,
+                    notices.length,
+                    tally.mostEarlyAlarms,
+                    tally.lateAlarms.size(),
+                    text(median),
+                    text(notices[notices.length * 99 / 100]),
+                    Math.round(100.0 * tally.irregular / notices.length));
             checkAlarms(kind, tally, softly);
-            softly.assertThat(median).as("%s: seconds until the alarm", kind.name).isLessThanOrEqualTo(kind.notice);
+            softly.assertThat(median)
+                    .as("%s: seconds until the alarm", kind.name)
+                    .isLessThanOrEqualTo(kind.notice);
         }
         softly.assertAll();
     }
@@ -123,9 +167,15 @@ class ScheduleSimulationTest {
     }
 
     private static void checkAlarms(Kind kind, SimulatedJob.Tally tally, SoftAssertions softly) {
-        softly.assertThat(tally.mostEarlyAlarms).as("%s: false alarms while learning", kind.name).isLessThanOrEqualTo(kind.earlyAlarms);
-        softly.assertThat(tally.lateAlarms).as("%s: later false alarms", kind.name).isEmpty();
-        softly.assertThat(tally.unjudged).as("%s: runs without a judgement", kind.name).isZero();
+        softly.assertThat(tally.mostEarlyAlarms)
+                .as("%s: false alarms while learning", kind.name)
+                .isLessThanOrEqualTo(kind.earlyAlarms);
+        softly.assertThat(tally.lateAlarms)
+                .as("%s: later false alarms", kind.name)
+                .isEmpty();
+        softly.assertThat(tally.unjudged)
+                .as("%s: runs without a judgement", kind.name)
+                .isZero();
     }
 
     private static String text(long seconds) {

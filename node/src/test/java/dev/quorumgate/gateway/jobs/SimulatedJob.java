@@ -49,8 +49,8 @@ record SimulatedJob(Scheduler scheduler, int delay, int hosts, int pushes) {
     }
 
     static Scheduler cron(String... lines) {
-        return (from, to, random) ->
-                List.of(lines).stream().flatMapToLong(line -> cron(line, any -> true).starts(from, to, random));
+        return (from, to, random) -> List.of(lines).stream()
+                .flatMapToLong(line -> cron(line, any -> true).starts(from, to, random));
     }
 
     /** As in Debian's cron, a fixed time runs once on the day of a clock change, and a line with a star follows the clock. */
