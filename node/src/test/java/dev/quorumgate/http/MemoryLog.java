@@ -112,7 +112,9 @@ public final class MemoryLog implements CommandLog, GroupsReader, AutoCloseable 
 
     /** All commands that came, failed ones too, except the records of refusals. */
     public synchronized List<Command> commands() {
-        return commands.stream().filter(command -> !(command instanceof Command.NoteRefusal)).toList();
+        return commands.stream()
+                .filter(command -> !(command instanceof Command.NoteRefusal))
+                .toList();
     }
 
     /** The number of refusals that were to be recorded. */

@@ -1,6 +1,5 @@
 package dev.quorumgate.http;
 
-import dev.quorumgate.gateway.jobs.JobProblems;
 import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.Configuration;
 import dev.quorumgate.cluster.model.Member;
@@ -12,6 +11,7 @@ import dev.quorumgate.config.AddressRange;
 import dev.quorumgate.config.AllowedOrigins;
 import dev.quorumgate.config.ListenAddress;
 import dev.quorumgate.config.NodeConfig;
+import dev.quorumgate.gateway.jobs.JobProblems;
 import dev.quorumgate.gateway.push.MemoryBudget;
 import dev.quorumgate.gateway.push.PushService;
 import dev.quorumgate.gateway.push.PushSettings;

@@ -1,15 +1,9 @@
 package dev.quorumgate.clustertests.features;
 
-import java.util.ArrayList;
-import dev.quorumgate.state.rules.StoreLimits;
-import dev.quorumgate.gateway.rules.RulesParser;
-import java.time.OffsetDateTime;
-import java.time.ZoneOffset;
-import java.util.TreeMap;
-import java.util.SortedMap;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.gateway.rules.RulesParser;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.PushedFamily;
@@ -19,6 +13,7 @@ import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.PushCommands;
 import dev.quorumgate.state.command.PushRules;
+import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.storage.backup.BackupManifest;
 import dev.quorumgate.storage.backup.BackupWriter;
@@ -31,9 +26,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * A cluster with a past. The state machine applies two weeks of pushes here, and the nodes start from a backup of the result. {@code backup} and
@@ -110,14 +110,24 @@ public final class SampleJobs {
                   - {match: '{job="db-dump"}', schedule: '%d %d * * *', expire_after: 7d}
                   - {match: '{job="sync-prices"}', failed_when: 'sync_success == 0'}
                   - {match: '{job="updates"}', each_group: true, max_groups: 20}
-                """.formatted(night.getMinute(), night.getHour()))));
+                """.formatted(
+                        night.getMinute(), night.getHour()))));
         for (int days = HOURS / 24 - 1; days >= 0; days--) {
             if (days > 0) {
                 ping(24 * days + 5, "db-dump", 11 + days % 3, 0, "");
             }
-            ping(24 * days + 4, "borg", days == 0 ? 3 : 25 + days % 4, days == 0 || days == 9 ? 2 : 0, "Creating archive\nInsufficient free space on /mnt/backup\n");
+            ping(
+                    24 * days + 4,
+                    "borg",
+                    days == 0 ? 3 : 25 + days % 4,
+                    days == 0 || days == 9 ? 2 : 0,
+                    "Creating archive\nInsufficient free space on /mnt/backup\n");
             ping(24 * days + 3, "report", 48 - 3 * days, 0, "");
-            push(24 * days + 2, "sync-prices", "batch-02", "sync_success " + (days == 0 ? 0 : 1) + "\nsync_bytes 29687012345\n");
+            push(
+                    24 * days + 2,
+                    "sync-prices",
+                    "batch-02",
+                    "sync_success " + (days == 0 ? 0 : 1) + "\nsync_bytes 29687012345\n");
             for (int host = 1; host <= 6; host++) {
                 if (host != 4 || days > 2) {
                     push(24 * days + 1, "updates", "web-" + host, "update_packages 31\n");
@@ -130,7 +140,9 @@ public final class SampleJobs {
         GroupingKey key = GroupingKey.ofJob(job);
         Duration start = Duration.ofHours(hoursAgo);
         add(start, new Command.Ping(key, Command.Signal.START, 0, 0, "", true, StoreLimits.UNLIMITED, SOURCE));
-        add(start.minusMinutes(minutes), new Command.Ping(key, Command.Signal.EXIT, exitCode, 0, output, true, StoreLimits.UNLIMITED, SOURCE));
+        add(
+                start.minusMinutes(minutes),
+                new Command.Ping(key, Command.Signal.EXIT, exitCode, 0, output, true, StoreLimits.UNLIMITED, SOURCE));
     }
 
     private void push(int hoursAgo, String job, String instance, String text) throws Exception {
@@ -154,7 +166,9 @@ public final class SampleJobs {
         for (Map.Entry<Instant, List<Command>> entry : commands.entrySet()) {
             long nanos = ChronoUnit.NANOS.between(Instant.EPOCH, entry.getKey());
             for (Command command : entry.getValue()) {
-                groups = CommandExecutor.apply(groups, new Batch(groups.position().appliedIndex() + 1, nanos, List.of(command))).next();
+                groups = CommandExecutor.apply(
+                                groups, new Batch(groups.position().appliedIndex() + 1, nanos, List.of(command)))
+                        .next();
             }
         }
         return groups;

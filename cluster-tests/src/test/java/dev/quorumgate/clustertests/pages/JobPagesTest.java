@@ -65,11 +65,20 @@ class JobPagesTest {
 
     @Test
     void showsRunsCausesAndSilentHosts(TestRun run) throws Exception {
-        Gateway gateway = SampleJobs.startWithRuns(run, run.cluster().nodes(1)).leader().gateway();
+        Gateway gateway =
+                SampleJobs.startWithRuns(run, run.cluster().nodes(1)).leader().gateway();
         Browser browser = open(run, gateway, "/");
 
         assertThat(browser.text(".jobs"))
-                .containsSubsequence("sync-prices", "sync_success is 0", "borg", "exit code 2", "13 ok, 2 failed", "db-dump", "Did not run.", "14 ok, 1 missed")
+                .containsSubsequence(
+                        "sync-prices",
+                        "sync_success is 0",
+                        "borg",
+                        "exit code 2",
+                        "13 ok, 2 failed",
+                        "db-dump",
+                        "Did not run.",
+                        "14 ok, 1 missed")
                 .containsSubsequence("updates", "1 of 6 overdue", "web-4")
                 .containsSubsequence("report", "took 48 min, up from")
                 .doesNotContain("Insufficient free space");
@@ -79,7 +88,9 @@ class JobPagesTest {
         for (String page : List.of("/", "/rules", "/group?job=db-dump")) {
             browser.asPhone(700);
             browser.go(gateway.url() + page);
-            assertThat(browser.run("return document.documentElement.scrollWidth <= innerWidth")).as(page).isEqualTo(true);
+            assertThat(browser.run("return document.documentElement.scrollWidth <= innerWidth"))
+                    .as(page)
+                    .isEqualTo(true);
             for (String theme : List.of("light", "dark")) {
                 browser.theme(theme);
                 browser.go(gateway.url() + page);

@@ -156,7 +156,8 @@ final class RunStrip {
             prepend(runs, runsOf(burst));
             next = burst.begin();
         }
-        boolean beginsWithSchedule = horizon == 0 && expectation.filter(known -> known.since() > 0).isPresent();
+        boolean beginsWithSchedule =
+                horizon == 0 && expectation.filter(known -> known.since() > 0).isPresent();
         if (runs.size() < LENGTH && beginsWithSchedule && !(runs.isEmpty() && isAwaited)) {
             prepend(runs, missed(expectation.get(), expectation.get().since(), next));
         }

@@ -72,13 +72,13 @@ public final class PushService {
                 .thenCompose(allowed -> body.read()
                         .get()
                         .thenCompose(bytes -> usage.parse(bytes, () -> ping.outputIn(decode(bytes, body, usage))))
-                        .handle((output, failure) ->
-                                failure == null ? append.apply(output) : withoutOutput(refusal(failure), append))
-                        .thenCompose(Function.identity()))
+                        .exceptionallyCompose(failure -> withoutOutput(refusal(failure), append)))
+                .thenCompose(append)
                 .exceptionally(failure -> refused(refusal(failure).with(PushResult.Refused.GROUP, key.asMap()), usage));
     }
 
-    private static CompletableFuture<PushResult> withoutOutput(
+    /** Stores the ping, and then fails with the refusal of its body. */
+    private static CompletableFuture<String> withoutOutput(
             RequestException ofBody, Function<String, CompletableFuture<PushResult>> append) {
         if (ofBody.reason() == Reason.UNAVAILABLE) {
             throw ofBody; // the client repeats it

@@ -1,15 +1,13 @@
 package dev.quorumgate.gateway.rules;
 
-import dev.quorumgate.state.command.ReservedFamilies;
 import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.metrics.sum.GaugeMode;
-import dev.quorumgate.state.command.TimeFamilies;
+import dev.quorumgate.state.command.ReservedFamilies;
 import dev.quorumgate.state.rules.Grant;
 import dev.quorumgate.state.rules.Right;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.rules.Timing;
-import dev.quorumgate.state.runs.RunFamilies;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.state.view.SharedFamily;
 import java.util.ArrayList;

@@ -29,7 +29,7 @@ public final class CsrfCheck {
     }
 
     void check(Context ctx) {
-        if (ctx.method() == HandlerType.GET && ctx.header(SITE) == null && isBrowser(ctx)) {
+        if (ctx.method().equals(HandlerType.GET) && ctx.header(SITE) == null && isBrowser(ctx)) {
             throw new RequestException(
                     Reason.FORBIDDEN,
                     "over plain HTTP, a browser does not say which site has caused this request, so it must not change anything; use curl, or POST");

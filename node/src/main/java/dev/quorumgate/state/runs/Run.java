@@ -3,6 +3,7 @@ package dev.quorumgate.state.runs;
 import dev.quorumgate.metrics.model.Hash64;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The result of one run of a group, from a ping or from a push. Times are Unix nanoseconds.
@@ -14,17 +15,32 @@ import java.util.Optional;
  * @param source address of the client
  */
 public record Run(Kind kind, long timeNanos, long startNanos, long id, double value, String detail, String source) {
-    /** The store and the state hash have the positions of these. */
+    /** The state hash and the store have the codes of these. */
     public enum Kind {
         /** A ping has reported an exit code, which is 0 for a success. */
-        EXITED,
+        EXITED(0),
         /** A ping has reported a failure without an exit code. */
-        FAILED,
+        FAILED(1),
         /** A pushed value has met a condition of {@code failed_when}. */
-        CONDITION_MET,
-        REFUSED,
+        CONDITION_MET(2),
+        REFUSED(3),
         /** A push had neither of these two problems, unlike the one before it. */
-        RECOVERED
+        RECOVERED(4);
+
+        private final int code;
+
+        Kind(int code) {
+            this.code = code;
+        }
+
+        public int code() {
+            return code;
+        }
+
+        /** Returns the kind with this code; empty if it is unknown. */
+        public static Optional<Kind> of(int code) {
+            return Stream.of(values()).filter(kind -> kind.code == code).findAny();
+        }
     }
 
     public static Run ofPush(Kind kind, long timeNanos, double value, String detail, String source) {
@@ -54,7 +70,7 @@ public record Run(Kind kind, long timeNanos, long startNanos, long id, double va
     }
 
     long hash() {
-        long hash = Hash64.mix(Hash64.mix(Hash64.mix(kind.ordinal(), timeNanos), startNanos), id);
+        long hash = Hash64.mix(Hash64.mix(Hash64.mix(kind.code, timeNanos), startNanos), id);
         return Hash64.mix(
                 Hash64.mix(Hash64.mix(hash, Double.doubleToLongBits(value)), Hash64.of(detail)), Hash64.of(source));
     }

@@ -1,10 +1,10 @@
 package dev.quorumgate.state.runs;
 
-import dev.quorumgate.state.command.ReservedFamilies;
 import dev.quorumgate.metrics.model.FamilyMetadata;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.model.MetricType;
+import dev.quorumgate.state.command.ReservedFamilies;
 import dev.quorumgate.state.command.TimeFamilies;
 import java.util.Optional;
 

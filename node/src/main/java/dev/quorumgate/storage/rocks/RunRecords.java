@@ -80,7 +80,7 @@ final class RunRecords {
 
     private static RunRecord run(Run run) {
         return RunRecord.newBuilder()
-                .setKind(run.kind().ordinal())
+                .setKind(run.kind().code())
                 .setTimeNanos(run.timeNanos())
                 .setStartNanos(run.startNanos())
                 .setId(run.id())
@@ -92,7 +92,8 @@ final class RunRecords {
 
     private static Run runOf(RunRecord record) {
         return new Run(
-                Run.Kind.values()[record.getKind()],
+                Run.Kind.of(record.getKind())
+                        .orElseThrow(() -> new IllegalArgumentException("unknown kind of run: " + record.getKind())),
                 record.getTimeNanos(),
                 record.getStartNanos(),
                 record.getId(),

@@ -1,23 +1,24 @@
 package dev.quorumgate.gateway.push;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.time.Instant;
-import dev.quorumgate.metrics.model.GroupingKey;
-import java.time.Duration;
-import org.junit.jupiter.api.BeforeEach;
+
 import dev.quorumgate.cluster.log.NotAppendedException;
-import org.junit.jupiter.api.AfterEach;
-import dev.quorumgate.state.view.Views;
-import org.junit.jupiter.api.Test;
-import dev.quorumgate.http.JobScene;
 import dev.quorumgate.gateway.jobs.JobProblems;
-import dev.quorumgate.state.runs.RefusedGroups;
+import dev.quorumgate.http.JobScene;
 import dev.quorumgate.http.TestServer;
-import dev.quorumgate.state.command.Command;
+import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.apply.TestReplica;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.runs.RefusedGroups;
+import dev.quorumgate.state.view.Views;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 
 /** Goal: a refused push is replicated, and a flood of them fills neither the log nor the store. */
 class RefusalRecorderTest {
@@ -43,7 +44,8 @@ class RefusalRecorderTest {
         server.put("/metrics/job/old", "m 1,5\n");
         server.put("/metrics/job/new", "m one\n");
 
-        assertThat(JobProblems.of(Views.restored(server.log.latest()), Instant.now()).failing())
+        assertThat(JobProblems.of(Views.restored(server.log.latest()), Instant.now())
+                        .failing())
                 .extracting(fault -> fault.key().job())
                 .containsExactly("new", "old");
         assertThat(server.get("/metrics?collect[]=pushed").text()).isEqualTo(scrape);
@@ -70,8 +72,11 @@ class RefusalRecorderTest {
         }
         server.put("/metrics/job/after", "m one\n");
 
-        assertThat(server.log.refusalCount()).isLessThan(105 + 2 * (int) Duration.ofNanos(System.nanoTime() - begin).toSeconds());
-        assertThat(scene.get("jobs?state=failing").findValuesAsText("failing_group_count")).containsExactly("1", "20", "1");
+        assertThat(server.log.refusalCount())
+                .isLessThan(105
+                        + 2 * (int) Duration.ofNanos(System.nanoTime() - begin).toSeconds());
+        assertThat(scene.get("jobs?state=failing").findValuesAsText("failing_group_count"))
+                .containsExactly("1", "20", "1");
     }
 
     @Test
@@ -104,6 +109,7 @@ class RefusalRecorderTest {
     }
 
     private static Command refusalBy(String user, String job) {
-        return new Command.Request(new Command.NoteRefusal(GroupingKey.ofJob(job), "malformed", ""), List.of(user), Optional.empty());
+        return new Command.Request(
+                new Command.NoteRefusal(GroupingKey.ofJob(job), "malformed", ""), List.of(user), Optional.empty());
     }
 }

@@ -1,8 +1,5 @@
 package dev.quorumgate.gateway.rules;
 
-import dev.quorumgate.state.rules.StoreLimits;
-import org.junit.jupiter.params.provider.ValueSource;
-import java.util.Objects;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.cluster.log.StoreFullException;
@@ -16,6 +13,7 @@ import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.select.TooMuchToMatchException;
 import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.Groups;
@@ -25,13 +23,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Goal: groups expire after their time in a working cluster, and for no other reason. Method: the real expirer with simulated clocks. */
 class ExpiryTest {
@@ -103,10 +102,14 @@ class ExpiryTest {
         run(Duration.ofHours(73));
         assertThat(view.family(BACKUP, "m")).isEmpty();
         assertThat(view.family(BACKUP, "push_time_seconds")).isEqualTo(pushTime);
-        assertThat(JobProblems.of(view, wallClock).overdue()).singleElement().satisfies(job -> assertThat(job.getValue()).isBetween(Duration.ofHours(47), Duration.ofHours(72)));
+        assertThat(JobProblems.of(view, wallClock).overdue())
+                .singleElement()
+                .satisfies(job -> assertThat(job.getValue()).isBetween(Duration.ofHours(47), Duration.ofHours(72)));
         run(Duration.ofDays(30));
         assertThat(view.byKey().size()).isZero();
-        assertThat(JobProblems.of(view, wallClock).overdue()).as("its schedule still expects it").hasSize(1);
+        assertThat(JobProblems.of(view, wallClock).overdue())
+                .as("its schedule still expects it")
+                .hasSize(1);
         apply(TestRules.set("rules: []"));
         assertThat(view.history().isEmpty()).isTrue();
     }
@@ -123,7 +126,8 @@ class ExpiryTest {
 
         apply(new Command.Restore(List.of(BACKUP), true, StoreLimits.UNLIMITED));
 
-        assertThat(Objects.requireNonNull(view.byKey().get(BACKUP)).pushTimeNanos()).isEqualTo(pushed);
+        assertThat(Objects.requireNonNull(view.byKey().get(BACKUP)).pushTimeNanos())
+                .isEqualTo(pushed);
         assertThat(JobProblems.of(view, wallClock).overdue()).hasSize(1);
     }
 

@@ -96,14 +96,19 @@ class AccessTest {
         String jobs = server.get("/api/v2/jobs", as("ops")).text();
 
         for (String user : List.of("etl", "guest")) {
-            server.post("/api/v2/push", "{\"pushes\":[{\"labels\":{\"job\":\"payroll\",\"no-name\":\"x\"},\"body\":\"m 1\\n\"}]}", as(user), "Content-Type: application/json");
+            server.post(
+                    "/api/v2/push",
+                    "{\"pushes\":[{\"labels\":{\"job\":\"payroll\",\"no-name\":\"x\"},\"body\":\"m 1\\n\"}]}",
+                    as(user),
+                    "Content-Type: application/json");
             for (int i = 0; i < 25; i++) {
                 server.put("/metrics/job/payroll/zone/" + i, "m x\n", as(user));
             }
         }
 
         assertThat(server.get("/api/v2/jobs", as("ops")).text()).isEqualTo(jobs).contains("failing");
-        assertThat(server.get("/api/v2/refused-pushes?job=payroll", as("ops")).text()).contains("\"zone\":\"bad\"");
+        assertThat(server.get("/api/v2/refused-pushes?job=payroll", as("ops")).text())
+                .contains("\"zone\":\"bad\"");
     }
 
     @Test
@@ -124,7 +129,10 @@ class AccessTest {
 
         for (String path : List.of("/", "/rules", "/api/v2/jobs")) {
             assertThat(server.get(path, as("prometheus")).text()).as(path).contains("etl-1", "payday");
-            assertThat(server.get(path, as("etl")).text()).as(path).contains("etl-1").doesNotContain("payday");
+            assertThat(server.get(path, as("etl")).text())
+                    .as(path)
+                    .contains("etl-1")
+                    .doesNotContain("payday");
         }
     }
 

@@ -1,22 +1,23 @@
 package dev.quorumgate.http.push;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.time.Instant;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
 import dev.quorumgate.http.JobScene;
-import java.util.Objects;
 import dev.quorumgate.http.Reply;
 import dev.quorumgate.http.TestServer;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.io.IOException;
-import java.util.List;
 import dev.quorumgate.state.runs.Pings;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Goal: a job that reports with nothing but curl gets the right state, runs and metrics. */
 class PingTest {
@@ -60,8 +61,13 @@ class PingTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"/ping/job/backup/done, neither start", "/ping/job/backup/$?, neither start", "/ping/job/backup/4294967296, neither start",
-        "/ping/job/backup/__a/b/0, improper label name", "/ping/job/, job name is required"})
+    @CsvSource({
+        "/ping/job/backup/done, neither start",
+        "/ping/job/backup/$?, neither start",
+        "/ping/job/backup/4294967296, neither start",
+        "/ping/job/backup/__a/b/0, improper label name",
+        "/ping/job/, job name is required"
+    })
     void refusesAMalformedPath(String path, String cause) throws IOException {
         Reply reply = server.get(path);
 
@@ -79,12 +85,20 @@ class PingTest {
         scene.at(Instant.ofEpochSecond(230)).get(PING + "/3");
         server.put("/metrics/job/backup", "other 1\n");
 
-        assertThat(gauges()).containsExactly("duration_seconds 30", "end_time_seconds 230", "exit_code 3", "start_time_seconds 200", "success_time_seconds 160");
+        assertThat(gauges())
+                .containsExactly(
+                        "duration_seconds 30",
+                        "end_time_seconds 230",
+                        "exit_code 3",
+                        "start_time_seconds 200",
+                        "success_time_seconds 160");
         assertThat(scene.samples("backup_bytes")).isEmpty();
         assertThat(scene.states()).containsExactly("backup failing, exit_code: exit code 3");
 
         scene.at(Instant.ofEpochSecond(300)).get(PING);
-        assertThat(gauges()).containsExactly("end_time_seconds 300", "exit_code 0", "start_time_seconds 200", "success_time_seconds 300");
+        assertThat(gauges())
+                .containsExactly(
+                        "end_time_seconds 300", "exit_code 0", "start_time_seconds 200", "success_time_seconds 300");
         assertThat(scene.samples("other")).hasSize(1);
     }
 
@@ -121,7 +135,10 @@ class PingTest {
 
         assertThat(scene.states()).containsExactly("backup failing, unfinished: the run has not ended within 1h");
         assertThat(scene.job("backup").at("/last_output/text").asText()).isEqualTo("copying /var");
-        assertThat(scene.samples("quorumgate_job_failing")).singleElement().asString().contains("cause=\"unfinished\"", "pushed_job=\"backup\"");
+        assertThat(scene.samples("quorumgate_job_failing"))
+                .singleElement()
+                .asString()
+                .contains("cause=\"unfinished\"", "pushed_job=\"backup\"");
 
         scene.ago("10M").get(PING + "/start");
         scene.ago("5M").get(PING);
@@ -155,7 +172,9 @@ class PingTest {
         server.post(PING + "/fail", "x".repeat(100_000) + "\r\n\u001b[31m<script>disk full\u001b[0m\0");
         server.post(PING, "all is well");
 
-        assertThat(scene.job("backup").at("/last_output/text").asText()).hasSize(Pings.OUTPUT_LENGTH_MAX).endsWith("x\n<script>disk full");
+        assertThat(scene.job("backup").at("/last_output/text").asText())
+                .hasSize(Pings.OUTPUT_LENGTH_MAX)
+                .endsWith("x\n<script>disk full");
         assertThat(server.get("/").text()).contains("&lt;script&gt;disk full").doesNotContain("all is well");
     }
 
@@ -230,6 +249,8 @@ class PingTest {
     }
 
     private List<String> gauges() throws IOException {
-        return scene.samples(GAUGES).stream().map(line -> line.replace(GAUGES, "").replaceAll("\\{.*}", "")).toList();
+        return scene.samples(GAUGES).stream()
+                .map(line -> line.replace(GAUGES, "").replaceAll("\\{.*}", ""))
+                .toList();
     }
 }

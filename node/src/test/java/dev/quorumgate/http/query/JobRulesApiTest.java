@@ -1,28 +1,29 @@
 package dev.quorumgate.http.query;
 
-import static org.assertj.core.api.Assertions.within;
 import static org.assertj.core.api.Assertions.assertThat;
-import java.time.Instant;
+import static org.assertj.core.api.Assertions.within;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.quorumgate.http.JobScene;
+import dev.quorumgate.http.TestServer;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.apply.TestRules;
-import com.fasterxml.jackson.databind.JsonNode;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import dev.quorumgate.http.JobScene;
-import java.time.ZoneOffset;
+import dev.quorumgate.state.command.Command;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
-import dev.quorumgate.http.TestServer;
-import java.time.Duration;
 import java.time.temporal.ChronoUnit;
-import dev.quorumgate.state.command.Command;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.io.IOException;
 import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Goal: the rules decide whether a job has run and whether it has worked. */
 class JobRulesApiTest {
@@ -43,8 +44,19 @@ class JobRulesApiTest {
     }
 
     @ParameterizedTest(name = "{0} for {1}")
-    @CsvSource({"m == 0, 0, failing", "m == 0, 1, new", "m==0, NaN, new", "m != 1, NaN, failing", "m < 1e3, 999, failing", "m < 1e3, 1000, new",
-        "m <= -1.5, -1.5, failing", "m > 0, +Inf, failing", "m > 0, 0, new", "m >= .5, 0.5, failing", "other == 0, 0, new"})
+    @CsvSource({
+        "m == 0, 0, failing",
+        "m == 0, 1, new",
+        "m==0, NaN, new",
+        "m != 1, NaN, failing",
+        "m < 1e3, 999, failing",
+        "m < 1e3, 1000, new",
+        "m <= -1.5, -1.5, failing",
+        "m > 0, +Inf, failing",
+        "m > 0, 0, new",
+        "m >= .5, 0.5, failing",
+        "other == 0, 0, new"
+    })
     void comparesAPushedValue(String condition, String value, String state) throws IOException {
         rule("failed_when: '" + condition + "'").put(BACKUP, "m " + value + "\n");
 
@@ -55,11 +67,15 @@ class JobRulesApiTest {
     void aConditionAppliesToStoredValuesUntilTheyAreReplaced() throws IOException {
         server.put(BACKUP, "ok{db=\"a\"} 1\nok{db=\"b\"} 0\n");
         rule("failed_when: ['errors > 0', 'ok == 0']");
-        assertThat(scene.states()).containsExactly("backup failing, condition: ok{db=\"b\"} is 0 (failed_when: ok == 0)");
+        assertThat(scene.states())
+                .containsExactly("backup failing, condition: ok{db=\"b\"} is 0 (failed_when: ok == 0)");
         assertThat(scene.strip("backup")).isEqualTo("failed");
 
         server.post(BACKUP, "errors 0\n");
-        assertThat(scene.samples("quorumgate_job_failing")).singleElement().asString().contains("cause=\"condition\"");
+        assertThat(scene.samples("quorumgate_job_failing"))
+                .singleElement()
+                .asString()
+                .contains("cause=\"condition\"");
         assertThat(server.get("/groups?failing=true").text()).contains("failed_when: ok == 0");
 
         server.post(BACKUP, "ok 1\n");
@@ -69,7 +85,8 @@ class JobRulesApiTest {
     @Test
     void aSumIsJudgedByItsLastPushAndNotByItsTotal() throws IOException {
         rule("aggregate: true, failed_when: 'errors_total > 0'").put(BACKUP, "errors_total 2\n");
-        assertThat(scene.states()).containsExactly("backup failing, condition: the value 2 was pushed (failed_when: errors_total > 0)");
+        assertThat(scene.states())
+                .containsExactly("backup failing, condition: the value 2 was pushed (failed_when: errors_total > 0)");
 
         server.put(BACKUP, "errors_total 0\n");
         assertThat(scene.states()).containsExactly("backup new");
@@ -81,7 +98,8 @@ class JobRulesApiTest {
         rule("failed_when: 'ok == 0'");
         for (int hours : new int[] {9, 8, 7, 6, 5, 4, 1, 0}) {
             for (int host = 3; host > 0; host--) {
-                scene.ago(hours + "H" + host + "M").put(BACKUP + "/host/" + host, hours == 5 && host == 2 ? "ok 0\n" : "ok 1\n");
+                scene.ago(hours + "H" + host + "M")
+                        .put(BACKUP + "/host/" + host, hours == 5 && host == 2 ? "ok 0\n" : "ok 1\n");
             }
         }
 
@@ -91,7 +109,8 @@ class JobRulesApiTest {
 
     @Test
     void aScheduleExpectsAJobThatHasNeverPushed() throws IOException {
-        ZonedDateTime due = ZonedDateTime.now(ZoneId.of("Asia/Kolkata")).minusHours(2).truncatedTo(ChronoUnit.MINUTES);
+        ZonedDateTime due =
+                ZonedDateTime.now(ZoneId.of("Asia/Kolkata")).minusHours(2).truncatedTo(ChronoUnit.MINUTES);
         String schedule = "schedule: '" + due.getMinute() + " " + due.getHour() + " * * *', timezone: Asia/Kolkata";
         scene.ago("30H");
         rule(schedule);
@@ -108,7 +127,8 @@ class JobRulesApiTest {
         server.get("/ping/job/backup");
         assertThat(scene.states()).containsExactly("backup ok");
         assertThat(scene.strip("backup")).isEqualTo("missed missed ok");
-        assertThat(Instant.parse(scene.job("backup").at("/schedule/next_time").asText())).isEqualTo(due.plusDays(1).toInstant());
+        assertThat(Instant.parse(scene.job("backup").at("/schedule/next_time").asText()))
+                .isEqualTo(due.plusDays(1).toInstant());
     }
 
     @Test
@@ -124,8 +144,12 @@ class JobRulesApiTest {
     void aScheduleJudgesAnImportedGroup(String grace, String state) throws IOException {
         OffsetDateTime due = OffsetDateTime.now(ZoneOffset.UTC).minusHours(2);
         Command.Push push = (Command.Push) TestRules.put(GroupingKey.ofJob("backup"), "m 1\n");
-        Command.Times times = new Command.Times(ChronoUnit.NANOS.between(Instant.EPOCH, due.minusHours(23).toInstant()), 0);
-        server.log.append(new Command.Push(push.key(), push.families(), push.scope(), true, push.limits(), "", Optional.of(times))).join();
+        Command.Times times = new Command.Times(
+                ChronoUnit.NANOS.between(Instant.EPOCH, due.minusHours(23).toInstant()), 0);
+        server.log
+                .append(new Command.Push(
+                        push.key(), push.families(), push.scope(), true, push.limits(), "", Optional.of(times)))
+                .join();
 
         rule("schedule: '" + due.getMinute() + " " + due.getHour() + " * * *', grace: " + grace);
 
@@ -157,7 +181,12 @@ class JobRulesApiTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"each_group: true", "each_group: true, expected_every: 1h", "each_group: true, schedule: '@hourly'"})
+    @ValueSource(
+            strings = {
+                "each_group: true",
+                "each_group: true, expected_every: 1h",
+                "each_group: true, schedule: '@hourly'"
+            })
     void eachGroupNamesTheSilentHosts(String settings) throws IOException {
         scene.ago("13H");
         rule(settings);
@@ -168,7 +197,9 @@ class JobRulesApiTest {
         }
 
         assertThat(scene.states()).containsExactly("backup overdue");
-        assertThat(scene.job("backup").get("overdue_groups").findValuesAsText("instance")).hasSize(10).doesNotContain("web-0");
+        assertThat(scene.job("backup").get("overdue_groups").findValuesAsText("instance"))
+                .hasSize(10)
+                .doesNotContain("web-0");
         assertThat(server.get("/").text()).contains("10 of 11 overdue", "web-10");
 
         server.delete("/api/v2/groups?match=job=%22backup%22,instance!=%22web-0%22");
@@ -181,7 +212,10 @@ class JobRulesApiTest {
 
         server.rules("rules:\n" + scene.get("jobs").at("/jobs/0/suggested_rule").asText());
 
-        assertThat(scene.get("jobs").get("jobs")).singleElement().satisfies(job -> assertThat(job.at("/schedule/source").asText()).isEqualTo("schedule"));
+        assertThat(scene.get("jobs").get("jobs"))
+                .singleElement()
+                .satisfies(
+                        job -> assertThat(job.at("/schedule/source").asText()).isEqualTo("schedule"));
     }
 
     @Test
@@ -195,9 +229,14 @@ class JobRulesApiTest {
 
         JsonNode group = scene.get("groups").at("/groups/0");
         assertThat(group.get("aggregated").asBoolean()).isTrue();
-        assertThat(Instant.parse(group.get("expiry_time").asText())).isCloseTo(Instant.now().plus(Duration.ofHours(2)), within(1, ChronoUnit.MINUTES));
-        assertThat(group.get("rules").toString()).contains("expire_after: 2h", "max_groups: 4").doesNotContain("1h", "3h");
-        assertThat(server.get("/group?job=backup").text()).contains("expire_after: 2h", "27.6 GiB", "29687012345").doesNotContain("Replace the whole group");
+        assertThat(Instant.parse(group.get("expiry_time").asText()))
+                .isCloseTo(Instant.now().plus(Duration.ofHours(2)), within(1, ChronoUnit.MINUTES));
+        assertThat(group.get("rules").toString())
+                .contains("expire_after: 2h", "max_groups: 4")
+                .doesNotContain("1h", "3h");
+        assertThat(server.get("/group?job=backup").text())
+                .contains("expire_after: 2h", "27.6 GiB", "29687012345")
+                .doesNotContain("Replace the whole group");
         assertThat(server.get("/rules").text()).contains("1 of 4 groups", "0 groups", "aggregate: true");
     }
 

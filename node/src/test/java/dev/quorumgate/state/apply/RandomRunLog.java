@@ -1,26 +1,36 @@
 package dev.quorumgate.state.apply;
 
 import dev.quorumgate.metrics.model.GroupingKey;
-import java.util.Random;
-import dev.quorumgate.state.rules.StoreLimits;
-import dev.quorumgate.state.command.LogFormat;
-import java.util.stream.Stream;
 import dev.quorumgate.state.command.Batch;
-import java.util.ArrayList;
-import java.util.OptionalLong;
-import java.util.stream.Collectors;
-import java.util.concurrent.TimeUnit;
 import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.LogFormat;
+import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.view.Groups;
-import java.util.SplittableRandom;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Seeded logs with pings, refusals and the rules for jobs, between pushes, deletions and expiry. */
 public final class RandomRunLog {
-    private static final List<String> SETTINGS = List.of("failed_when: 'c > 1'", "failed_when: ['c == 1', 'd < 0'], each_group: true", "each_group: true, grace: 5m",
-            "schedule: '0 3 * * 1-5', timezone: Europe/Berlin", "schedule: '* * * * *', grace: 1s", "expected_every: never", "aggregate: true",
-            "aggregate: true, drop_labels: [i]", "expire_after: 2s, keep_push_time: 2s", "expire_series_after: 1s", "max_groups: 2", "max_series: 6");
+    private static final List<String> SETTINGS = List.of(
+            "failed_when: 'c > 1'",
+            "failed_when: ['c == 1', 'd < 0'], each_group: true",
+            "each_group: true, grace: 5m",
+            "schedule: '0 3 * * 1-5', timezone: Europe/Berlin",
+            "schedule: '* * * * *', grace: 1s",
+            "expected_every: never",
+            "aggregate: true",
+            "aggregate: true, drop_labels: [i]",
+            "expire_after: 2s, keep_push_time: 2s",
+            "expire_series_after: 1s",
+            "max_groups: 2",
+            "max_series: 6");
 
     private final Random random;
     private Groups view = Groups.EMPTY;
@@ -32,9 +42,16 @@ public final class RandomRunLog {
     public List<Batch> batches(int count) {
         List<Batch> batches = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            long time = view.position().timeNanos() + TimeUnit.SECONDS.toNanos(i == 0 ? 1_700_000_000 : pick(List.of(0, 1, 60, 60, 60, -500, 90_000)));
-            List<Command> commands = Stream.generate(this::command).limit(1 + random.nextInt(3)).toList();
-            batches.add(new Batch(view.position().appliedIndex() + 1, time, commands, LogFormat.BOUNDED_WORK, OptionalLong.of(1 << 20)));
+            long time = view.position().timeNanos()
+                    + TimeUnit.SECONDS.toNanos(i == 0 ? 1_700_000_000 : pick(List.of(0, 1, 60, 60, 60, -500, 90_000)));
+            List<Command> commands =
+                    Stream.generate(this::command).limit(1 + random.nextInt(3)).toList();
+            batches.add(new Batch(
+                    view.position().appliedIndex() + 1,
+                    time,
+                    commands,
+                    LogFormat.BOUNDED_WORK,
+                    OptionalLong.of(1 << 20)));
             view = CommandExecutor.apply(view, batches.get(i)).next();
         }
         return batches;
@@ -42,17 +59,33 @@ public final class RandomRunLog {
 
     private Command command() {
         return switch (random.nextInt(30)) {
-            case 0 -> TestRules.set(Stream.generate(() -> "- {match: '%s', %s}\n".formatted(pick(List.of("{}", "{job=\"a\"}", "{job=\"b\",i=\"1\"}")), pick(SETTINGS)))
-                    .limit(4).collect(Collectors.joining("", "rules:\n", "")));
-            case 1, 2 -> new Command.Expire(view.rules().clock().nowNanos(), TimeUnit.SECONDS.toNanos(1), List.of(key(), key()));
+            case 0 ->
+                TestRules.set(Stream.generate(() -> "- {match: '%s', %s}\n"
+                                .formatted(pick(List.of("{}", "{job=\"a\"}", "{job=\"b\",i=\"1\"}")), pick(SETTINGS)))
+                        .limit(4)
+                        .collect(Collectors.joining("", "rules:\n", "")));
+            case 1, 2 ->
+                new Command.Expire(view.rules().clock().nowNanos(), TimeUnit.SECONDS.toNanos(1), List.of(key(), key()));
             case 3 -> random.nextInt(5) == 0 ? new Command.Wipe() : new Command.Delete(key());
             case 4, 5 -> new Command.Restore(List.of(key()), true, StoreLimits.UNLIMITED);
             case 6 -> TestPushes.failure(key(), "inconsistent");
-            case 7, 8, 9 -> new Command.Request(new Command.NoteRefusal(key(), pick(List.of("malformed", "too large")), "test"), List.of("ann"), Optional.empty());
+            case 7, 8, 9 ->
+                new Command.Request(
+                        new Command.NoteRefusal(key(), pick(List.of("malformed", "too large")), "test"),
+                        List.of("ann"),
+                        Optional.empty());
             case 10, 11, 12, 13 -> TestRules.put(key(), "# TYPE c counter\nc " + random.nextInt(3) + "\n");
             case 14, 15 -> TotalsReplica.post(key(), pick(List.of("d -1", "d 1", "e 1")));
-            default -> new Command.Ping(key(), pick(List.of(Command.Signal.values())), pick(List.of(0, 0, 1, -1)), random.nextInt(3) == 0 ? random.nextInt(50) : 0,
-                    pick(List.of("", "Grüße\n", "x".repeat(1500))), true, StoreLimits.UNLIMITED, "test");
+            default ->
+                new Command.Ping(
+                        key(),
+                        pick(List.of(Command.Signal.values())),
+                        pick(List.of(0, 0, 1, -1)),
+                        random.nextInt(3) == 0 ? random.nextInt(50) : 0,
+                        pick(List.of("", "Grüße\n", "x".repeat(1500))),
+                        true,
+                        StoreLimits.UNLIMITED,
+                        "test");
         };
     }
 

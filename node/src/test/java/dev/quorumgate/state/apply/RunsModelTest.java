@@ -1,18 +1,19 @@
 package dev.quorumgate.state.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.time.Instant;
-import dev.quorumgate.gateway.jobs.JobList;
-import dev.quorumgate.state.command.Batch;
+
+import dev.quorumgate.gateway.jobs.Job;
 import dev.quorumgate.gateway.jobs.JobJudge;
+import dev.quorumgate.gateway.jobs.JobList;
+import dev.quorumgate.gateway.jobs.JobProblems;
+import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.state.rules.Permissions;
+import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.state.view.Views;
+import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import dev.quorumgate.state.rules.Permissions;
-import dev.quorumgate.gateway.jobs.JobProblems;
-import dev.quorumgate.state.view.Groups;
-import dev.quorumgate.gateway.jobs.Job;
-import java.util.List;
 
 /** Goal: a node that has restarted goes on like one that has not, and agrees with it on all jobs. */
 class RunsModelTest {
@@ -29,11 +30,14 @@ class RunsModelTest {
             List<Job> jobs = jobs(running, now);
             assertThat(Views.dump(restarted)).isEqualTo(Views.dump(running));
             assertThat(jobs(restarted, now)).hasToString(jobs.toString());
-            assertThat(JobProblems.of(running, now).failing()).containsExactlyInAnyOrderElementsOf(jobs.stream().flatMap(job -> job.failure().stream()).toList());
+            assertThat(JobProblems.of(running, now).failing())
+                    .containsExactlyInAnyOrderElementsOf(
+                            jobs.stream().flatMap(job -> job.failure().stream()).toList());
         }
     }
 
     private static List<Job> jobs(Groups view, Instant now) {
-        return JobList.of(new JobJudge(view, Permissions.ALL, now), name -> true).page(0, 10);
+        return JobList.of(new JobJudge(view, Permissions.ALL, now), name -> true)
+                .page(0, 10);
     }
 }

@@ -1,8 +1,5 @@
 package dev.quorumgate.storage.codec;
 
-import java.util.ArrayList;
-import dev.quorumgate.state.apply.RandomRunLog;
-import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,6 +13,7 @@ import dev.quorumgate.proto.log.Push;
 import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.apply.RandomLog;
 import dev.quorumgate.state.apply.RandomRuleLog;
+import dev.quorumgate.state.apply.RandomRunLog;
 import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.apply.TestRules;
 import dev.quorumgate.state.apply.Transition;
@@ -32,6 +30,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
@@ -42,6 +41,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class CommandCodecTest {
@@ -183,9 +183,19 @@ class CommandCodecTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {"expected_every: 1h | 6", "expected_every: never | 7", "schedule: \"@daily\" | 7", "grace: 1h | 7", "each_group: true | 7", "failed_when: m == 0 | 7"})
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "expected_every: 1h | 6",
+                "expected_every: never | 7",
+                "schedule: \"@daily\" | 7",
+                "grace: 1h | 7",
+                "each_group: true | 7",
+                "failed_when: m == 0 | 7"
+            })
     void rulesThatAnEarlierVersionWouldMisreadNeedFormat7(String setting, int format) throws IOException {
-        assertThat(formatOf(TestRules.set("rules: [{match: '{}', " + setting + "}]"))).isEqualTo(format);
+        assertThat(formatOf(TestRules.set("rules: [{match: '{}', " + setting + "}]")))
+                .isEqualTo(format);
     }
 
     /** Such a node, for example one without a vote, must not take them for a success. */

@@ -1,6 +1,5 @@
 package dev.quorumgate.storage.rocks;
 
-import dev.quorumgate.state.apply.RandomRunLog;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,6 +8,7 @@ import dev.quorumgate.proto.store.MetaRecord;
 import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.apply.RandomLog;
 import dev.quorumgate.state.apply.RandomRuleLog;
+import dev.quorumgate.state.apply.RandomRunLog;
 import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;

@@ -159,7 +159,9 @@ public final class JobListVerb extends OnlineVerb {
             each.put("time", Instant.ofEpochSecond(0, run.getTimeNanos()).toString());
             each.put("result", run.getResult());
             if (run.hasDurationNanos()) {
-                each.put("duration_seconds", run.getDurationNanos() / 1_000_000 / 1e3);
+                each.put(
+                        "duration_seconds",
+                        Duration.ofNanos(run.getDurationNanos()).toMillis() / 1e3);
             }
             data.add(each);
             marks.append(run.getResult().equals("ok") ? '.' : run.getResult().equals("failed") ? 'X' : '_');

@@ -1,12 +1,12 @@
 package dev.quorumgate.admin.cli.importing;
 
-import dev.quorumgate.state.command.ReservedFamilies;
 import dev.quorumgate.admin.cli.importing.ImportWarnings.Loss;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.proto.client.Metric;
 import dev.quorumgate.proto.client.MetricFamily;
 import dev.quorumgate.proto.client.MetricType;
+import dev.quorumgate.state.command.ReservedFamilies;
 import dev.quorumgate.state.command.TimeFamilies;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.storage.pushgateway.PushgatewayGroup;
@@ -67,7 +67,9 @@ final class GroupReader {
         List<MetricFamily> families = new ArrayList<>();
         for (Map.Entry<?, ?> each : told.entrySet()) {
             String name = String.valueOf(each.getKey());
-            if (each.getValue() instanceof Map<?, ?> family && isFamily(family) && !ReservedFamilies.isSetByGateway(name)) {
+            if (each.getValue() instanceof Map<?, ?> family
+                    && isFamily(family)
+                    && !ReservedFamilies.isSetByGateway(name)) {
                 ImportWarnings counted = isChosen ? losses : new ImportWarnings();
                 family(name, family, group, counted).ifPresent(families::add);
             }

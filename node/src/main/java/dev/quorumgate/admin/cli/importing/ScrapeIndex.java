@@ -1,6 +1,5 @@
 package dev.quorumgate.admin.cli.importing;
 
-import dev.quorumgate.state.command.ReservedFamilies;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.Label;
@@ -10,7 +9,7 @@ import dev.quorumgate.proto.client.LabelPair;
 import dev.quorumgate.proto.client.Metric;
 import dev.quorumgate.proto.client.MetricFamily;
 import dev.quorumgate.proto.client.MetricType;
-import dev.quorumgate.state.command.TimeFamilies;
+import dev.quorumgate.state.command.ReservedFamilies;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
