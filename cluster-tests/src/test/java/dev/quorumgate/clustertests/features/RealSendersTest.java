@@ -1,0 +1,201 @@
+package dev.quorumgate.clustertests.features;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.ClusterNode;
+import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.Folders;
+import dev.quorumgate.clustertests.harness.Gateway;
+import dev.quorumgate.clustertests.harness.NodeProcess;
+import dev.quorumgate.clustertests.harness.Shell;
+import dev.quorumgate.clustertests.harness.TestCluster;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.programs.Borgmatic;
+import dev.quorumgate.clustertests.harness.programs.CronDaemon;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * Goal: cron lines and borgmatic report their runs without changes, and all nodes judge each job alike, also after restarts and a change of the
+ * leader.
+ *
+ * <p>Method: Debian's cron daemon and borgmatic send pings to three nodes. Other jobs fail by a rule, by a malformed push, and by never running.
+ */
+@ClusterTest
+@Tag("long")
+class RealSendersTest {
+    private static final String RULES = """
+            rules:
+              - {match: '{job="export"}', failed_when: 'export_success == 0'}
+              - {match: '{job="silent"}', schedule: '* * * * *', grace: 1s}
+            """;
+    private static final String CRONTAB = """
+            * * * * * root false; curl -fsS %1$s/ping/job/backup/$?
+            * * * * * root true; curl -fsS %2$s/ping/job/cleanup/instance/web-1/$?
+            * * * * * root curl -fsS %1$s/ping/job/report/start; out=$(ls /no/such/report 2>&1); curl -fsS --data-raw "$out" %3$s/ping/job/report/$?
+            """;
+
+    @Test
+    @Timeout(value = 6, unit = TimeUnit.MINUTES)
+    void allNodesShowTheSameRunsThroughRestartsAndAChangeOfTheLeader(TestRun run) throws Exception {
+        CronDaemon.assumeAvailable();
+        Borgmatic.assumeAvailable();
+        TestCluster cluster = run.cluster().start();
+        cluster.cli().applyRules(RULES);
+        ClusterNode refuser = cluster.followers().get(0);
+        Gateway gateway = refuser.gateway();
+
+        backUpAndThenFail(run, gateway);
+        assertThat(gateway.push("/job/export", "export_success 0\n").status()).isEqualTo(200);
+        assertThat(gateway.push("/job/typo", "rows 1,5\n").status()).isEqualTo(400);
+        runCronOnce(run, cluster);
+        Waiting.until(
+                "the job that never ran is overdue",
+                () -> text(jobs(gateway).get("silent"), "state").equals("overdue"));
+
+        Map<String, JsonObject> jobs = jobs(gateway);
+        assertFailing(jobs.get("backup"), "exit_code", "exit code 1");
+        assertFailing(jobs.get("report"), "exit_code", "exit code 2");
+        assertFailing(jobs.get("borg"), "exit_code", "the job reported a failure");
+        assertFailing(jobs.get("export"), "condition", "export_success is 0");
+        assertFailing(jobs.get("typo"), "refused", "1,5");
+        assertThat(text(jobs.get("report").get("last_output"), "text")).contains("/no/such/report");
+        assertThat(results(jobs.get("cleanup"))).containsOnly("ok");
+        assertThat(results(jobs.get("silent"))).containsOnly("missed");
+        assertThat(gateway.scrapePushed().text())
+                .contains("quorumgate_last_run_exit_code{instance=\"web-1\",job=\"cleanup\"} 0\n")
+                .contains("quorumgate_last_run_duration_seconds{instance=\"\",job=\"report\"}");
+        assertAllShow(cluster, jobs, "at first");
+        assertTheCommandAgrees(cluster, jobs);
+
+        refuser.kill();
+        cluster.startAll();
+        assertAllShow(cluster, jobs, "after a restart of the node that refused the push");
+
+        ClusterNode leader = cluster.leader();
+        leader.kill();
+        TestCluster.leaderAmong(cluster.except(leader));
+        cluster.startAll();
+        assertAllShow(cluster, jobs, "after a change of the leader");
+
+        for (ClusterNode node : cluster.all()) {
+            cluster.cli().require("snapshot", "create", node.name());
+        }
+        for (ClusterNode node : cluster.all()) {
+            node.kill();
+        }
+        cluster.startAll();
+        assertAllShow(cluster, jobs, "after a restart of all nodes from their snapshots");
+        assertTheCommandAgrees(cluster, jobs);
+    }
+
+    private static void backUpAndThenFail(TestRun run, Gateway gateway) throws Exception {
+        Borgmatic borgmatic = Borgmatic.create(run, gateway.url() + "/ping/job/borg");
+        Shell.Result good = borgmatic.backUp();
+        assertThat(good.succeeded()).as(good.output()).isTrue();
+        assertThat(results(jobs(gateway).get("borg"))).containsExactly("ok");
+
+        Folders.delete(borgmatic.repository());
+        assertThat(borgmatic.backUp().succeeded()).isFalse();
+
+        JsonObject job = jobs(gateway).get("borg");
+        assertThat(results(job)).containsExactly("ok", "failed");
+        assertThat(job.getAsJsonArray("runs"))
+                .allSatisfy(each -> assertThat(
+                                each.getAsJsonObject().get("duration_seconds").getAsDouble())
+                        .isPositive());
+        assertThat(text(job.get("last_output"), "text")).contains("Error running actions for repository");
+    }
+
+    /** Stops the daemon after the next full minute, so that the runs stay as they are. */
+    private static void runCronOnce(TestRun run, TestCluster cluster) throws Exception {
+        Object[] urls = cluster.all().stream().map(node -> node.gateway().url()).toArray();
+        NodeProcess cron = CronDaemon.start(run, CRONTAB.formatted(urls));
+        Gateway gateway = cluster.leader().gateway();
+        Awaitility.await("each line of the crontab has run")
+                .atMost(Duration.ofMinutes(2))
+                .pollInterval(Duration.ofMillis(500))
+                .failFast("cron has ended", () -> !cron.isRunning())
+                .untilAsserted(() -> {
+                    Map<String, JsonObject> jobs = jobs(gateway);
+                    assertThat(List.of("backup", "cleanup", "report")).allSatisfy(name -> {
+                        assertThat(jobs).containsKey(name);
+                        assertThat(results(jobs.get(name))).isNotEmpty();
+                    });
+                });
+        cron.kill();
+    }
+
+    private static void assertFailing(JsonObject job, String cause, String reason) {
+        assertThat(text(job, "state")).as("%s", job).isEqualTo("failing");
+        assertThat(text(job.get("last_failure"), "cause")).isEqualTo(cause);
+        assertThat(text(job.get("last_failure"), "reason")).contains(reason);
+    }
+
+    private static void assertAllShow(TestCluster cluster, Map<String, JsonObject> jobs, String when) throws Exception {
+        cluster.awaitAllReady();
+        cluster.awaitEqualStates();
+        for (ClusterNode node : cluster.all()) {
+            assertThat(lasting(jobs(node.gateway())))
+                    .as("the jobs on %s %s", node, when)
+                    .containsExactlyEntriesOf(lasting(jobs));
+        }
+    }
+
+    /** The silent job misses another run each minute, so only its first one is compared. */
+    private static Map<String, JsonObject> lasting(Map<String, JsonObject> jobs) {
+        JsonObject silent = jobs.get("silent").deepCopy();
+        silent.add("runs", silent.getAsJsonArray("runs").get(0));
+        Map<String, JsonObject> lasting = new LinkedHashMap<>(jobs);
+        lasting.put("silent", silent);
+        return lasting;
+    }
+
+    private static void assertTheCommandAgrees(TestCluster cluster, Map<String, JsonObject> jobs) throws Exception {
+        Map<String, JsonObject> listed =
+                byName(cluster.cli().require("job", "list", "-o", "json").json());
+        assertThat(listed.keySet()).containsExactlyElementsOf(jobs.keySet());
+        jobs.forEach((name, job) -> {
+            JsonObject row = listed.get(name);
+            assertThat(row.get("state")).as(name).isEqualTo(job.get("state"));
+            assertThat(results(row)).as(name).startsWith(results(job).toArray(String[]::new));
+            if (!job.get("last_failure").isJsonNull()) {
+                assertThat(text(row, "failure")).isEqualTo(text(job.get("last_failure"), "reason"));
+            }
+        });
+    }
+
+    private static Map<String, JsonObject> jobs(Gateway gateway) throws Exception {
+        Answer answer = gateway.get("/api/v2/jobs");
+        assertThat(answer.status()).as("%s", answer).isEqualTo(200);
+        return byName(JsonParser.parseString(answer.text()).getAsJsonObject());
+    }
+
+    private static Map<String, JsonObject> byName(JsonObject list) {
+        Map<String, JsonObject> jobs = new LinkedHashMap<>();
+        list.getAsJsonArray("jobs").forEach(job -> jobs.put(text(job, "job"), job.getAsJsonObject()));
+        return jobs;
+    }
+
+    private static List<String> results(JsonObject job) {
+        return job.getAsJsonArray("runs").asList().stream()
+                .map(each -> text(each, "result"))
+                .toList();
+    }
+
+    private static String text(JsonElement object, String name) {
+        return object.getAsJsonObject().get(name).getAsString();
+    }
+}

@@ -1,0 +1,66 @@
+package dev.quorumgate.clustertests.harness.programs;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.quorumgate.clustertests.harness.Shell;
+import dev.quorumgate.clustertests.harness.TestRun;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/** The real borgmatic, which backs up one file with borg and reports through its hook for healthchecks. */
+public final class Borgmatic {
+    /** Newer versions still read these sections, which those before 1.8 require. */
+    private static final String CONFIGURATION = """
+            location:
+              source_directories: ['%s']
+              repositories: ['%s']
+            hooks:
+              healthchecks: {ping_url: '%s'}
+            """;
+
+    private final Path folder;
+
+    private Borgmatic(Path folder) {
+        this.folder = folder;
+    }
+
+    /** Skips the test if a program is missing. */
+    public static void assumeAvailable() {
+        assumeTrue(Shell.has("borgmatic"), "skipped: the program 'borgmatic' is missing");
+        assumeTrue(Shell.has("borg"), "skipped: the program 'borg' (Debian: borgbackup) is missing");
+    }
+
+    /** Creates its configuration and an empty repository. */
+    public static Borgmatic create(TestRun run, String pingUrl) throws IOException, InterruptedException {
+        Borgmatic borgmatic = new Borgmatic(run.folder("borgmatic"));
+        Path source = Files.writeString(borgmatic.folder.resolve("letter.txt"), "Dear reader\n");
+        Files.writeString(borgmatic.configuration(), CONFIGURATION.formatted(source, borgmatic.repository(), pingUrl));
+        Shell.Result made = borgmatic.run(
+                "borg", "init", "--encryption=none", borgmatic.repository().toString());
+        if (!made.succeeded()) {
+            throw new IOException("borg init failed: " + made.output());
+        }
+        return borgmatic;
+    }
+
+    public Path repository() {
+        return folder.resolve("repository");
+    }
+
+    /** Takes one backup, whatever comes of it. */
+    public Shell.Result backUp() throws IOException, InterruptedException {
+        return run("borgmatic", "--config", configuration().toString(), "--syslog-verbosity", "-1", "create");
+    }
+
+    private Path configuration() {
+        return folder.resolve("config.yaml");
+    }
+
+    /** Both programs keep caches and keys in the home folder. */
+    private Shell.Result run(String... command) throws IOException, InterruptedException {
+        return Shell.run(List.of(command), Map.of("HOME", folder.toString(), "BORG_BASE_DIR", folder.toString()), "");
+    }
+}

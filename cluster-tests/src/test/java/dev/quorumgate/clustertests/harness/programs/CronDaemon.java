@@ -1,0 +1,43 @@
+package dev.quorumgate.clustertests.harness.programs;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.quorumgate.clustertests.harness.NodeProcess;
+import dev.quorumgate.clustertests.harness.Shell;
+import dev.quorumgate.clustertests.harness.TestRun;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Debian's cron daemon, in a mount namespace in which it sees neither the crontabs nor the lock of the machine. Needs root. */
+public final class CronDaemon {
+    private static final String SCRIPT = """
+            for folder in /run /var/spool/cron/crontabs /etc/cron.d; do mount -t tmpfs -o mode=755 quorumgate-test $folder; done
+            mount --bind /dev/null /etc/crontab
+            install -m 644 "$0" /etc/cron.d/test
+            exec cron -f
+            """;
+
+    private CronDaemon() {}
+
+    /** Skips the test if the daemon cannot run here. */
+    public static void assumeAvailable() throws IOException, InterruptedException {
+        for (String program : List.of("cron", "unshare", "curl")) {
+            assumeTrue(Shell.has(program), "skipped: the program '" + program + "' is missing");
+        }
+        assumeTrue(
+                Shell.run(List.of("unshare", "--mount", "true")).succeeded(),
+                "skipped: no mount namespace can be made here, that needs root");
+    }
+
+    /** Starts the daemon until the test ends. The lines have the format of {@code /etc/cron.d}, which includes the user. */
+    public static NodeProcess start(TestRun run, String lines) throws IOException {
+        Path crontab = Files.writeString(run.folder("cron").resolve("crontab"), "MAILTO=\"\"\n" + lines);
+        NodeProcess daemon = run.process(
+                "cron",
+                List.of("unshare", "--mount", "--propagation=private", "sh", "-ec", SCRIPT, crontab.toString()));
+        daemon.start();
+        return daemon;
+    }
+}
