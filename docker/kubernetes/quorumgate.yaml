@@ -147,6 +147,8 @@ data:
     # - Requests that read, push or delete a group are retried on another node, because clients of a Pushgateway do not retry.
     #   Repeating such a push only changes the time of the push, and repeating such a delete changes nothing. The drawback: if two
     #   clients write to the same group at the same time, the retried push may win.
+    # - Pings are retried like pushes, whatever their method, because a lost ping makes its job overdue. The drawback: if a node fails
+    #   just after it has stored a ping without rid, the job shows that run twice.
     # - Other requests (wipe, /-/quit, deletes by matchers) are never repeated. A second wipe would delete newer pushes, and a second
     #   /-/quit would stop a second node.
     # If HAProxy cannot connect to a node, every request goes to another one, because the first node has received nothing.
@@ -156,7 +158,7 @@ data:
 
     backend ready from tried-again
       acl may-come-twice method GET HEAD OPTIONS
-      acl may-come-twice path_reg "^${ROUTE_PREFIX}/+metrics/"
+      acl may-come-twice path_reg "^${ROUTE_PREFIX}/+(metrics|ping)/"
       http-request disable-l7-retry unless may-come-twice
       option httpchk
       http-check send meth GET uri "${ROUTE_PREFIX}/-/ready" ver HTTP/1.1 hdr Host quorumgate
@@ -176,7 +178,7 @@ data:
 
     backend alive from tried-again
       acl may-come-twice method GET HEAD OPTIONS
-      acl may-come-twice path_reg "^${ROUTE_PREFIX}/+metrics/"
+      acl may-come-twice path_reg "^${ROUTE_PREFIX}/+(metrics|ping)/"
       http-request disable-l7-retry unless may-come-twice
       option httpchk
       http-check send meth GET uri "${ROUTE_PREFIX}/-/healthy?scope=process" ver HTTP/1.1 hdr Host quorumgate
@@ -311,7 +313,7 @@ spec:
         app.kubernetes.io/name: quorumgate-balancer
       annotations:
         # HAProxy reads this file only when it starts.
-        checksum/config: ae484d8a1bea02cfa9ed81540bc4261fd75a7ea21641a9ebb84a7ca210d4c53e
+        checksum/config: 8e12fee08593556bc0c15734ea562f3b61ad24399b9fe59ebadedff8adf6b2c9
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false

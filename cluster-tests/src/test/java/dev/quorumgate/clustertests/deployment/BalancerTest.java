@@ -141,6 +141,23 @@ class BalancerTest {
         assertThat(nodes.get(2).requests()).containsOnly("OPTIONS /metrics/job/x", "OPTIONS /api/v2/push");
     }
 
+    @Tag("long")
+    @Test
+    void bothRetryAPingWithEachMethod(TestRun run) throws Exception {
+        List<StubNode> nodes = nodes(run, StubNode.DIES, 503, 200);
+
+        for (Gateway balancer : List.of(haProxy(run, nodes), nginx(run, nodes))) {
+            for (String method : List.of("GET", "HEAD", "POST", "PUT")) {
+                for (int i = 0; i < OF_EACH; i++) {
+                    assertThat(balancer.send(method, "/ping/job/x/1", "").status())
+                            .as(method)
+                            .isEqualTo(200);
+                }
+            }
+        }
+        assertThat(nodes.get(2).requests()).hasSize(2 * 4 * OF_EACH);
+    }
+
     @Test
     void retriesNothingElse(TestRun run) throws Exception {
         List<StubNode> nodes = nodes(run, StubNode.DIES, 503, 200);
