@@ -485,6 +485,69 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertname="QuorumgateJobOverdue", alertstate="firing", severity="warning", job="quorumgate-nodes", pushed_job="etl"}', value: 1}
       - {expr: ALERTS, eval_time: 20m, exp_samples: []}
+  - name: one alert for each job outlasts a new cause and a change of the leader, and a follower alone raises none
+    interval: 1m
+    input_series:
+      - {series: 'quorumgate_build_info{job="quorumgate-nodes", instance="n1"}', values: '1x30'}
+      - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n1"}', values: '1x30'}
+      - {series: 'quorumgate_raft_is_leader{job="quorumgate-nodes", instance="n1"}', values: '1x12 0x17'}
+      - {series: 'quorumgate_raft_is_leader{job="quorumgate-nodes", instance="n2"}', values: '0x14 1x15'}
+      - {series: 'quorumgate_raft_is_leader{job="quorumgate-nodes", instance="n3"}', values: '0x30'}
+      - {series: 'quorumgate_job_failing{job="quorumgate-nodes", instance="n1", pushed_job="etl", cause="exit_code"}', values: '_x3 1x5 stale'}
+      - {series: 'quorumgate_job_failing{job="quorumgate-nodes", instance="n1", pushed_job="etl", cause="unfinished"}', values: '_x9 1x11 stale'}
+      - {series: 'quorumgate_job_overdue_seconds{job="quorumgate-nodes", instance="n1", pushed_job="mail"}', values: '_x3 360+60x17 stale'}
+      - {series: 'quorumgate_job_failing{job="quorumgate-nodes", instance="n2", pushed_job="etl", cause="exit_code"}', values: '_x3 1x5 stale'}
+      - {series: 'quorumgate_job_failing{job="quorumgate-nodes", instance="n2", pushed_job="etl", cause="unfinished"}', values: '_x9 1x11 stale'}
+      - {series: 'quorumgate_job_overdue_seconds{job="quorumgate-nodes", instance="n2", pushed_job="mail"}', values: '_x3 360+60x17 stale'}
+      - {series: 'quorumgate_job_failing{job="quorumgate-nodes", instance="n3", pushed_job="db", cause="refused"}', values: '1x30'}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 2m, exp_samples: []}
+      # Both have fired at each of the 17 evaluations from minute 4 to 20.
+      - expr: sum by (alertname, pushed_job) (count_over_time(ALERTS{alertstate="firing"}[30m]))
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="QuorumgateJobFailing", pushed_job="etl"}', value: 17}
+          - {labels: '{alertname="QuorumgateJobOverdue", pushed_job="mail"}', value: 17}
+      - expr: ALERTS
+        eval_time: 14m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="QuorumgateJobFailing", alertstate="firing", severity="warning", job="quorumgate-nodes", pushed_job="etl"}', value: 1}
+          - {labels: 'ALERTS{alertname="QuorumgateJobOverdue", alertstate="firing", severity="warning", job="quorumgate-nodes", pushed_job="mail"}', value: 1}
+      - {expr: ALERTS, eval_time: 25m, exp_samples: []}
+  - name: the alert of a failing job names its cause, whatever the name of the job is
+    interval: 1m
+    input_series:
+      - {series: 'quorumgate_build_info{job="quorumgate-nodes", instance="n1"}', values: '1x5'}
+      - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n1"}', values: '1x5'}
+      - {series: 'quorumgate_raft_is_leader{job="quorumgate-nodes", instance="n1"}', values: '1x5'}
+      - {series: 'quorumgate_job_failing{job="quorumgate-nodes", instance="n1", pushed_job="backup", cause="exit_code"}', values: '_ 1x4'}
+      - {series: 'quorumgate_job_failing{job="quorumgate-nodes", instance="n1", pushed_job="export", cause="condition"}', values: '_ 1x4'}
+      - {series: 'quorumgate_job_failing{job="quorumgate-nodes", instance="n1", pushed_job="import", cause="unfinished"}', values: '_ 1x4'}
+      - {series: 'quorumgate_job_failing{job="quorumgate-nodes", instance="n1", pushed_job="the \"new\" job", cause="refused"}', values: '_ 1x4'}
+    alert_rule_test:
+      - alertname: QuorumgateJobFailing
+        eval_time: 4m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: quorumgate-nodes, pushed_job: 'backup'}
+            exp_annotations:
+              summary: The job backup is failing.
+              description: 'The cause is exit_code: its last run has reported a failure. The jobs page shows the group and the details.'
+              runbook_url: http://localhost:9091/docs?page=docs/runbooks/QuorumgateJobFailing.md
+          - exp_labels: {severity: warning, job: quorumgate-nodes, pushed_job: 'export'}
+            exp_annotations:
+              summary: The job export is failing.
+              description: 'The cause is condition: a pushed value meets the failed_when of a rule. The jobs page shows the group and the details.'
+              runbook_url: http://localhost:9091/docs?page=docs/runbooks/QuorumgateJobFailing.md
+          - exp_labels: {severity: warning, job: quorumgate-nodes, pushed_job: 'import'}
+            exp_annotations:
+              summary: The job import is failing.
+              description: 'The cause is unfinished: a run has started and has not ended in time. The jobs page shows the group and the details.'
+              runbook_url: http://localhost:9091/docs?page=docs/runbooks/QuorumgateJobFailing.md
+          - exp_labels: {severity: warning, job: quorumgate-nodes, pushed_job: 'the "new" job'}
+            exp_annotations:
+              summary: The job the "new" job is failing.
+              description: 'The cause is refused: its last push was refused. The jobs page shows the group and the details.'
+              runbook_url: http://localhost:9091/docs?page=docs/runbooks/QuorumgateJobFailing.md
   - name: the last push of a group was refused, that of another one before it
     interval: 1m
     input_series:

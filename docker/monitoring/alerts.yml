@@ -236,14 +236,32 @@ groups:
           description: Without a majority, a node cannot know whether it is up to date. Refused scrapes leave gaps in Prometheus. Stale ones, which --scrape.max-staleness allows, return old values.
           runbook_url: '{{ query "quorumgate_docs:info" | first | label "url" }}/docs?page=docs/runbooks/QuorumgateScrapesFail.md'
       - alert: QuorumgateJobOverdue
-        # Only the leader counts, because a node that is cut off sees no pushes.
+        # Only the leader counts, because a node that is cut off sees no pushes. keep_firing_for bridges a change of the leader.
         expr: max by (job, pushed_job) (quorumgate_job_overdue_seconds and on (job, instance) quorumgate_raft_is_leader == 1) > 300
         for: 1m
+        keep_firing_for: 3m
         labels: {severity: warning}
         annotations:
           summary: The job {{ $labels.pushed_job }} is overdue.
-          description: By its usual interval, the job should have pushed {{ $value | humanizeDuration }} ago. Scrapes return the metrics of its last run.
+          description: By its schedule or its usual interval, the job or one of its groups has been overdue for {{ $value | humanizeDuration }}. Scrapes return the metrics of its last run.
           runbook_url: '{{ query "quorumgate_docs:info" | first | label "url" }}/docs?page=docs/runbooks/QuorumgateJobOverdue.md'
+      - alert: QuorumgateJobFailing
+        # The cause is not a label, because the alert would end and begin again whenever the cause changes.
+        expr: max by (job, pushed_job) (quorumgate_job_failing and on (job, instance) quorumgate_raft_is_leader == 1)
+        for: 1m
+        keep_firing_for: 3m
+        labels: {severity: warning}
+        annotations:
+          summary: The job {{ $labels.pushed_job }} is failing.
+          description: >-
+            {{ range printf "quorumgate_job_failing{job=%q, pushed_job=%q} and on (job, instance) quorumgate_raft_is_leader == 1" $labels.job $labels.pushed_job | printf "topk(1, %s)" | query -}}
+            The cause is {{ .Labels.cause }}:
+            {{ if eq .Labels.cause "exit_code" }}its last run has reported a failure.
+            {{- else if eq .Labels.cause "condition" }}a pushed value meets the failed_when of a rule.
+            {{- else if eq .Labels.cause "unfinished" }}a run has started and has not ended in time.
+            {{- else }}its last push was refused.{{ end }}
+            {{ end }}The jobs page shows the group and the details.
+          runbook_url: '{{ query "quorumgate_docs:info" | first | label "url" }}/docs?page=docs/runbooks/QuorumgateJobFailing.md'
       - alert: QuorumgateGroupOld
         expr: time() - (push_time_seconds > 0) > 86400
         labels: {severity: info}

@@ -107,7 +107,8 @@ class AlertsTest {
                 .isEqualTo(CONFLICT);
         String fails = "QuorumgateGroupFails{job=wrong}";
         String refused = "QuorumgatePushesRefused{job=quorumgate, reason=inconsistent}";
-        watched.awaitFiring(fails, refused);
+        String failing = "QuorumgateJobFailing{job=quorumgate, pushed_job=wrong}";
+        watched.awaitFiring(fails, failing, refused);
         assertThat(watched.balancer().push("/job/wrong", "m 2\n").status()).isEqualTo(200);
         watched.awaitFiring(refused);
         for (int i = 0; i < 6; i++) {
@@ -120,7 +121,7 @@ class AlertsTest {
                 () -> watched.prometheus().firing().contains(changes));
 
         watched.assertAllIsWellAgain();
-        watched.assertFired(run, "after a refused push and six leaders", fails, refused, changes);
+        watched.assertFired(run, "after a refused push and six leaders", fails, failing, refused, changes);
         scenario.endAndCheck();
     }
 
@@ -282,6 +283,7 @@ class AlertsTest {
 
         Set<String> expected = new TreeSet<>(Set.of(
                 "QuorumgateGroupFails{job=conflict}",
+                "QuorumgateJobFailing{job=quorumgate, pushed_job=conflict}",
                 "QuorumgateGroupOld{dir=/var/log, job=base}",
                 "QuorumgateGroupOld{job=utf8}"));
         for (String host : List.of("h1", "h2", "h4", "h7", "h8")) {

@@ -88,6 +88,7 @@ class MonitoringTest {
             "QuorumgateDiskLow{instance=n3, job=quorumgate}",
             "QuorumgateNoSpace{job=quorumgate, member=n3}",
             "QuorumgateJobOverdue{job=quorumgate, pushed_job=invoices}",
+            "QuorumgateJobFailing{job=quorumgate, pushed_job=team}",
             "QuorumgateGroupOld{instance=batch-01, job=invoices}",
             "QuorumgateBackupOld{job=quorumgate}",
             "QuorumgatePushesRefused{job=quorumgate, reason=limit}",
@@ -307,6 +308,9 @@ class MonitoringTest {
                         .isEqualTo(Map.of("max_groups", 1.0, "--limit.groups", 0.05));
                 assertThat(dashboard.values(prometheus, "Overdue jobs", "pushed_job"))
                         .containsOnlyKeys("invoices");
+                assertThat(dashboard.values(prometheus, "Failing jobs", "pushed_job"))
+                        .containsOnlyKeys("team");
+                assertThat(dashboard.value(prometheus, "Jobs failing")).isEqualTo(1);
                 Map.of(
                                 "Leader known",
                                 1,

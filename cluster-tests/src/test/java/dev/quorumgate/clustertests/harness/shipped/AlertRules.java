@@ -13,7 +13,8 @@ public final class AlertRules {
     private static final Path SHIPPED = Build.root().resolve("docker/monitoring/alerts.yml");
 
     /** A time that a rule waits ({@code for}) or looks back; not the ages that it compares with, which are in seconds. */
-    private static final Pattern DURATION = Pattern.compile("(\\bfor: |\\[|\\boffset )(\\d+)([smhd])\\b");
+    private static final Pattern DURATION =
+            Pattern.compile("(\\bfor: |\\bkeep_firing_for: |\\[|\\boffset )(\\d+)([smhd])\\b");
 
     private final String text;
 
