@@ -25,6 +25,7 @@ import dev.quorumgate.proto.client.MetricType;
 import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.command.Command;
 import java.io.IOException;
+import java.net.URI;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
@@ -48,6 +49,10 @@ class OpenApiTest extends SharedServer {
     private static final JsonSchemaFactory FACTORY = JsonSchemaFactory.getInstance(SpecVersion.VersionFlag.V202012);
 
     private final JsonNode file = read("/openapi.json");
+
+    /** These paths are beside the API and answer in plain text, so they are taken out of {@link #file} and checked by themselves. */
+    private final Map<String, JsonNode> pings = takeOut("/ping/job/{job}", "/ping/job/{job}/{report}");
+
     private final Set<String> asked = new TreeSet<>();
 
     @Test
@@ -81,6 +86,33 @@ class OpenApiTest extends SharedServer {
         askUnderRules();
 
         assertThat(asked).isEqualTo(promised());
+    }
+
+    @Test
+    void describesThePings() throws IOException {
+        for (Map.Entry<String, JsonNode> path : pings.entrySet()) {
+            URI base = URI.create(BASE + "/openapi.json")
+                    .resolve(path.getValue().at("/servers/0/url").asText());
+            assertThat(base).hasPath("/");
+            String target = path.getKey().replace("{job}", "x").replace("{report}", "1");
+            assertThat(server.ask("OPTIONS", target, "").header("Allow")).isEqualTo("GET, OPTIONS, POST, PUT");
+            for (String method : List.of("get", "post", "put")) {
+                assertThat(path.getValue().path(method).path("responses").has("200"))
+                        .isTrue();
+                Reply reply = server.ask(method.toUpperCase(Locale.ROOT), target + "?rid=" + method, "");
+                assertThat(reply.status()).as(reply.text()).isEqualTo(200);
+                assertThat(reply.header("Content-Type")).startsWith("text/plain");
+                assertThat(reply.header("Ping-Body-Limit")).containsOnlyDigits();
+            }
+        }
+    }
+
+    private Map<String, JsonNode> takeOut(String... paths) {
+        Map<String, JsonNode> taken = new TreeMap<>();
+        for (String path : paths) {
+            taken.put(path, ((ObjectNode) file.get("paths")).remove(path));
+        }
+        return taken;
     }
 
     @Test
@@ -197,7 +229,15 @@ class OpenApiTest extends SharedServer {
         }
         server.live();
         server.put("/metrics/job/broken", "m x\n");
-        ask("GET", "/jobs", "", "", 200);
+        server.get("/ping/job/backup/start");
+        server.post("/ping/job/backup/1", "disk full");
+        server.get("/ping/job/backup/start");
+        assertThat(ask("GET", "/jobs", "", "", 200).findValues("last_output"))
+                .anyMatch(output -> output.path("text").asText().equals("disk full"));
+        server.rules("rules: [{match: '{job=\"often\"}', expected_every: 1s, each_group: true},"
+                + " {match: '{job=\"nightly\"}', schedule: '0 3 * * *'}]");
+        assertThat(ask("GET", "/jobs", "", "", 200).findValuesAsText("cron")).containsExactly("0 3 * * *");
+        server.rules("rules: []");
         ask("GET", "/jobs", "?job=often&state=overdue&offset=0&limit=1", "", 200);
         ask("GET", "/jobs", "?state=late", "", 400);
         ask("GET", "/refused-pushes", "?job=broken", "", 200);
