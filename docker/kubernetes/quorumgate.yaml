@@ -147,8 +147,7 @@ data:
     # - Requests that read, push or delete a group are retried on another node, because clients of a Pushgateway do not retry.
     #   Repeating such a push only changes the time of the push, and repeating such a delete changes nothing. The drawback: if two
     #   clients write to the same group at the same time, the retried push may win.
-    # - Pings are retried like pushes, whatever their method, because a lost ping makes its job overdue. The drawback: if a node fails
-    #   just after it has stored a ping without rid, the job shows that run twice.
+    # - Pings are retried like pushes, whatever their method, because a lost ping makes its job overdue.
     # - Other requests (wipe, /-/quit, deletes by matchers) are never repeated. A second wipe would delete newer pushes, and a second
     #   /-/quit would stop a second node.
     # If HAProxy cannot connect to a node, every request goes to another one, because the first node has received nothing.
@@ -313,7 +312,7 @@ spec:
         app.kubernetes.io/name: quorumgate-balancer
       annotations:
         # HAProxy reads this file only when it starts.
-        checksum/config: 8e12fee08593556bc0c15734ea562f3b61ad24399b9fe59ebadedff8adf6b2c9
+        checksum/config: 33f08e7aa0c925ab31e100188e1e3973ecc51a262d114ad64ca0a154e36e81bd
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false

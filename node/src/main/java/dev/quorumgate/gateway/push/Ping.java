@@ -1,5 +1,7 @@
 package dev.quorumgate.gateway.push;
 
+import dev.quorumgate.gateway.request.Client;
+import dev.quorumgate.state.runs.Run;
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
@@ -24,16 +26,9 @@ public record Ping(GroupingKey key, Command.Signal signal, int exitCode, String 
 
     private static final int BYTES_PER_CHARACTER_MAX = 3;
 
-    Command.Ping command(String output, PushRules rules, String source) {
-        return new Command.Ping(
-                key,
-                signal,
-                exitCode,
-                runId.isEmpty() ? 0 : Hash64.of(runId) | 1,
-                output,
-                rules.checked(),
-                rules.store(),
-                source);
+    Command.Ping command(String output, PushRules rules, Client client) {
+        long id = runId.isEmpty() ? client.idempotencyKey().filter(any -> signal.isEnd()).map(Run::idOfRequest).orElse(0L) : Run.idOfRun(runId);
+        return new Command.Ping(key, signal, exitCode, id, output, rules.checked(), rules.store(), client.source());
     }
 
     /** Returns the end of a body as text, because programs report their errors last. A successful run keeps none. */

@@ -66,7 +66,7 @@ public final class PushService {
         GroupingKey key = ping.key();
         ParseLimits.Usage usage = limits.usageOf(client);
         Function<String, CompletableFuture<PushResult>> append =
-                output -> appender.append(client, ping.command(output, settings.rules(), client.source()))
+                output -> appender.append(client, ping.command(output, settings.rules(), client))
                         .thenApply(outcome -> result(key, outcome, usage));
         return requireRight(client, key)
                 .thenCompose(allowed -> body.read()

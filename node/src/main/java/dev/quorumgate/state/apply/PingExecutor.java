@@ -46,7 +46,10 @@ final class PingExecutor {
         Group old = Objects.requireNonNullElseGet(delta.group(key), () -> Group.empty(key, sequence, 0));
         Pings pings = old.runs().pings();
         Pings.Start start = new Pings.Start(timeNanos, ping.runId());
-        if (pings.hasEnded(ping.runId()) || (ping.signal() == Command.Signal.START && pings.repeats(start))) {
+        Run end = ping.signal() == Command.Signal.FAIL
+                ? new Run(Run.Kind.FAILED, timeNanos, 0, ping.runId(), 1, "", ping.source())
+                : new Run(Run.Kind.EXITED, timeNanos, 0, ping.runId(), ping.exitCode(), "", ping.source());
+        if (ping.signal().isEnd() ? pings.repeats(end) : ping.signal() == Command.Signal.START && pings.repeats(start)) {
             return Outcome.ACCEPTED;
         }
         Runs runs = switch (ping.signal()) {
@@ -55,29 +58,23 @@ final class PingExecutor {
                 yield old.runs().with(pings.started(start).logged(ping.output()));
             }
             case LOG -> old.runs().with(pings.logged(ping.output()));
-            case EXIT -> ended(old.runs(), Run.Kind.EXITED, ping.exitCode());
-            case FAIL -> ended(old.runs(), Run.Kind.FAILED, 1);
+            case EXIT, FAIL -> ended(old.runs(), end);
         };
         Refusal refusal = new PushCheck(delta, ping.checked(), ping.limits()).change(key, () -> write(old, runs));
-        if (refusal == null && isEnd()) {
+        if (refusal == null && ping.signal().isEnd()) {
             history.ran(key);
         }
         return refusal == null ? Outcome.ACCEPTED : refusal.ofPushAt(0);
     }
 
-    private boolean isEnd() {
-        return values.containsKey(RunFamilies.END);
-    }
-
-    private Runs ended(Runs runs, Run.Kind kind, int exitCode) {
-        Pings pings = runs.pings()
-                .ended(new Run(kind, timeNanos, 0, ping.runId(), exitCode, "", ping.source()), ping.output());
+    private Runs ended(Runs runs, Run end) {
+        Pings pings = runs.pings().ended(end, ping.output());
         pings.last()
                 .flatMap(Run::duration)
                 .ifPresent(duration -> values.put(RunFamilies.DURATION, duration.toNanos() / NANOS_PER_SECOND));
         values.put(RunFamilies.END, timeNanos / NANOS_PER_SECOND);
-        values.put(RunFamilies.EXIT_CODE, (double) exitCode);
-        if (exitCode == 0) {
+        values.put(RunFamilies.EXIT_CODE, end.value());
+        if (!end.isFailure()) {
             values.put(RunFamilies.SUCCESS, timeNanos / NANOS_PER_SECOND);
         }
         return new RunRecorder(delta, history, timeNanos).counted(key, runs.with(pings));
@@ -88,11 +85,11 @@ final class PingExecutor {
         values.forEach((family, value) ->
                 written.add(new GroupFamily(family.of(key, value), sequence, timeNanos, delta.renewal())));
         String duration = RunFamilies.DURATION.metricName();
-        boolean losesDuration = isEnd()
+        boolean losesDuration = ping.signal().isEnd()
                 && !values.containsKey(RunFamilies.DURATION)
                 && old.families().get(duration) != null;
         // An end counts as a push, but it must not hide that the last push of metrics was refused.
-        long pushTimeNanos = isEnd() && old.isLastPushSuccessful() ? timeNanos : old.pushTimeNanos();
+        long pushTimeNanos = ping.signal().isEnd() && old.isLastPushSuccessful() ? timeNanos : old.pushTimeNanos();
         Group next = new Group(
                 old.key(),
                 old.since(),

@@ -205,13 +205,17 @@ public sealed interface Command {
         /** An end with an exit code. */
         EXIT,
         /** A failure without an exit code. */
-        FAIL
+        FAIL;
+
+        public boolean isEnd() {
+            return this == EXIT || this == FAIL;
+        }
     }
 
     /**
      * The report of a run. The metrics that it sets are checked like those of a {@link Push}.
      *
-     * @param runId the hash of the id that pairs a start with its end; 0 for none
+     * @param runId the hash of the id of the run, or else of the idempotency key of an end; 0 for none
      * @param output the end of the text that came with it
      */
     record Ping(

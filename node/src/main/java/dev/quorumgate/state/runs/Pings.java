@@ -24,6 +24,8 @@ public record Pings(List<Run> ended, List<Start> open, String log, String output
     /** Without an id, a start within this time is taken for a retry. */
     private static final long RETRY_NANOS = Duration.ofSeconds(2).toNanos();
 
+    private static final long END_RETRY_NANOS = Duration.ofMinutes(10).toNanos();
+
     /** A start, with the hash of its id; 0 for none. */
     public record Start(long timeNanos, long id) {}
 
@@ -45,9 +47,11 @@ public record Pings(List<Run> ended, List<Start> open, String log, String output
         return ended.stream().filter(run -> run.beginNanos() > start.timeNanos).count();
     }
 
-    /** Returns whether the run with this id has ended, so that a further ping for it is a retry. */
-    public boolean hasEnded(long id) {
-        return id != 0 && ended.stream().anyMatch(run -> run.id() == id);
+    /** Returns whether an end repeats a recent one. Ids come back in later runs, for example if they are process ids. */
+    public boolean repeats(Run end) {
+        return end.id() != 0
+                && open.stream().noneMatch(start -> start.id == end.id())
+                && ended.stream().anyMatch(run -> run.id() == end.id() && run.value() == end.value() && end.timeNanos() - run.timeNanos() < END_RETRY_NANOS);
     }
 
     /** Returns whether a start repeats one that is open. */
@@ -74,10 +78,11 @@ public record Pings(List<Run> ended, List<Start> open, String log, String output
     /** Ends the latest open run with this id. {@code end} has no start yet. */
     public Pings ended(Run end, String text) {
         List<Start> stillOpen = new ArrayList<>(open);
+        long runId = Run.isIdOfRun(end.id()) ? end.id() : 0;
         long startNanos = 0;
         for (int i = open.size() - 1; i >= 0 && startNanos == 0; i--) {
             // Without ids, a start that several runs have overtaken belongs to a run that has crashed.
-            if (open.get(i).id == end.id() && (end.id() != 0 || runsAfter(open.get(i)) <= 1)) {
+            if (open.get(i).id == runId && (runId != 0 || runsAfter(open.get(i)) <= 1)) {
                 startNanos = stillOpen.remove(i).timeNanos;
             }
         }

@@ -1,5 +1,6 @@
 package dev.quorumgate.state.runs;
 
+import java.util.UUID;
 import dev.quorumgate.metrics.model.Hash64;
 import java.time.Duration;
 import java.util.Optional;
@@ -9,7 +10,7 @@ import java.util.stream.Stream;
  * The result of one run of a group, from a ping or from a push. Times are Unix nanoseconds.
  *
  * @param startNanos 0 if the start was not reported
- * @param id the hash of the id that the client gave the run; 0 for none
+ * @param id from {@link #idOfRun} or {@link #idOfRequest}; 0 for none
  * @param value the exit code, or the value that met the condition
  * @param detail the condition, or the reason for the refusal
  * @param source address of the client
@@ -45,6 +46,20 @@ public record Run(Kind kind, long timeNanos, long startNanos, long id, double va
 
     public static Run ofPush(Kind kind, long timeNanos, double value, String detail, String source) {
         return new Run(kind, timeNanos, 0, 0, value, detail, source);
+    }
+
+    /** Returns the id for the text with which a client pairs a start and its end. It is odd. */
+    public static long idOfRun(String text) {
+        return Hash64.of(text) | 1;
+    }
+
+    /** Returns the id for an idempotency key. It is even: it marks the retries of an end, but no start has it. */
+    public static long idOfRequest(UUID key) {
+        return key.getMostSignificantBits() << 1;
+    }
+
+    static boolean isIdOfRun(long id) {
+        return (id & 1) == 1;
     }
 
     public boolean isPing() {

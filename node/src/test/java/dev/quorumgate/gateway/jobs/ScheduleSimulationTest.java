@@ -2,7 +2,6 @@ package dev.quorumgate.gateway.jobs;
 
 import static dev.quorumgate.gateway.jobs.SimulatedJob.afterInactive;
 import static dev.quorumgate.gateway.jobs.SimulatedJob.cron;
-import static dev.quorumgate.gateway.jobs.SimulatedJob.of;
 import static dev.quorumgate.gateway.jobs.SimulatedJob.queued;
 
 import java.time.DayOfWeek;
@@ -36,79 +35,79 @@ class ScheduleSimulationTest {
     private record Kind(String name, SimulatedJob job, int jobs, int earlyAlarms, int notice) {}
 
     private static final List<Kind> KINDS = List.of(
-            new Kind("every minute", of(cron("* * * * *"), 5), 1, 0, 90),
-            new Kind("every 5 minutes", of(cron("*/5 * * * *"), MINUTE), 1, 0, 8 * MINUTE),
-            new Kind("hourly", of(cron("17 * * * *"), 2 * MINUTE), 3, 0, 20 * MINUTE),
+            new Kind("every minute", SimulatedJob.of(cron("* * * * *"), 5), 1, 0, 90),
+            new Kind("every 5 minutes", SimulatedJob.of(cron("*/5 * * * *"), MINUTE), 1, 0, 8 * MINUTE),
+            new Kind("hourly", SimulatedJob.of(cron("17 * * * *"), 2 * MINUTE), 3, 0, 20 * MINUTE),
             new Kind("hourly, 10 hosts", new SimulatedJob(cron("0 * * * *"), 2 * MINUTE, 10, 1), 1, 0, 20 * MINUTE),
-            new Kind("every 6 hours", of(cron("0 */6 * * *"), 10 * MINUTE), 12, 0, 90 * MINUTE),
-            new Kind("office hours, hourly", of(cron("0 8-18 * * 1-5"), MINUTE), 6, 1, 20 * MINUTE),
-            new Kind("office hours, every 15 minutes", of(cron("*/15 9-17 * * 1-5"), MINUTE), 3, 1, 20 * MINUTE),
-            new Kind("hourly on weekdays", of(cron("0 * * * 1-5"), MINUTE), 6, 1, 20 * MINUTE),
-            new Kind("slower in the evening", of(cron("*/10 6-17 * * *", "*/30 18-23 * * *"), 20), 3, 2, 15 * MINUTE),
-            new Kind("slower at night", of(cron("*/15 8-19 * * *", "0 20-23,0-7 * * *"), 20), 3, 1, 20 * MINUTE),
-            new Kind("twice a day", of(cron("0 6,18 * * *"), 10 * MINUTE), 12, 0, 2 * HOUR),
-            new Kind("at 9 and 17 on weekdays", of(cron("0 9,17 * * 1-5"), 10 * MINUTE), 12, 0, 2 * HOUR),
-            new Kind("nightly", of(cron("30 2 * * *"), 10 * MINUTE), 24, 0, 4 * HOUR),
-            new Kind("nightly, takes up to 3 hours", of(cron("0 1 * * *"), 3 * HOUR), 24, 0, 9 * HOUR),
+            new Kind("every 6 hours", SimulatedJob.of(cron("0 */6 * * *"), 10 * MINUTE), 12, 0, 90 * MINUTE),
+            new Kind("office hours, hourly", SimulatedJob.of(cron("0 8-18 * * 1-5"), MINUTE), 6, 1, 20 * MINUTE),
+            new Kind("office hours, every 15 minutes", SimulatedJob.of(cron("*/15 9-17 * * 1-5"), MINUTE), 3, 1, 20 * MINUTE),
+            new Kind("hourly on weekdays", SimulatedJob.of(cron("0 * * * 1-5"), MINUTE), 6, 1, 20 * MINUTE),
+            new Kind("slower in the evening", SimulatedJob.of(cron("*/10 6-17 * * *", "*/30 18-23 * * *"), 20), 3, 2, 15 * MINUTE),
+            new Kind("slower at night", SimulatedJob.of(cron("*/15 8-19 * * *", "0 20-23,0-7 * * *"), 20), 3, 1, 20 * MINUTE),
+            new Kind("twice a day", SimulatedJob.of(cron("0 6,18 * * *"), 10 * MINUTE), 12, 0, 2 * HOUR),
+            new Kind("at 9 and 17 on weekdays", SimulatedJob.of(cron("0 9,17 * * 1-5"), 10 * MINUTE), 12, 0, 2 * HOUR),
+            new Kind("nightly", SimulatedJob.of(cron("30 2 * * *"), 10 * MINUTE), 24, 0, 4 * HOUR),
+            new Kind("nightly, takes up to 3 hours", SimulatedJob.of(cron("0 1 * * *"), 3 * HOUR), 24, 0, 9 * HOUR),
             new Kind("nightly, 20 hosts", new SimulatedJob(cron("0 3 * * *"), 30 * MINUTE, 20, 1), 3, 0, 4 * HOUR),
             new Kind("nightly, 3 pushes", new SimulatedJob(cron("0 3 * * *"), 10 * MINUTE, 1, 3), 12, 0, 4 * HOUR),
             new Kind("nightly, 4 hosts with 3 pushes", new SimulatedJob(cron("0 3 * * *"), HOUR, 4, 3), 6, 3, 5 * HOUR),
-            new Kind("weekdays", of(cron("0 3 * * 1-5"), 10 * MINUTE), 24, 0, 4 * HOUR),
-            new Kind("Monday, Wednesday and Friday", of(cron("0 22 * * 1,3,5"), 10 * MINUTE), 24, 0, 31 * HOUR),
-            new Kind("Monday and Thursday", of(cron("0 7 * * 1,4"), 10 * MINUTE), 24, 0, 34 * HOUR),
-            new Kind("every second day of the month", of(cron("0 4 */2 * *"), 10 * MINUTE), 24, 0, 7 * HOUR),
-            new Kind("weekly", of(cron("47 6 * * 7"), HOUR), 24, 0, 23 * HOUR),
+            new Kind("weekdays", SimulatedJob.of(cron("0 3 * * 1-5"), 10 * MINUTE), 24, 0, 4 * HOUR),
+            new Kind("Monday, Wednesday and Friday", SimulatedJob.of(cron("0 22 * * 1,3,5"), 10 * MINUTE), 24, 0, 31 * HOUR),
+            new Kind("Monday and Thursday", SimulatedJob.of(cron("0 7 * * 1,4"), 10 * MINUTE), 24, 0, 34 * HOUR),
+            new Kind("every second day of the month", SimulatedJob.of(cron("0 4 */2 * *"), 10 * MINUTE), 24, 0, 7 * HOUR),
+            new Kind("weekly", SimulatedJob.of(cron("47 6 * * 7"), HOUR), 24, 0, 23 * HOUR),
             new Kind("weekly, 10 hosts", new SimulatedJob(cron("0 4 * * 6"), 30 * MINUTE, 10, 1), 12, 0, 23 * HOUR),
-            new Kind("1st and 15th", of(cron("0 3 1,15 * *"), 10 * MINUTE), RARE, 0, 6 * DAY),
-            new Kind("monthly", of(cron("52 6 1 * *"), HOUR), RARE, 0, 5 * DAY),
+            new Kind("1st and 15th", SimulatedJob.of(cron("0 3 1,15 * *"), 10 * MINUTE), RARE, 0, 6 * DAY),
+            new Kind("monthly", SimulatedJob.of(cron("52 6 1 * *"), HOUR), RARE, 0, 5 * DAY),
             new Kind(
                     "first Sunday of the month",
-                    of(cron("0 1 1-7 * *", day -> day.getDayOfWeek() == DayOfWeek.SUNDAY), HOUR),
+                    SimulatedJob.of(cron("0 1 1-7 * *", day -> day.getDayOfWeek() == DayOfWeek.SUNDAY), HOUR),
                     RARE,
                     0,
                     12 * DAY),
             new Kind(
                     "last day of the month",
-                    of(cron("0 23 28-31 * *", day -> day.getDayOfMonth() == day.lengthOfMonth()), 10 * MINUTE),
+                    SimulatedJob.of(cron("0 23 28-31 * *", day -> day.getDayOfMonth() == day.lengthOfMonth()), 10 * MINUTE),
                     RARE,
                     0,
                     5 * DAY),
-            new Kind("quarterly", of(cron("0 5 1 */3 *"), HOUR), RARE, 0, 12 * DAY),
-            new Kind("systemd: daily, AccuracySec=1h", of(cron("0 0 * * *"), HOUR), 24, 0, 6 * HOUR),
-            new Kind("systemd: hourly, RandomizedDelaySec=1h", of(cron("0 * * * *"), HOUR), 3, 0, 6 * HOUR),
-            new Kind("systemd: daily, RandomizedDelaySec=12h", of(cron("0 0 * * *"), 12 * HOUR), 24, 0, 4 * DAY),
+            new Kind("quarterly", SimulatedJob.of(cron("0 5 1 */3 *"), HOUR), RARE, 0, 12 * DAY),
+            new Kind("systemd: daily, AccuracySec=1h", SimulatedJob.of(cron("0 0 * * *"), HOUR), 24, 0, 6 * HOUR),
+            new Kind("systemd: hourly, RandomizedDelaySec=1h", SimulatedJob.of(cron("0 * * * *"), HOUR), 3, 0, 6 * HOUR),
+            new Kind("systemd: daily, RandomizedDelaySec=12h", SimulatedJob.of(cron("0 0 * * *"), 12 * HOUR), 24, 0, 4 * DAY),
             new Kind(
                     "systemd: twice a day, RandomizedDelaySec=12h",
-                    of(cron("0 6,18 * * *"), 12 * HOUR),
+                    SimulatedJob.of(cron("0 6,18 * * *"), 12 * HOUR),
                     24,
                     1,
                     3 * DAY),
             new Kind(
                     "systemd: weekly, RandomizedDelaySec=100min",
-                    of(cron("0 0 * * 1"), 100 * MINUTE),
+                    SimulatedJob.of(cron("0 0 * * 1"), 100 * MINUTE),
                     24,
                     0,
                     23 * HOUR),
             new Kind(
                     "systemd: OnUnitInactiveSec=15min",
-                    of(afterInactive(15 * MINUTE, 10, 5 * MINUTE), 0),
+                    SimulatedJob.of(afterInactive(15 * MINUTE, 10, 5 * MINUTE), 0),
                     1,
                     0,
                     30 * MINUTE),
             new Kind(
                     "systemd: OnUnitInactiveSec=6h",
-                    of(afterInactive(6 * HOUR, 10 * MINUTE, 2 * HOUR), 0),
+                    SimulatedJob.of(afterInactive(6 * HOUR, 10 * MINUTE, 2 * HOUR), 0),
                     12,
                     0,
                     5 * HOUR),
             new Kind(
                     "CI: every 15 minutes, waits up to an hour",
-                    of(queued("*/15 * * * *", HOUR), MINUTE),
+                    SimulatedJob.of(queued("*/15 * * * *", HOUR), MINUTE),
                     1,
                     0,
                     3 * HOUR),
-            new Kind("CI: hourly, waits up to an hour", of(queued("0 * * * *", HOUR), MINUTE), 3, 0, 2 * HOUR),
-            new Kind("CI: nightly, waits up to an hour", of(queued("0 0 * * *", HOUR), 10 * MINUTE), 24, 0, 5 * HOUR));
+            new Kind("CI: hourly, waits up to an hour", SimulatedJob.of(queued("0 * * * *", HOUR), MINUTE), 3, 0, 2 * HOUR),
+            new Kind("CI: nightly, waits up to an hour", SimulatedJob.of(queued("0 0 * * *", HOUR), 10 * MINUTE), 24, 0, 5 * HOUR));
 
     /** Frequent jobs get six weeks, which include the change of the clocks in spring. */
     @Test

@@ -119,11 +119,31 @@ class PingTest {
         scene.ago("40M").get(PING + "/start?rid=b");
         scene.ago("39M").get(PING + "/start?rid=b");
         scene.ago("30M").get(PING + "/1?rid=a");
+        scene.ago("29M").get(PING + "/1?rid=a");
         scene.ago("10M").get(PING + "/0?rid=b");
-        scene.ago("5M").get(PING + "/1?rid=a");
 
         assertThat(scene.strip("backup")).isEqualTo("failed:1200 ok:1800");
         assertThat(scene.states()).containsExactly("backup new");
+    }
+
+    @Test
+    void anIdMayComeBackInALaterRun() throws IOException {
+        scene.ago("3H").get(PING + "?rid=1");
+        scene.ago("2H").get(PING + "?rid=1");
+        scene.ago("1H59M").get(PING + "/start?rid=1");
+        scene.ago("1H58M").get(PING + "?rid=1");
+        scene.ago("1H57M").get(PING + "/1?rid=1");
+
+        assertThat(scene.strip("backup")).isEqualTo("ok ok ok:60 failed");
+    }
+
+    @Test
+    void theRetryOfALoadBalancerCountsOnce() throws IOException {
+        scene.ago("3M").get(PING + "/start", "Idempotency-Key: a");
+        scene.ago("2M").get(PING + "/1", "Idempotency-Key: b");
+        scene.ago("1M").get(PING + "/1", "Idempotency-Key: b");
+
+        assertThat(scene.strip("backup")).isEqualTo("failed:60");
     }
 
     @Test
