@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -63,17 +64,17 @@ class RealSendersTest {
         runCronOnce(run, cluster);
         Waiting.until(
                 "the job that never ran is overdue",
-                () -> text(jobs(gateway).get("silent"), "state").equals("overdue"));
+                () -> text(job(jobs(gateway), "silent"), "state").equals("overdue"));
 
         Map<String, JsonObject> jobs = jobs(gateway);
-        assertFailing(jobs.get("backup"), "exit_code", "exit code 1");
-        assertFailing(jobs.get("report"), "exit_code", "exit code 2");
-        assertFailing(jobs.get("borg"), "exit_code", "the job reported a failure");
-        assertFailing(jobs.get("export"), "condition", "export_success is 0");
-        assertFailing(jobs.get("typo"), "refused", "1,5");
-        assertThat(text(jobs.get("report").get("last_output"), "text")).contains("/no/such/report");
-        assertThat(results(jobs.get("cleanup"))).containsOnly("ok");
-        assertThat(results(jobs.get("silent"))).containsOnly("missed");
+        assertFailing(job(jobs, "backup"), "exit_code", "exit code 1");
+        assertFailing(job(jobs, "report"), "exit_code", "exit code 2");
+        assertFailing(job(jobs, "borg"), "exit_code", "the job reported a failure");
+        assertFailing(job(jobs, "export"), "condition", "export_success is 0");
+        assertFailing(job(jobs, "typo"), "refused", "1,5");
+        assertThat(text(job(jobs, "report").get("last_output"), "text")).contains("/no/such/report");
+        assertThat(results(job(jobs, "cleanup"))).containsOnly("ok");
+        assertThat(results(job(jobs, "silent"))).containsOnly("missed");
         assertThat(gateway.scrapePushed().text())
                 .contains("quorumgate_last_run_exit_code{instance=\"web-1\",job=\"cleanup\"} 0\n")
                 .contains("quorumgate_last_run_duration_seconds{instance=\"\",job=\"report\"}");
@@ -105,12 +106,12 @@ class RealSendersTest {
         Borgmatic borgmatic = Borgmatic.create(run, gateway.url() + "/ping/job/borg");
         Shell.Result good = borgmatic.backUp();
         assertThat(good.succeeded()).as(good.output()).isTrue();
-        assertThat(results(jobs(gateway).get("borg"))).containsExactly("ok");
+        assertThat(results(job(jobs(gateway), "borg"))).containsExactly("ok");
 
         Folders.delete(borgmatic.repository());
         assertThat(borgmatic.backUp().succeeded()).isFalse();
 
-        JsonObject job = jobs(gateway).get("borg");
+        JsonObject job = job(jobs(gateway), "borg");
         assertThat(results(job)).containsExactly("ok", "failed");
         assertThat(job.getAsJsonArray("runs"))
                 .allSatisfy(each -> assertThat(
@@ -132,7 +133,7 @@ class RealSendersTest {
                     Map<String, JsonObject> jobs = jobs(gateway);
                     assertThat(List.of("backup", "cleanup", "report")).allSatisfy(name -> {
                         assertThat(jobs).containsKey(name);
-                        assertThat(results(jobs.get(name))).isNotEmpty();
+                        assertThat(results(job(jobs, name))).isNotEmpty();
                     });
                 });
         cron.kill();
@@ -156,7 +157,7 @@ class RealSendersTest {
 
     /** The silent job misses another run each minute, so only its first one is compared. */
     private static Map<String, JsonObject> lasting(Map<String, JsonObject> jobs) {
-        JsonObject silent = jobs.get("silent").deepCopy();
+        JsonObject silent = job(jobs, "silent").deepCopy();
         silent.add("runs", silent.getAsJsonArray("runs").get(0));
         Map<String, JsonObject> lasting = new LinkedHashMap<>(jobs);
         lasting.put("silent", silent);
@@ -168,13 +169,18 @@ class RealSendersTest {
                 byName(cluster.cli().require("job", "list", "-o", "json").json());
         assertThat(listed.keySet()).containsExactlyElementsOf(jobs.keySet());
         jobs.forEach((name, job) -> {
-            JsonObject row = listed.get(name);
+            JsonObject row = job(listed, name);
             assertThat(row.get("state")).as(name).isEqualTo(job.get("state"));
             assertThat(results(row)).as(name).startsWith(results(job).toArray(String[]::new));
             if (!job.get("last_failure").isJsonNull()) {
                 assertThat(text(row, "failure")).isEqualTo(text(job.get("last_failure"), "reason"));
+                assertThat(text(row, "failure_cause")).isEqualTo(text(job.get("last_failure"), "cause"));
             }
         });
+    }
+
+    private static JsonObject job(Map<String, JsonObject> jobs, String name) {
+        return Objects.requireNonNull(jobs.get(name), name);
     }
 
     private static Map<String, JsonObject> jobs(Gateway gateway) throws Exception {

@@ -15,7 +15,9 @@ final class StoreSize {
     /** Returns the size in bytes. It visits each group. */
     static long of(Groups view) {
         long[] bytes = {SERIES_BYTES * view.seriesCount()};
-        view.byKey().forEachEntry((key, group) -> bytes[0] += group.families().metricBytes());
+        view.byKey()
+                .forEachEntry((key, group) -> bytes[0] +=
+                        group.families().metricBytes() + group.runs().bytes());
         return bytes[0];
     }
 }

@@ -39,8 +39,9 @@ public record Fault(Cause cause, GroupingKey key, long timeNanos, String reason,
     }
 
     static Fault of(GroupingKey key, Run failed, String output) {
-        Cause cause =
-                failed.isPing() ? Cause.EXIT_CODE : failed.kind() == Run.Kind.REFUSED ? Cause.REFUSED : Cause.CONDITION;
+        Cause cause = failed.isPing()
+                ? Cause.EXIT_CODE
+                : failed.kind() == Run.Kind.CONDITION_MET ? Cause.CONDITION : Cause.REFUSED;
         return new Fault(cause, key, failed.timeNanos(), reasonOf(failed), failed.source(), output);
     }
 
@@ -78,6 +79,8 @@ public record Fault(Cause cause, GroupingKey key, long timeNanos, String reason,
                 "the value " + number(failed.value()) + " was pushed (failed_when"
                         + (failed.detail().isEmpty() ? "" : ": " + failed.detail()) + ")";
             case REFUSED -> failed.detail().isEmpty() ? "the push was refused" : failed.detail();
+            case PING_REFUSED ->
+                "a ping could not create its group, for example because of a limit; see the refused pushes";
             case RECOVERED -> "";
         };
     }

@@ -121,19 +121,22 @@ record GroupFacts(
                 .orElse(null);
     }
 
-    /** The stored values decide, so that a new rule has its effect at once. Totals and expired groups do not have the values of their last push. */
+    /** The stored values decide, so that a new rule has its effect at once. The record of the last push replaces a total, or a value that is gone. */
     private static Optional<Fault> metCondition(Group group, Rules rules) {
         List<FailureCondition> conditions = rules.conditionsOf(group.key(), Matching.DIRECT);
         if (conditions.isEmpty()) {
             return Optional.empty();
         }
-        if (group.isExpired() || rules.aggregationOf(group.key()).isPresent()) {
-            return group.runs()
-                    .problem()
-                    .filter(run -> run.kind() == Run.Kind.CONDITION_MET
-                            && conditions.stream()
-                                    .anyMatch(condition -> condition.text().equals(run.detail())))
-                    .map(run -> Fault.of(group.key(), run, ""));
+        boolean isSum = rules.aggregationOf(group.key()).isPresent();
+        Optional<Fault> recorded = group.runs()
+                .problem()
+                .filter(run -> run.kind() == Run.Kind.CONDITION_MET
+                        && conditions.stream()
+                                .anyMatch(condition -> condition.text().equals(run.detail())
+                                        && (isSum || group.families().get(condition.metric()) == null)))
+                .map(run -> Fault.of(group.key(), run, ""));
+        if (isSum || recorded.isPresent()) {
+            return recorded;
         }
         return conditions.stream()
                 .flatMap(condition -> Stream.ofNullable(group.families().get(condition.metric()))

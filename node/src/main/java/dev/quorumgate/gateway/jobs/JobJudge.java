@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,11 @@ public final class JobJudge {
     private final Permissions client;
     private final Instant now;
     private final JobRules rules;
+
+    /** The place of the history that was needed last. Lists ask for the jobs in their order, so the next one needs no search. */
+    private @Nullable Leaf<String, PushHistory> lastLeaf;
+
+    private int lastPosition;
 
     /** When each job in a leaf is due by its history; empty if there are too few runs. Only the leaves of jobs that have pushed are computed again. */
     private record Learned(List<Optional<Due>> due) {
@@ -68,6 +74,20 @@ public final class JobJudge {
         return Optional.ofNullable(faultOf(group, GroupFacts.of(group, rules)));
     }
 
+    /** Returns the keys of all stored groups that are failing. That is quicker than to ask for each. */
+    public Set<GroupingKey> failingKeys() {
+        Set<GroupingKey> keys = new HashSet<>();
+        for (Leaf<GroupingKey, Group> leaf : view.byKey()) {
+            List<GroupFacts> facts = GroupFacts.of(leaf, rules);
+            for (int i = 0; i < leaf.size(); i++) {
+                if (faultOf(leaf.value(i), facts.isEmpty() ? GroupFacts.plain() : facts.get(i)) != null) {
+                    keys.add(leaf.key(i));
+                }
+            }
+        }
+        return keys;
+    }
+
     /** A ping or a restore may have created the group after a push to it was refused. */
     @Nullable
     Fault faultOf(Group group, GroupFacts facts) {
@@ -91,11 +111,18 @@ public final class JobJudge {
     }
 
     Optional<Due> learnedDue(String job) {
-        TreePath<String, PushHistory> slot = view.history().jobs().slot(job);
-        Leaf<String, PushHistory> leaf = slot.leaf();
-        return leaf == null || slot.value() == null
+        Leaf<String, PushHistory> leaf = lastLeaf;
+        if (leaf == null
+                || ++lastPosition >= leaf.size()
+                || !leaf.key(lastPosition).equals(job)) {
+            TreePath<String, PushHistory> slot = view.history().jobs().slot(job);
+            leaf = slot.value() == null ? null : slot.leaf();
+            lastLeaf = leaf;
+            lastPosition = leaf == null ? 0 : slot.position();
+        }
+        return leaf == null
                 ? Optional.empty()
-                : leaf.derived(Learned.class, Learned::of).due.get(slot.position());
+                : leaf.derived(Learned.class, Learned::of).due.get(lastPosition);
     }
 
     /** Visits all jobs. It looks at each group once. */
@@ -142,7 +169,7 @@ public final class JobJudge {
                 }
             }
         }
-        suspects.forEach(job -> finish(tally(job, group -> {}), action));
+        suspects.forEach(job -> finish(tally(job, (group, facts) -> {}), action));
     }
 
     /** Returns the jobs that exist even if they have no group. */
@@ -173,7 +200,7 @@ public final class JobJudge {
         }
     }
 
-    private JobTally tally(String job, Consumer<Group> forEachGroup) {
+    private JobTally tally(String job, BiConsumer<Group, GroupFacts> forEachGroup) {
         JobTally tally = begin(job);
         GroupingKey key = view.byKey().ceilingKey(GroupingKey.ofJob(job));
         while (key != null && key.job().equals(job)) {
@@ -182,8 +209,9 @@ public final class JobJudge {
             List<GroupFacts> facts = GroupFacts.of(leaf, rules);
             int i = slot.position();
             for (; i < leaf.size() && leaf.key(i).job().equals(job); i++) {
-                tally.add(leaf.value(i), facts.isEmpty() ? GroupFacts.plain() : facts.get(i));
-                forEachGroup.accept(leaf.value(i));
+                GroupFacts ofGroup = facts.isEmpty() ? GroupFacts.plain() : facts.get(i);
+                tally.add(leaf.value(i), ofGroup);
+                forEachGroup.accept(leaf.value(i), ofGroup);
             }
             key = i < leaf.size() ? null : keyAfter(leaf.key(i - 1));
         }
@@ -196,10 +224,22 @@ public final class JobJudge {
         return both.size() < 2 ? null : both.get(1);
     }
 
+    /** Returns the groups of a job that are in the trash. */
+    List<Group> deletedGroups(String job) {
+        List<Group> found = new ArrayList<>();
+        view.history()
+                .trash()
+                .byKey()
+                .visitFrom(
+                        GroupingKey.ofJob(job), (key, deleted) -> key.job().equals(job) && found.add(deleted.group()));
+        return found;
+    }
+
     /** Returns a job with all details. */
     Job describe(String job) {
         RunStrip strip = new RunStrip(history(job), rules, now);
         refusedGroups(job).forEach(strip::add);
+        deletedGroups(job).forEach(strip::addDeleted);
         return tally(job, strip::add).job(strip);
     }
 }

@@ -7,15 +7,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The jobs of a view, with their states at one moment. There may be as many as groups, so they are not kept, but found again for a page. */
 public final class JobList {
     /** The number of jobs before a page that are skipped at a time. */
     private static final int SKIPPED_MAX = 10_000;
 
+    private static final int HEAD_LENGTH = 100;
+
     private final JobJudge judge;
     private final Predicate<String> isWanted;
     private final Map<Job.State, Integer> counts;
+
+    /** The beginning of the list for each state, so that the first page needs no second look at all groups. */
+    private final Map<Job.State, FirstFew<Place>> heads;
 
     private record Place(String name, int rank, long latestNanos) {
         /** Problems first, then the latest push. */
@@ -24,10 +30,15 @@ public final class JobList {
                 .thenComparing(Place::name);
     }
 
-    private JobList(JobJudge judge, Predicate<String> isWanted, Map<Job.State, Integer> counts) {
+    private JobList(
+            JobJudge judge,
+            Predicate<String> isWanted,
+            Map<Job.State, Integer> counts,
+            Map<Job.State, FirstFew<Place>> heads) {
         this.judge = judge;
         this.isWanted = isWanted;
         this.counts = counts;
+        this.heads = heads;
     }
 
     /**
@@ -37,17 +48,21 @@ public final class JobList {
      */
     public static JobList of(JobJudge judge, Predicate<String> isWanted) {
         Map<Job.State, Integer> counts = new EnumMap<>(Job.State.class);
+        Map<Job.State, FirstFew<Place>> heads = new EnumMap<>(Job.State.class);
         judge.forEach(job -> {
             if (isWanted.test(job.name())) {
-                counts.merge(job.state(), 1, Integer::sum);
+                Job.State state = job.state();
+                counts.merge(state, 1, Integer::sum);
+                heads.computeIfAbsent(state, any -> new FirstFew<>(Place.ORDER, HEAD_LENGTH))
+                        .offer(new Place(job.name(), state.rank(), job.latestNanos()));
             }
         });
-        return new JobList(judge, isWanted, counts);
+        return new JobList(judge, isWanted, counts, heads);
     }
 
     /** Returns the jobs in a state; all of them without one. */
     public JobList in(Optional<Job.State> state) {
-        return state.isEmpty() ? this : new JobList(judge, isWanted, Map.of(state.get(), count(state.get())));
+        return state.isEmpty() ? this : new JobList(judge, isWanted, Map.of(state.get(), count(state.get())), heads);
     }
 
     public int size() {
@@ -75,6 +90,14 @@ public final class JobList {
     }
 
     private List<Place> following(Optional<Place> last, int most) {
+        if (last.isEmpty() && most <= HEAD_LENGTH) {
+            return counts.keySet().stream()
+                    .flatMap(state -> Stream.ofNullable(heads.get(state)))
+                    .flatMap(head -> head.sorted().stream())
+                    .sorted(Place.ORDER)
+                    .limit(most)
+                    .toList();
+        }
         FirstFew<Place> first = new FirstFew<>(Place.ORDER, most);
         judge.forEach(job -> {
             if (isWanted.test(job.name())) {

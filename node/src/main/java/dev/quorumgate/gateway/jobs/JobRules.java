@@ -77,7 +77,16 @@ final class JobRules {
     /** Returns when a group is due. One that has never run is judged only by a cron expression. */
     Optional<Due> due(Schedule schedule, int rule, Group group) {
         long last = group.lastRunNanos() == 0 ? since(rule) : TimeUnit.NANOSECONDS.toSeconds(group.lastRunNanos());
-        return last == 0 ? Optional.empty() : Optional.of(schedule.after(last).with(graceOf(group.key())));
+        if (last == 0) {
+            return Optional.empty();
+        }
+        Due due = schedule.after(last);
+        if (due.expected() <= since(rule)) {
+            // The crontab may have changed together with the rule, so an earlier run counts for the nearest time.
+            Due following = schedule.after(due.expected());
+            due = 2 * (due.expected() - last) < following.expected() - due.expected() ? following : due;
+        }
+        return Optional.of(due.with(graceOf(group.key())));
     }
 
     /** Returns the positions of the rules that expect a job by its name, except those that an earlier rule overrides. */

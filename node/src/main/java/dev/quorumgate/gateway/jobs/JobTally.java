@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -71,7 +72,9 @@ final class JobTally {
         if (facts.isAlone()) {
             alone = alone == null ? new ArrayList<>() : alone;
             alone.add(new Alone(group, facts));
-            return;
+            if (facts.rule() >= 0 || facts.ownDue() != null) {
+                return; // otherwise the history of the job judges it, until it has its own
+            }
         }
         runEndsBy = Math.max(runEndsBy, facts.runEndsBy());
         if (facts.rule() >= 0) {
@@ -180,15 +183,17 @@ final class JobTally {
     /** A job that deletes its groups after each run has run nevertheless. */
     private Optional<Expected> withoutGroup(int rule) {
         JobRules rules = judge.rules();
-        long last = Math.max(
-                rules.since(rule),
-                groups == 0 || judge.view().isPartial()
-                        ? judge.history(name).map(PushHistory::last).orElse(0L)
-                        : 0);
+        long last = groups == 0
+                ? judge.history(name).map(PushHistory::last).orElse(0L)
+                : judge.deletedGroups(name).stream()
+                        .filter(group -> rules.selector(rule).matches(group.key()))
+                        .mapToLong(group -> TimeUnit.NANOSECONDS.toSeconds(group.lastRunNanos()))
+                        .max()
+                        .orElse(0);
         return rules.schedule(rule)
                 .filter(any -> judge.maySee(rule))
                 .map(schedule -> new Expected(
-                        schedule.after(last).with(rules.graceOf(rules.keyOf(rule))),
+                        schedule.after(Math.max(last, rules.since(rule))).with(rules.graceOf(rules.keyOf(rule))),
                         rule,
                         rules.keyOf(rule),
                         () -> Optional.of(schedule)));

@@ -115,7 +115,7 @@ public final class LearnedSchedule implements Schedule {
         long clockChange = ClockChanges.between(lastRun - tolerance, latest + tolerance + HOUR);
         return new Due(
                 expected,
-                latest,
+                latest + clockChange,
                 latest + Math.max(tolerance, clockChange == 0 ? 0 : clockChange + Math.min(tolerance, QUARTER_HOUR)));
     }
 

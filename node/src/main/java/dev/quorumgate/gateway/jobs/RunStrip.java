@@ -42,8 +42,12 @@ final class RunStrip {
     /** The groups that have more to say than the history. */
     private final List<Group> groups = new ArrayList<>();
 
-    private final List<Run> refusals = new ArrayList<>();
+    /** Values that were pushed before the rule that they meet. */
+    private final List<Fault> unrecorded = new ArrayList<>();
+
+    private final List<List<Run>> ofAbsentGroups = new ArrayList<>();
     private final NavigableMap<Long, Burst> bursts = new TreeMap<>();
+
     private long lastPush;
     private long gap;
 
@@ -84,15 +88,29 @@ final class RunStrip {
         this.now = now;
     }
 
-    void add(Group group) {
+    void add(Group group, GroupFacts facts) {
         lastPush = Math.max(lastPush, seconds(group.pushTimeNanos()));
-        if (!group.runs().isEmpty() || rules.document().recordsRuns()) {
+        if (!group.runs().pings().equals(Pings.NONE) || !group.runs().pushes().isEmpty()) {
             groups.add(group);
+        }
+        Fault fault = facts.fault();
+        if (fault != null
+                && fault.cause() == Fault.Cause.CONDITION
+                && group.runs().problem().isEmpty()) {
+            unrecorded.add(fault);
+        }
+    }
+
+    /** The deletion of a group ends its failure, but its runs have still failed. */
+    void addDeleted(Group group) {
+        if (!group.runs().isEmpty()) {
+            ofAbsentGroups.add(group.runs().pings().ended());
+            ofAbsentGroups.add(group.runs().pushes());
         }
     }
 
     void add(RefusedGroups.Entry refused) {
-        refusals.add(refused.refusal());
+        ofAbsentGroups.add(List.of(refused.refusal()));
     }
 
     Optional<Fault> lastOutput() {
@@ -131,7 +149,10 @@ final class RunStrip {
             }
         });
         groups.forEach(this::addRuns);
-        refusals.forEach(refusal -> addRuns(List.of(refusal)));
+        ofAbsentGroups.forEach(this::addRuns);
+        for (Fault fault : unrecorded) {
+            cell(burstAt(seconds(fault.timeNanos())), 0, fault.timeNanos()).failure = fault::reason;
+        }
         Deque<PastRun> runs = new ArrayDeque<>();
         long next = now.getEpochSecond();
         boolean isAwaited = !isOfOneGroup
@@ -209,11 +230,6 @@ final class RunStrip {
                 cell(burstAt(seconds(start.timeNanos())), 0, start.timeNanos()).failure = () -> "the run never ended";
             }
         }
-        Fault stored =
-                runs.problem().isPresent() ? null : GroupFacts.of(group, rules).fault();
-        if (stored != null && stored.cause() == Fault.Cause.CONDITION) { // it was pushed before its rule
-            cell(burstAt(seconds(stored.timeNanos())), 0, stored.timeNanos()).failure = stored::reason;
-        }
     }
 
     /** Adds the pings or the pushes of one group. */
@@ -282,7 +298,7 @@ final class RunStrip {
             long from = after + Math.max(0, (before - after) / interval - steps) * interval;
             List<PastRun> missed = new ArrayList<>();
             Due due = expectation.schedule().after(from).with(expectation.grace());
-            while (due.overdue() < before
+            while (isMissed(expectation, due, before)
                     && missed.size() < (expectation.schedule().isRegular() ? MISSES_SEARCHED_MAX : 1)) {
                 missed.add(new PastRun(PastRun.Result.MISSED, due.expectedAt(), Optional.empty(), ""));
                 due = expectation.schedule().after(due.expected()).with(expectation.grace());
@@ -291,6 +307,15 @@ final class RunStrip {
                 return missed.subList(Math.max(0, missed.size() - LENGTH), missed.size());
             }
         }
+    }
+
+    /** The grace of a frequent cron job is longer than its pauses, and the next run does not make up for one that was left out. */
+    private static boolean isMissed(Job.Expectation expectation, Due due, long nextRun) {
+        return due.overdue() < nextRun
+                || expectation
+                        .cron()
+                        .filter(cron -> cron.next(due.latest()).expected() <= nextRun)
+                        .isPresent();
     }
 
     private static long seconds(long nanos) {

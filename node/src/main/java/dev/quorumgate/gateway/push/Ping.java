@@ -1,14 +1,13 @@
 package dev.quorumgate.gateway.push;
 
-import dev.quorumgate.gateway.request.Client;
-import dev.quorumgate.state.runs.Run;
 import dev.quorumgate.common.text.Utf16;
+import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.metrics.model.GroupingKey;
-import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.parse.PushBody;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.PushRules;
 import dev.quorumgate.state.runs.Pings;
+import dev.quorumgate.state.runs.Run;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -27,7 +26,12 @@ public record Ping(GroupingKey key, Command.Signal signal, int exitCode, String 
     private static final int BYTES_PER_CHARACTER_MAX = 3;
 
     Command.Ping command(String output, PushRules rules, Client client) {
-        long id = runId.isEmpty() ? client.idempotencyKey().filter(any -> signal.isEnd()).map(Run::idOfRequest).orElse(0L) : Run.idOfRun(runId);
+        long id = runId.isEmpty()
+                ? client.idempotencyKey()
+                        .filter(any -> signal.isEnd())
+                        .map(Run::idOfRequest)
+                        .orElse(0L)
+                : Run.idOfRun(runId);
         return new Command.Ping(key, signal, exitCode, id, output, rules.checked(), rules.store(), client.source());
     }
 

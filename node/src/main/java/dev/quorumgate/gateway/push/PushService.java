@@ -69,6 +69,7 @@ public final class PushService {
                 output -> appender.append(client, ping.command(output, settings.rules(), client))
                         .thenApply(outcome -> result(key, outcome, usage));
         return requireRight(client, key)
+                .thenRun(() -> requireShortLabels(key))
                 .thenCompose(allowed -> body.read()
                         .get()
                         .thenCompose(bytes -> usage.parse(bytes, () -> ping.outputIn(decode(bytes, body, usage))))
@@ -89,6 +90,14 @@ public final class PushService {
                             ofBody.reason(),
                             "the ping was stored without its output, because of this: " + ofBody.text());
                 });
+    }
+
+    private void requireShortLabels(GroupingKey key) {
+        try {
+            PushCommands.checkKey(key, settings.rules());
+        } catch (LimitExceededException e) {
+            throw new RequestException(Reason.PUSH_LIMIT, String.valueOf(e.getMessage()));
+        }
     }
 
     private CompletableFuture<Void> requireRight(Client client, GroupingKey key) {

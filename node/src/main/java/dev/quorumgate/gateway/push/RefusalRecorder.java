@@ -69,7 +69,8 @@ final class RefusalRecorder {
             return CompletableFuture.completedFuture(result);
         }
         Optional<GroupingKey> key = refused.key()
-                .filter(each -> each.encoded().length <= KEY_BYTES_MAX
+                .filter(each -> (each.encoded().length <= KEY_BYTES_MAX
+                                || reader.latest().byKey().get(each) != null)
                         && PushPart.improperName(each.names(), names).isEmpty()
                         && client.permissions(reader.latest()).may(Right.PUSH, each));
         if (key.isEmpty()) {
@@ -94,10 +95,14 @@ final class RefusalRecorder {
     }
 
     private static boolean has(Groups view, Command.NoteRefusal note) {
-        Group group = view.byKey().get(note.key());
+        GroupingKey key = view.rules()
+                .document()
+                .aggregationOf(note.key())
+                .map(sum -> sum.keyOfTotals(note.key()))
+                .orElse(note.key());
+        Group group = view.byKey().get(key);
         Optional<Run> last = group == null
-                ? Optional.ofNullable(view.history().refused().byKey().get(note.key()))
-                        .map(RefusedGroups.Entry::refusal)
+                ? Optional.ofNullable(view.history().refused().byKey().get(key)).map(RefusedGroups.Entry::refusal)
                 : group.runs().problem();
         return last.filter(run -> run.detail().equals(note.reason())
                         && Instant.ofEpochSecond(0, run.timeNanos())

@@ -78,8 +78,15 @@ public record Search(GroupSelector selector, List<String> words) {
 
     /** Returns the groups that are found, in the order of their keys. The caller may change the list. */
     public List<Group> groups(Groups view) throws TooMuchToMatchException {
-        List<Group> found = new ArrayList<>(view.byKey().size());
-        view.byKey().forEachEntry((key, group) -> found.add(group));
+        List<Group> found = new ArrayList<>();
+        selector.onlyJob()
+                .filter(job -> !job.isEmpty())
+                .ifPresentOrElse(
+                        job -> view.byKey()
+                                .visitFrom(
+                                        GroupingKey.ofJob(job),
+                                        (key, group) -> key.job().equals(job) && found.add(group)),
+                        () -> view.byKey().forEachEntry((key, group) -> found.add(group)));
         Selections.retain(found, selector);
         WordMatcher matcher = new WordMatcher(words);
         found.removeIf(group -> !matcher.matches(group));

@@ -44,10 +44,15 @@ public final class CsrfCheck {
         }
     }
 
-    /** An image on any page causes a GET, which has no Origin. Browsers always name their languages, and programs send none or a star. */
+    /**
+     * An image on any page causes a GET, which has no Origin. Browsers always send their languages, and programs send none or a star. A script can
+     * set that star, but the name of the browser stays.
+     */
     private static boolean isBrowser(Context ctx) {
-        String languages = Requests.header(ctx, Header.ACCEPT_LANGUAGE);
-        return !languages.isEmpty() && !languages.equals("*");
+        String languages = ctx.header(Header.ACCEPT_LANGUAGE);
+        return languages != null
+                && (!languages.equals("*")
+                        || Requests.header(ctx, Header.USER_AGENT).startsWith("Mozilla/"));
     }
 
     /** Whether the request comes from a page of another origin. */

@@ -84,10 +84,13 @@ public final class GroupsV2 {
     }
 
     /** Returns the groups that a deletion would remove. */
-    public static JsonDocument wouldDelete(Groups view, List<Group> matching, NameRules names) {
+    public static JsonDocument wouldDelete(Groups view, List<Group> matching, boolean isPartial, NameRules names) {
         return JsonDocument.of(json -> {
             json.writeStartObject();
             json.writeBooleanProperty("dry_run", true);
+            if (isPartial) {
+                json.writeBooleanProperty("partial", true);
+            }
             json.writeNumberProperty("matching", matching.size());
             json.writeName("groups").writeStartArray();
             for (Group group : matching.subList(0, Math.min(NAMED_MAX, matching.size()))) {

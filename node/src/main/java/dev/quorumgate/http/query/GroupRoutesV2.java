@@ -105,7 +105,14 @@ public final class GroupRoutesV2 {
         if (dryRun) {
             ctx.future(() -> reads.answer(ctx, Right.DELETE, (groups, out) -> {
                 Groups visible = Access.permitted(Requests.permissions(ctx, groups), groups, Right.SCRAPE);
-                JsonAnswer.stream(ctx, GroupsV2.wouldDelete(visible, found(visible, search, expected), names), out);
+                JsonAnswer.stream(
+                        ctx,
+                        GroupsV2.wouldDelete(
+                                visible,
+                                found(visible, search, expected),
+                                visible.byKey().size() < groups.byKey().size(),
+                                names),
+                        out);
             }));
         } else {
             ctx.future(() -> deleted(
@@ -149,19 +156,27 @@ public final class GroupRoutesV2 {
                 .thenCompose(keys -> log.append(Requests.client(ctx), new Command.DeleteGroups(keys)));
     }
 
-    /** A wrong count deletes nothing and leaves no trace. So its answer must not say how many groups there are that the client may not scrape. */
+    /** A count that is wrong or 0 deletes nothing and leaves no trace. So its answer must not depend on groups that the client may not scrape. */
     private static void requireSight(Context ctx, Groups deletable, Search search, OptionalLong expected) {
         Permissions client = Requests.permissions(ctx, deletable);
-        if (expected.isEmpty() || client.mayAll(Right.SCRAPE)) {
+        if (expected.isEmpty() || !hidesAny(client, deletable)) {
             return;
         }
-        List<Group> found = found(deletable, search, OptionalLong.empty());
-        if (found.size() != expected.getAsLong()
-                && !found.stream().allMatch(group -> client.may(Right.SCRAPE, group.key()))) {
+        if (expected.getAsLong() == 0
+                || found(deletable, search, OptionalLong.empty()).size() != expected.getAsLong()) {
             throw new RequestException(
                     Reason.UNEXPECTED_COUNT,
-                    "another number of groups matches than the expected count; nothing was deleted");
+                    "the expected count is 0, or another number of groups matches; nothing was deleted");
         }
+    }
+
+    private static boolean hidesAny(Permissions client, Groups deletable) {
+        return !client.mayAll(Right.SCRAPE)
+                && deletable
+                                .byKey()
+                                .filter(key -> !client.may(Right.SCRAPE, key))
+                                .size()
+                        > 0;
     }
 
     private List<GroupingKey> keysToDelete(Groups groups, Search search, OptionalLong expected) {

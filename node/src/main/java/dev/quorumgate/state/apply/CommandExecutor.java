@@ -205,7 +205,7 @@ public final class CommandExecutor implements Command.Cases<Outcome> {
 
     @Override
     public Outcome ping(Command.Ping ping) {
-        return new PingExecutor(delta, history, ping, sequence, timeNanos).apply();
+        return new PingExecutor(delta, history, ping, sequence, timeNanos).apply(userNames);
     }
 
     @Override

@@ -6,6 +6,7 @@ import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.runs.PushHistory;
 import dev.quorumgate.state.runs.RefusedGroups;
+import dev.quorumgate.state.runs.Run;
 import dev.quorumgate.state.view.AppliedBatches;
 import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.EntryWork;
@@ -89,6 +90,17 @@ final class HistoryDelta {
             boolean isRepeat = before.byKey().get(key) != null || deleted(key) != null;
             PushHistory.Depth depth = work.isBounded() ? PushHistory.Depth.FULL : PushHistory.Depth.OF_FORMAT_6;
             history = history.withJob(job, old == null ? PushHistory.of(seconds) : old.with(seconds, isRepeat, depth));
+        }
+    }
+
+    /** Records a ping of a stored group. It ends the refusal of an earlier ping, but not that of a push. */
+    void pinged(GroupingKey key, boolean isEnd) {
+        RefusedGroups.Entry earlier = history.refused().byKey().get(key);
+        if (earlier != null && earlier.refusal().kind() == Run.Kind.PING_REFUSED) {
+            forgetRefusal(key);
+        }
+        if (isEnd) {
+            ran(key);
         }
     }
 

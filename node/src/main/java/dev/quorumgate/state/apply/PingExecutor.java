@@ -38,7 +38,7 @@ final class PingExecutor {
         this.key = new Totals(delta, timeNanos).keyFor(ping.key()).orElse(ping.key());
     }
 
-    Outcome apply() {
+    Outcome apply(List<String> userNames) {
         Optional<String> tooLong = delta.tooLong(key);
         if (tooLong.isPresent()) {
             return new Outcome.Rejected(Outcome.Cause.TOO_LARGE, tooLong.get(), 0);
@@ -49,7 +49,9 @@ final class PingExecutor {
         Run end = ping.signal() == Command.Signal.FAIL
                 ? new Run(Run.Kind.FAILED, timeNanos, 0, ping.runId(), 1, "", ping.source())
                 : new Run(Run.Kind.EXITED, timeNanos, 0, ping.runId(), ping.exitCode(), "", ping.source());
-        if (ping.signal().isEnd() ? pings.repeats(end) : ping.signal() == Command.Signal.START && pings.repeats(start)) {
+        if (ping.signal().isEnd()
+                ? pings.repeats(end)
+                : ping.signal() == Command.Signal.START && pings.repeats(start)) {
             return Outcome.ACCEPTED;
         }
         Runs runs = switch (ping.signal()) {
@@ -61,8 +63,13 @@ final class PingExecutor {
             case EXIT, FAIL -> ended(old.runs(), end);
         };
         Refusal refusal = new PushCheck(delta, ping.checked(), ping.limits()).change(key, () -> write(old, runs));
-        if (refusal == null && ping.signal().isEnd()) {
-            history.ran(key);
+        Group stored = delta.group(key);
+        if (stored == null) {
+            new RunRecorder(delta, history, timeNanos)
+                    .refused(key, Run.ofPush(Run.Kind.PING_REFUSED, timeNanos, 0, "", ping.source()), userNames);
+        } else {
+            delta.setRuns(stored, runs); // the run counts even if its gauges are refused
+            history.pinged(key, ping.signal().isEnd());
         }
         return refusal == null ? Outcome.ACCEPTED : refusal.ofPushAt(0);
     }

@@ -55,12 +55,17 @@ final class RunRecorder {
     /** Looks only at the pushed values, because a total would meet its condition for ever. */
     private Optional<Run> verdict(Command.Push push, GroupingKey key, Optional<Run> problem) {
         List<FailureCondition> conditions = delta.rules().document().conditionsOf(key, delta.matching());
-        boolean hasJudgedMetric = false;
+        // A POST of other metrics leaves the value that has met a condition in place.
+        boolean keepsValue = false;
         for (FailureCondition condition : conditions) {
             delta.work().spendExcused(push.families().size() / 4, 0);
+            keepsValue |= problem.filter(run -> run.kind() == Run.Kind.CONDITION_MET
+                                    && run.detail().equals(condition.text()))
+                            .isPresent()
+                    && push.families().stream()
+                            .noneMatch(family -> family.name().equals(condition.metric()));
             for (MetricFamily family : push.families()) {
                 if (family.name().equals(condition.metric())) {
-                    hasJudgedMetric = true;
                     delta.work().spend(SERIES_STEPS * family.metricCount(), 0);
                     Optional<FailureCondition.Match> match = condition.firstIn(family);
                     if (match.isPresent()) {
@@ -74,17 +79,18 @@ final class RunRecorder {
                 }
             }
         }
-        // A POST of other metrics leaves the value that has met a condition in place.
-        boolean replacesValue = hasJudgedMetric || conditions.isEmpty() || push.scope() == Command.Scope.GROUP;
-        return problem.filter(run -> run.kind() == Run.Kind.REFUSED
-                        || replacesValue
-                        || delta.aggregationOf(key).isPresent())
-                .map(any -> Run.ofPush(Run.Kind.RECOVERED, timeNanos, 0, "", ""));
+        boolean isOver = !keepsValue
+                || push.scope() == Command.Scope.GROUP
+                || delta.aggregationOf(key).isPresent();
+        return problem.filter(any -> isOver).map(any -> Run.ofPush(Run.Kind.RECOVERED, timeNanos, 0, "", ""));
     }
 
     void refused(Command.NoteRefusal note, List<String> userNames) {
         GroupingKey key = new Totals(delta, timeNanos).keyFor(note.key()).orElse(note.key());
-        Run refusal = Run.ofPush(Run.Kind.REFUSED, timeNanos, 0, note.reason(), note.source());
+        refused(key, Run.ofPush(Run.Kind.REFUSED, timeNanos, 0, note.reason(), note.source()), userNames);
+    }
+
+    void refused(GroupingKey key, Run refusal, List<String> userNames) {
         Group group = delta.group(key);
         if (group != null) {
             history.forgetRefusal(key);

@@ -58,6 +58,11 @@ public final class PushCommands {
         return new PushCommands(key, scope, rules, source).command(families);
     }
 
+    /** Checks the labels of a group by the limits for pushes. */
+    public static void checkKey(GroupingKey key, PushRules rules) throws LimitExceededException {
+        PushSize.check(key, List.of(), rules.push());
+    }
+
     private Command command(List<PushedFamily> pushed) throws LimitExceededException {
         PushSize.check(key, pushed, rules.push());
         for (PushedFamily family : pushed) {

@@ -51,7 +51,10 @@ public record Pings(List<Run> ended, List<Start> open, String log, String output
     public boolean repeats(Run end) {
         return end.id() != 0
                 && open.stream().noneMatch(start -> start.id == end.id())
-                && ended.stream().anyMatch(run -> run.id() == end.id() && run.value() == end.value() && end.timeNanos() - run.timeNanos() < END_RETRY_NANOS);
+                && ended.stream()
+                        .anyMatch(run -> run.id() == end.id()
+                                && run.value() == end.value()
+                                && end.timeNanos() - run.timeNanos() < END_RETRY_NANOS);
     }
 
     /** Returns whether a start repeats one that is open. */

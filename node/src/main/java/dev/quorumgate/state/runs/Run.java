@@ -1,9 +1,9 @@
 package dev.quorumgate.state.runs;
 
-import java.util.UUID;
 import dev.quorumgate.metrics.model.Hash64;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
@@ -26,7 +26,9 @@ public record Run(Kind kind, long timeNanos, long startNanos, long id, double va
         CONDITION_MET(2),
         REFUSED(3),
         /** A push had neither of these two problems, unlike the one before it. */
-        RECOVERED(4);
+        RECOVERED(4),
+        /** A ping could not create its group. */
+        PING_REFUSED(5);
 
         private final int code;
 

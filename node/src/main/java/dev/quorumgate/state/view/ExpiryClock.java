@@ -2,6 +2,7 @@ package dev.quorumgate.state.view;
 
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.runs.Pings;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
@@ -49,7 +50,8 @@ public record ExpiryClock(long startNanos, long nowNanos) {
                 >= startNanos) { // The push may have come at the very end of the step after that reading.
             return nowNanos - group.renewedNanos() - stepNanos(rules);
         }
-        if (group.isExpired()) {
+        if (group.isExpired()
+                || (group.pushTimeNanos() == 0 && !group.runs().pings().equals(Pings.NONE))) {
             return nowNanos - startNanos;
         }
         return nowNanos

@@ -41,10 +41,25 @@ class ScheduleSimulationTest {
             new Kind("hourly, 10 hosts", new SimulatedJob(cron("0 * * * *"), 2 * MINUTE, 10, 1), 1, 0, 20 * MINUTE),
             new Kind("every 6 hours", SimulatedJob.of(cron("0 */6 * * *"), 10 * MINUTE), 12, 0, 90 * MINUTE),
             new Kind("office hours, hourly", SimulatedJob.of(cron("0 8-18 * * 1-5"), MINUTE), 6, 1, 20 * MINUTE),
-            new Kind("office hours, every 15 minutes", SimulatedJob.of(cron("*/15 9-17 * * 1-5"), MINUTE), 3, 1, 20 * MINUTE),
+            new Kind(
+                    "office hours, every 15 minutes",
+                    SimulatedJob.of(cron("*/15 9-17 * * 1-5"), MINUTE),
+                    3,
+                    1,
+                    20 * MINUTE),
             new Kind("hourly on weekdays", SimulatedJob.of(cron("0 * * * 1-5"), MINUTE), 6, 1, 20 * MINUTE),
-            new Kind("slower in the evening", SimulatedJob.of(cron("*/10 6-17 * * *", "*/30 18-23 * * *"), 20), 3, 2, 15 * MINUTE),
-            new Kind("slower at night", SimulatedJob.of(cron("*/15 8-19 * * *", "0 20-23,0-7 * * *"), 20), 3, 1, 20 * MINUTE),
+            new Kind(
+                    "slower in the evening",
+                    SimulatedJob.of(cron("*/10 6-17 * * *", "*/30 18-23 * * *"), 20),
+                    3,
+                    2,
+                    15 * MINUTE),
+            new Kind(
+                    "slower at night",
+                    SimulatedJob.of(cron("*/15 8-19 * * *", "0 20-23,0-7 * * *"), 20),
+                    3,
+                    1,
+                    20 * MINUTE),
             new Kind("twice a day", SimulatedJob.of(cron("0 6,18 * * *"), 10 * MINUTE), 12, 0, 2 * HOUR),
             new Kind("at 9 and 17 on weekdays", SimulatedJob.of(cron("0 9,17 * * 1-5"), 10 * MINUTE), 12, 0, 2 * HOUR),
             new Kind("nightly", SimulatedJob.of(cron("30 2 * * *"), 10 * MINUTE), 24, 0, 4 * HOUR),
@@ -53,9 +68,19 @@ class ScheduleSimulationTest {
             new Kind("nightly, 3 pushes", new SimulatedJob(cron("0 3 * * *"), 10 * MINUTE, 1, 3), 12, 0, 4 * HOUR),
             new Kind("nightly, 4 hosts with 3 pushes", new SimulatedJob(cron("0 3 * * *"), HOUR, 4, 3), 6, 3, 5 * HOUR),
             new Kind("weekdays", SimulatedJob.of(cron("0 3 * * 1-5"), 10 * MINUTE), 24, 0, 4 * HOUR),
-            new Kind("Monday, Wednesday and Friday", SimulatedJob.of(cron("0 22 * * 1,3,5"), 10 * MINUTE), 24, 0, 31 * HOUR),
+            new Kind(
+                    "Monday, Wednesday and Friday",
+                    SimulatedJob.of(cron("0 22 * * 1,3,5"), 10 * MINUTE),
+                    24,
+                    0,
+                    31 * HOUR),
             new Kind("Monday and Thursday", SimulatedJob.of(cron("0 7 * * 1,4"), 10 * MINUTE), 24, 0, 34 * HOUR),
-            new Kind("every second day of the month", SimulatedJob.of(cron("0 4 */2 * *"), 10 * MINUTE), 24, 0, 7 * HOUR),
+            new Kind(
+                    "every second day of the month",
+                    SimulatedJob.of(cron("0 4 */2 * *"), 10 * MINUTE),
+                    24,
+                    0,
+                    7 * HOUR),
             new Kind("weekly", SimulatedJob.of(cron("47 6 * * 7"), HOUR), 24, 0, 23 * HOUR),
             new Kind("weekly, 10 hosts", new SimulatedJob(cron("0 4 * * 6"), 30 * MINUTE, 10, 1), 12, 0, 23 * HOUR),
             new Kind("1st and 15th", SimulatedJob.of(cron("0 3 1,15 * *"), 10 * MINUTE), RARE, 0, 6 * DAY),
@@ -68,14 +93,21 @@ class ScheduleSimulationTest {
                     12 * DAY),
             new Kind(
                     "last day of the month",
-                    SimulatedJob.of(cron("0 23 28-31 * *", day -> day.getDayOfMonth() == day.lengthOfMonth()), 10 * MINUTE),
+                    SimulatedJob.of(
+                            cron("0 23 28-31 * *", day -> day.getDayOfMonth() == day.lengthOfMonth()), 10 * MINUTE),
                     RARE,
                     0,
                     5 * DAY),
             new Kind("quarterly", SimulatedJob.of(cron("0 5 1 */3 *"), HOUR), RARE, 0, 12 * DAY),
             new Kind("systemd: daily, AccuracySec=1h", SimulatedJob.of(cron("0 0 * * *"), HOUR), 24, 0, 6 * HOUR),
-            new Kind("systemd: hourly, RandomizedDelaySec=1h", SimulatedJob.of(cron("0 * * * *"), HOUR), 3, 0, 6 * HOUR),
-            new Kind("systemd: daily, RandomizedDelaySec=12h", SimulatedJob.of(cron("0 0 * * *"), 12 * HOUR), 24, 0, 4 * DAY),
+            new Kind(
+                    "systemd: hourly, RandomizedDelaySec=1h", SimulatedJob.of(cron("0 * * * *"), HOUR), 3, 0, 6 * HOUR),
+            new Kind(
+                    "systemd: daily, RandomizedDelaySec=12h",
+                    SimulatedJob.of(cron("0 0 * * *"), 12 * HOUR),
+                    24,
+                    0,
+                    4 * DAY),
             new Kind(
                     "systemd: twice a day, RandomizedDelaySec=12h",
                     SimulatedJob.of(cron("0 6,18 * * *"), 12 * HOUR),
@@ -106,8 +138,18 @@ class ScheduleSimulationTest {
                     1,
                     0,
                     3 * HOUR),
-            new Kind("CI: hourly, waits up to an hour", SimulatedJob.of(queued("0 * * * *", HOUR), MINUTE), 3, 0, 2 * HOUR),
-            new Kind("CI: nightly, waits up to an hour", SimulatedJob.of(queued("0 0 * * *", HOUR), 10 * MINUTE), 24, 0, 5 * HOUR));
+            new Kind(
+                    "CI: hourly, waits up to an hour",
+                    SimulatedJob.of(queued("0 * * * *", HOUR), MINUTE),
+                    3,
+                    0,
+                    2 * HOUR),
+            new Kind(
+                    "CI: nightly, waits up to an hour",
+                    SimulatedJob.of(queued("0 0 * * *", HOUR), 10 * MINUTE),
+                    24,
+                    0,
+                    5 * HOUR));
 
     /** Frequent jobs get six weeks, which include the change of the clocks in spring. */
     @Test

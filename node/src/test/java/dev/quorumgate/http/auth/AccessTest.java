@@ -119,7 +119,20 @@ class AccessTest {
         Reply wrongCount = server.delete("/api/v2/groups?match=job=%22payroll%22&expected_count=7", as("guest"));
 
         assertThat(dryRun.status()).isEqualTo(403);
-        assertThat(wrongCount.text()).contains("nothing was deleted").doesNotContainPattern("\\b1\\b");
+        assertThat(wrongCount.text()).contains("nothing was deleted");
+        for (String request : List.of(
+                "job=%22none%22&expected_count=7",
+                "job=%22none%22&expected_count=0", "job=%22payroll%22&expected_count=0")) {
+            assertThat(server.delete("/api/v2/groups?match=" + request, as("guest"))
+                            .text())
+                    .isEqualTo(wrongCount.text());
+        }
+
+        server.rules("access: [{user: guest, may: [delete]}, {user: guest, match: 'job=\"etl-1\"', may: [scrape]}]");
+        assertThat(server.delete("/api/v2/groups?all=true&dry_run=true", as("guest"))
+                        .text())
+                .contains("etl-1", "\"partial\":true")
+                .doesNotContain("payroll");
     }
 
     @Test

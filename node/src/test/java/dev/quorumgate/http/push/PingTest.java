@@ -3,6 +3,7 @@ package dev.quorumgate.http.push;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.http.JobScene;
 import dev.quorumgate.http.Reply;
 import dev.quorumgate.http.TestServer;
@@ -208,7 +209,13 @@ class PingTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"Sec-Fetch-Site: cross-site", "Accept-Language: en-US,en;q=0.5"})
+    @ValueSource(
+            strings = {
+                "Sec-Fetch-Site: cross-site",
+                "Accept-Language: en-US,en;q=0.5",
+                "Accept-Language: ",
+                "Accept-Language: *\r\nUser-Agent: Mozilla/5.0"
+            })
     void anImageOnAnotherSiteCannotPing(String header) throws IOException {
         assertThat(server.get(PING + "/fail", header).status()).isEqualTo(403);
         assertThat(server.ask("HEAD", PING + "/fail", "", header).status()).isEqualTo(403);
@@ -246,6 +253,39 @@ class PingTest {
         assertThat(server.get(PING + "/i/2/start").status()).isEqualTo(429);
         assertThat(server.get(PING + "/i/3/log").status()).isEqualTo(429);
         assertThat(server.log.latest().byKey().size()).isEqualTo(1);
+        assertThat(scene.states()).singleElement().asString().contains("a ping could not create its group");
+
+        server.rules("rules: []").get(PING + "/i/2");
+        server.get(PING + "/i/3");
+        assertThat(scene.states()).containsExactly("backup new");
+    }
+
+    @Test
+    void aFailureCountsEvenIfItsGaugesExceedALimit() throws IOException {
+        server.rules("rules: [{match: '{}', max_series: 1}]").put("/metrics/job/backup", "m 1\n");
+
+        assertThat(server.get(PING + "/2").status()).isEqualTo(413);
+        assertThat(scene.states()).containsExactly("backup failing, exit_code: exit code 2");
+        assertThat(gauges()).isEmpty();
+    }
+
+    @Test
+    void theLimitsOfLabelsApply() throws IOException {
+        try (TestServer strict = TestServer.with()
+                .limits(new NodeConfig.Limits(9, 99, 9, 3, 9, 9))
+                .start()) {
+            assertThat(strict.get(PING + "/a/1/b/2").text()).contains("--limit.labels");
+            assertThat(strict.log.commands()).isEmpty();
+        }
+    }
+
+    @Test
+    void aGroupThatHasOnlyStartedDoesNotExpireAtOnce() throws IOException {
+        server.get(PING + "/start");
+        server.rules("rules: [{match: '{}', expire_after: 1h}]");
+
+        assertThat(Instant.parse(scene.get("groups").at("/groups/0/expiry_time").asText()))
+                .isAfter(Instant.now().plusSeconds(3000));
     }
 
     @Test

@@ -83,6 +83,64 @@ class JobRulesApiTest {
     }
 
     @Test
+    void aFailureOutlivesItsValue() throws IOException {
+        rule("failed_when: ['errors > 0', 'ok == 0']").put(BACKUP, "ok 0\n");
+
+        server.post(BACKUP, "errors 0\n");
+        server.delete("/api/v2/series/job/backup?match=ok");
+        assertThat(scene.states())
+                .containsExactly("backup failing, condition: the value 0 was pushed (failed_when: ok == 0)");
+
+        server.put(BACKUP, "errors 0\n");
+        assertThat(scene.states()).containsExactly("backup new");
+    }
+
+    @Test
+    void theStripKeepsTheFailureOfADeletedGroup() throws IOException {
+        scene.ago("2H").get("/ping/job/backup/pod/a/1");
+        scene.ago("1H").get("/ping/job/backup/pod/b/0");
+
+        server.delete(BACKUP + "/pod/a");
+
+        assertThat(scene.strip("backup")).isEqualTo("failed ok");
+        assertThat(scene.states()).containsExactly("backup new");
+    }
+
+    @Test
+    void theStripShowsAnOutageThatIsShorterThanTheGrace() throws IOException {
+        Instant hour = Instant.now().truncatedTo(ChronoUnit.HOURS).minus(Duration.ofHours(1));
+        scene.at(hour);
+        rule("schedule: '*/5 * * * *', grace: 3h");
+        for (int minute : new int[] {0, 5, 20, 25}) {
+            scene.at(hour.plusSeconds(60L * minute + 2)).put(BACKUP, "m 1\n");
+        }
+
+        assertThat(scene.strip("backup")).isEqualTo("ok ok missed missed ok ok");
+    }
+
+    @Test
+    void aScheduleThatMovesWithItsCrontabRaisesNoAlarm() throws IOException {
+        OffsetDateTime due = OffsetDateTime.now(ZoneOffset.UTC).minusHours(7);
+        scene.ago("9H").put(BACKUP, "m 1\n");
+
+        server.live();
+        rule("schedule: '" + due.getMinute() + " " + due.getHour() + " * * *'");
+
+        assertThat(scene.states()).containsExactly("backup ok");
+    }
+
+    @Test
+    void aScheduleForOneHostIsNotMetByAnother() throws IOException {
+        scene.ago("5H").rules("rules: [{match: '{job=\"backup\",instance=\"b\"}', schedule: '@hourly'}]");
+        server.live().put(BACKUP + "/instance/a", "m 1\n");
+        assertThat(scene.states()).containsExactly("backup overdue");
+
+        server.put(BACKUP + "/instance/b", "m 1\n");
+        server.delete(BACKUP + "/instance/b");
+        assertThat(scene.states()).containsExactly("backup ok");
+    }
+
+    @Test
     void aSumIsJudgedByItsLastPushAndNotByItsTotal() throws IOException {
         rule("aggregate: true, failed_when: 'errors_total > 0'").put(BACKUP, "errors_total 2\n");
         assertThat(scene.states())
@@ -172,6 +230,9 @@ class JobRulesApiTest {
             scene.ago(hours + "H").put(BACKUP, "m 1\n");
         }
         assertThat(scene.states()).containsExactly("backup overdue");
+
+        rule("each_group: true");
+        assertThat(scene.states()).as("until its groups have a history").containsExactly("backup overdue");
 
         rule("expected_every: never");
 

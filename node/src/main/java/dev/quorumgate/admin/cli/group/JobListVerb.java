@@ -64,9 +64,17 @@ public final class JobListVerb extends OnlineVerb {
                 .column("push_time", "LAST PUSH")
                 .column("interval_seconds", "INTERVAL")
                 .column("due_time", "OVERDUE")
-                .column("runs")
                 .column("failure")
-                .column("overdue_groups", "OVERDUE GROUPS");
+                .column("runs")
+                .column("overdue_groups", "OVERDUE GROUPS")
+                .fields(
+                        "overdue_group_count",
+                        "failure_cause",
+                        "failure_group",
+                        "next_time",
+                        "cron",
+                        "timezone",
+                        "last_output");
         for (JobSummary job : reply.getJobsList()) {
             jobs.row(
                     Cell.of(job.getJob()),
@@ -75,9 +83,16 @@ public final class JobListVerb extends OnlineVerb {
                     Texts.time(job.getPushNanos()),
                     interval(job),
                     Texts.time(job.getDueNanos()),
-                    runs(job),
                     failure(job),
-                    overdueGroups(job));
+                    runs(job),
+                    overdueGroups(job),
+                    Cell.of(job.getOverdueGroups()),
+                    orNothing(job.getFailureCause()),
+                    job.getFailureLabelsCount() == 0 ? Cell.nothing() : Texts.group(job.getFailureLabelsList()),
+                    Texts.time(job.getNextNanos()),
+                    orNothing(job.getCron()),
+                    orNothing(job.getTimezone()),
+                    orNothing(job.getLastOutput()));
         }
         show(report);
         if (!name.isEmpty()) {
@@ -109,6 +124,10 @@ public final class JobListVerb extends OnlineVerb {
             received += page.getJobsCount();
         } while (page.getJobsCount() > 0 && received < rows && (long) offset + received < page.getTotal());
         return page.toBuilder().clearJobs().addAllJobs(jobs.values()).build();
+    }
+
+    private static Cell orNothing(String text) {
+        return text.isEmpty() ? Cell.nothing() : Cell.of(text);
     }
 
     private static Cell state(JobSummary job) {

@@ -2,6 +2,7 @@ package dev.quorumgate.admin.cli.output;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The output of a command: single facts, then tables. Programs get the same tree as JSON or YAML. There, a fact is a key at
@@ -24,6 +25,7 @@ public final class Report {
         final String key;
         final List<Column> columns = new ArrayList<>();
         final List<List<Cell>> rows = new ArrayList<>();
+        private int fields;
 
         private Section(String key) {
             this.key = key;
@@ -51,6 +53,21 @@ public final class Report {
         public Section number(String key, String header) {
             columns.add(new Column(key, header, true));
             return this;
+        }
+
+        /** Adds fields that only JSON and YAML have, after all columns. */
+        public Section fields(String... keys) {
+            Stream.of(keys).forEach(this::column);
+            fields += keys.length;
+            return this;
+        }
+
+        /** Returns the section without its {@link #fields}. */
+        Section forPeople() {
+            Section shown = new Section(key);
+            shown.columns.addAll(columns.subList(0, columns.size() - fields));
+            rows.forEach(row -> shown.rows.add(row.subList(0, shown.columns.size())));
+            return shown;
         }
 
         /** Adds a row, with a cell for each column. */

@@ -25,7 +25,7 @@ final class Table {
         for (Report.Section section : report.sections()) {
             if (!section.rows.isEmpty()) {
                 text.append(text.length() == 0 ? "" : "\n");
-                append(text, section, isColoured);
+                append(text, section.forPeople(), isColoured);
             }
         }
         return text.toString();

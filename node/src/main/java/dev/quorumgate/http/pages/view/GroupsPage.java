@@ -60,8 +60,9 @@ public record GroupsPage(
             throws TooMuchToMatchException, InvalidParameterException {
         Groups view = data.groups();
         List<Group> matching = query.groups(view);
+        Set<GroupingKey> failingKeys = data.judge().failingKeys();
         List<Group> failing = matching.stream()
-                .filter(group -> data.judge().faultOf(group).isPresent())
+                .filter(group -> !failingKeys.isEmpty() && failingKeys.contains(group.key()))
                 .toList();
         List<Group> listed = filter.isFailingOnly() ? failing : matching;
         GroupPage page = page(listed, query);
