@@ -140,7 +140,8 @@ public record JobRow(Job job) {
                                 .abs()
                                 .compareTo(Collections.max(List.of(earlier.dividedBy(3), Duration.ofSeconds(1))))
                         > 0;
-        return "took " + Units.duration(last)
+        boolean isLatest = job.runs().get(job.runs().size() - 1).result() == PastRun.Result.OK;
+        return (isLatest ? "took " : "last success took ") + Units.duration(last)
                 + (differs
                         ? (last.compareTo(earlier) > 0 ? ", up from " : ", down from ") + Units.duration(earlier)
                         : "");
