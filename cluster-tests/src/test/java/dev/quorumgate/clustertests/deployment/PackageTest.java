@@ -42,6 +42,7 @@ class PackageTest {
         assertThat(result.output()).isEqualTo("asked to build\n");
     }
 
+    @Tag("long")
     @Test
     void linksInDocumentsWorkAndDebianFindsItsFiles(TestRun run) throws Exception {
         assumeTrue(Shell.has("unzip"), "skipped: the program 'unzip' is missing");

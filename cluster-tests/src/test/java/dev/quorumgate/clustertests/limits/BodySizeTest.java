@@ -20,6 +20,7 @@ class BodySizeTest {
     /** A body takes up to 24 times its size while it is read. */
     private static final Program LARGE_HEAP = Program.withHeap("1500m");
 
+    @Tag("long")
     @Test
     void aNodeWithASmallerLimitReadsItsLog(TestRun run) throws Exception {
         TestCluster cluster = run.cluster()

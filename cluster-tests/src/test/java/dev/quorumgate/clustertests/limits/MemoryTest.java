@@ -51,6 +51,7 @@ class MemoryTest {
     }
 
     /** Some of the large ones need more memory than there is and are refused, after they were read. */
+    @Tag("long")
     @Test
     void largePushesLeaveMemoryForSmallOnes(TestRun run) throws Exception {
         Gateway gateway = run.cluster().nodes(1).start().node("n1").gateway();

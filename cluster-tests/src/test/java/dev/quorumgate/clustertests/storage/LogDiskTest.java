@@ -1,5 +1,6 @@
 package dev.quorumgate.clustertests.storage;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.clustertests.harness.ClusterNode;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 class LogDiskTest {
     private static final int MEGABYTES = 96;
 
+    @Tag("long")
     @Test
     void restartsAndBacksUpANode(TestRun run) throws Exception {
         TestCluster cluster =

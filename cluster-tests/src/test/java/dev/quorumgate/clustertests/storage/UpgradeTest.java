@@ -140,6 +140,7 @@ class UpgradeTest {
     }
 
     /** Recorded at these addresses, below those that tests are given. */
+    @Tag("long")
     @Test
     void keepsTheMembersOfAnEarlierVersion(TestRun run) throws Exception {
         Path folder = run.folder("unpacked");

@@ -25,6 +25,7 @@ class WrongFolderTest {
     private static final int CANNOT_START = 1;
     private static final int GROUPS = 5;
 
+    @Tag("long")
     @Test
     void refusesToStartWithoutItsVoteOrItsLog(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().start();

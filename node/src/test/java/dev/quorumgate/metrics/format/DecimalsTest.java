@@ -1,5 +1,6 @@
 package dev.quorumgate.metrics.format;
 
+import dev.quorumgate.Seeds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.math.BigDecimal;
@@ -110,7 +111,7 @@ class DecimalsTest {
     }
 
     static IntStream seeds() {
-        return IntStream.range(0, 24);
+        return IntStream.range(0, Seeds.count(6, 24));
     }
 
     @ParameterizedTest(name = "seed {0}")

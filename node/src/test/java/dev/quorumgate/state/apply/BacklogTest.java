@@ -1,5 +1,6 @@
 package dev.quorumgate.state.apply;
 
+import org.junit.jupiter.api.Tag;
 import static dev.quorumgate.state.apply.LargePushes.gauge;
 import static dev.quorumgate.state.apply.LargePushes.groups;
 import static dev.quorumgate.state.apply.LargePushes.names;
@@ -157,6 +158,7 @@ class BacklogTest {
                 .allMatch(key -> key.toString().matches(".*[89]\"}"));
     }
 
+    @Tag("long")
     @Test
     void aDeletionWaitsWhileTooManyOthersAreUnderWay() {
         replica.store(groups(9000, i -> key("ci", "more", "m" + i), names("n", 12)));

@@ -1,5 +1,6 @@
 package dev.quorumgate.state.apply;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.metrics.model.GroupingKey;
@@ -24,6 +25,7 @@ class DuplicateSeriesTest {
     private static final Groups MANY_SHAPES = withAGroupForEachSetOfLabelNames();
 
     /** Today's search is much cheaper for these pushes, but old entries must keep their results. */
+    @Tag("long")
     @Test
     void entriesOfFormat6KeepTheirLimitOnComparisons() {
         Groups groups = MANY_SHAPES;

@@ -1,5 +1,6 @@
 package dev.quorumgate.state.apply;
 
+import dev.quorumgate.Seeds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.metrics.model.MetricType;
@@ -28,11 +29,11 @@ class GroupsHistoryTest {
 
     static LongStream seeds() {
         String one = System.getProperty("sim.seed");
-        return one == null ? LongStream.range(0, 300) : LongStream.of(Long.parseLong(one));
+        return one == null ? LongStream.range(0, Seeds.count(80, 300)) : LongStream.of(Long.parseLong(one));
     }
 
     static LongStream fewSeeds() {
-        return seeds().limit(100);
+        return seeds().limit(Seeds.count(40, 100));
     }
 
     @ParameterizedTest(name = "seed {0}")

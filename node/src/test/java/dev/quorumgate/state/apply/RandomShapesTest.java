@@ -1,5 +1,6 @@
 package dev.quorumgate.state.apply;
 
+import dev.quorumgate.Seeds;
 import static dev.quorumgate.state.apply.LargePushes.counter;
 import static dev.quorumgate.state.apply.LargePushes.gauge;
 import static dev.quorumgate.state.apply.LargePushes.groups;
@@ -47,7 +48,7 @@ class RandomShapesTest {
     private Random random = new Random();
 
     static LongStream seeds() {
-        return LongStream.range(0, Long.getLong("sim.seeds", 2));
+        return LongStream.range(0, Long.getLong("sim.seeds", Seeds.count(1, 4)));
     }
 
     @ParameterizedTest(name = "seed {0}")

@@ -1,5 +1,6 @@
 package dev.quorumgate.state.apply;
 
+import dev.quorumgate.Seeds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.state.command.Batch;
@@ -20,7 +21,7 @@ class RulesModelTest {
     @Test
     void agreesWithANaiveModel() {
         Set<String> seen = new TreeSet<>();
-        for (int seed = 0; seed < 150; seed++) {
+        for (int seed = 0; seed < Seeds.count(50, 150); seed++) {
             compare(seed, seen);
         }
 
