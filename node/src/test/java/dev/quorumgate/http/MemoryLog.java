@@ -24,7 +24,7 @@ import java.util.function.Supplier;
 
 /**
  * Takes the place of replication, in memory and under the control of a test. Commands and reads are answered immediately,
- * held until they are released, or failed. Each command is a separate log entry, one second after the previous one.
+ * held until they are released, or failed. Each command is a separate log entry, one second after the previous one; the record of a refusal takes no time.
  */
 public final class MemoryLog implements CommandLog, GroupsReader, AutoCloseable {
     static final String THREAD = "memory-log";
@@ -189,7 +189,7 @@ public final class MemoryLog implements CommandLog, GroupsReader, AutoCloseable 
                 return;
             }
             long index = groups.position().appliedIndex() + 1;
-            Instant time = clock.map(Supplier::get).orElse(Instant.ofEpochSecond(FIRST_SECONDS + index));
+            Instant time = clock.map(Supplier::get).orElse(Instant.ofEpochSecond(FIRST_SECONDS + index - refusalCount()));
             Transition step = CommandExecutor.apply(
                     groups, new Batch(index, ChronoUnit.NANOS.between(Instant.EPOCH, time), List.of(command)));
             groups = step.next();

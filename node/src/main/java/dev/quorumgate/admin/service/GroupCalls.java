@@ -1,5 +1,9 @@
 package dev.quorumgate.admin.service;
 
+import java.time.Instant;
+import dev.quorumgate.gateway.jobs.JobJudge;
+import dev.quorumgate.gateway.jobs.Fault;
+import dev.quorumgate.state.rules.Permissions;
 import com.google.protobuf.ByteString;
 import dev.quorumgate.admin.service.base.CallDeadline;
 import dev.quorumgate.admin.service.base.Errors;
@@ -186,6 +190,7 @@ final class GroupCalls {
                         .map(time -> TimeUnit.SECONDS.toNanos(time.getEpochSecond()))
                         .orElse(0L))
                 .setAggregated(rules.isSum())
+                .setFailing(new JobJudge(view, Permissions.ALL, Instant.now()).faultOf(group).map(Fault::reason).orElse(""))
                 .build();
     }
 

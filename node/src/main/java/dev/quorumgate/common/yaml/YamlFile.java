@@ -61,6 +61,9 @@ public final class YamlFile {
         if (problem.equals("but found another document")) {
             return "expected one document, and '---' begins a second one";
         }
+        if (problem.startsWith("found character '@'")) {
+            return "a value must not begin with @; put it in quotes";
+        }
         return problem.startsWith("found undefined alias") || "while scanning an alias".equals(e.getContext())
                 ? "a value that begins with * refers to an anchor that does not exist; put it in quotes"
                 : problem.replaceAll("[\\p{Cntrl}\\x{85}\\x{2028}\\x{2029}]", "?"); // it may quote one character

@@ -80,7 +80,7 @@ public record Fault(Cause cause, GroupingKey key, long timeNanos, String reason,
                         + (failed.detail().isEmpty() ? "" : ": " + failed.detail()) + ")";
             case REFUSED -> failed.detail().isEmpty() ? "the push was refused" : failed.detail();
             case PING_REFUSED ->
-                "a ping could not create its group, for example because of a limit; see the refused pushes";
+                "a ping could not create its group; the list of refused pushes has the reason";
             case RECOVERED -> "";
         };
     }

@@ -224,6 +224,12 @@ public final class JobJudge {
         return both.size() < 2 ? null : both.get(1);
     }
 
+    /** The history of a job has the runs of all its groups, and those of hidden groups would look successful. */
+    private boolean seesAllOf(String job) {
+        return client.selectors(Right.SCRAPE).stream()
+                .anyMatch(selector -> selector.matchers().stream().allMatch(matcher -> matcher.name().equals(GroupingKey.JOB) && matcher.matches(job)));
+    }
+
     /** Returns the groups of a job that are in the trash. */
     List<Group> deletedGroups(String job) {
         List<Group> found = new ArrayList<>();
@@ -237,7 +243,7 @@ public final class JobJudge {
 
     /** Returns a job with all details. */
     Job describe(String job) {
-        RunStrip strip = new RunStrip(history(job), rules, now);
+        RunStrip strip = new RunStrip(history(job).filter(any -> seesAllOf(job)), rules, now);
         refusedGroups(job).forEach(strip::add);
         deletedGroups(job).forEach(strip::addDeleted);
         return tally(job, strip::add).job(strip);

@@ -80,6 +80,16 @@ final class RunStrip {
 
         @Nullable
         Supplier<String> failure;
+
+        private long failedAtNanos;
+
+        /** The latest failure gives the reason. */
+        void fail(long atNanos, Supplier<String> reason) {
+            if (atNanos >= failedAtNanos) {
+                failedAtNanos = atNanos;
+                failure = reason;
+            }
+        }
     }
 
     RunStrip(Optional<PushHistory> history, JobRules rules, Instant now) {
@@ -151,7 +161,7 @@ final class RunStrip {
         groups.forEach(this::addRuns);
         ofAbsentGroups.forEach(this::addRuns);
         for (Fault fault : unrecorded) {
-            cell(burstAt(seconds(fault.timeNanos())), 0, fault.timeNanos()).failure = fault::reason;
+            cell(burstAt(seconds(fault.timeNanos())), 0, fault.timeNanos()).fail(fault.timeNanos(), fault::reason);
         }
         Deque<PastRun> runs = new ArrayDeque<>();
         long next = now.getEpochSecond();
@@ -164,7 +174,8 @@ final class RunStrip {
             if (burst.cells.isEmpty() && burst.first >= next && !runs.isEmpty()) {
                 continue; // a push in the middle of a long run
             }
-            if (expectation.isPresent() && !(runs.isEmpty() && isAwaited)) {
+            // Without a history, the runs between the known ones may have taken place.
+            if (expectation.isPresent() && (runs.isEmpty() ? !isAwaited : history.isPresent())) {
                 prepend(
                         runs,
                         missed(
@@ -179,7 +190,7 @@ final class RunStrip {
         }
         boolean beginsWithSchedule =
                 horizon == 0 && expectation.filter(known -> known.since() > 0).isPresent();
-        if (runs.size() < LENGTH && beginsWithSchedule && !(runs.isEmpty() && isAwaited)) {
+        if (runs.size() < LENGTH && beginsWithSchedule && (runs.isEmpty() ? !isAwaited : history.isPresent())) {
             prepend(runs, missed(expectation.get(), expectation.get().since(), next));
         }
         return runs.stream().skip(Math.max(0, runs.size() - LENGTH)).toList();
@@ -227,7 +238,7 @@ final class RunStrip {
         addRuns(runs.pushes());
         for (Pings.Start start : runs.pings().open()) {
             if (isUnfinished(start, group)) {
-                cell(burstAt(seconds(start.timeNanos())), 0, start.timeNanos()).failure = () -> "the run never ended";
+                cell(burstAt(seconds(start.timeNanos())), 0, start.timeNanos()).fail(start.timeNanos(), () -> "the run never ended");
             }
         }
     }
@@ -253,7 +264,7 @@ final class RunStrip {
                 cell.durationNanos = Math.max(cell.durationNanos, run.timeNanos() - run.startNanos());
             }
             if (run.isFailure()) {
-                cell.failure = () -> Fault.reasonOf(run);
+                cell.fail(run.timeNanos(), () -> Fault.reasonOf(run));
             }
         }
     }
@@ -283,6 +294,7 @@ final class RunStrip {
             return List.of(new PastRun(PastRun.Result.OK, Instant.ofEpochSecond(burst.last), Optional.empty(), ""));
         }
         return burst.cells.stream()
+                .sorted(Comparator.comparingLong(cell -> cell.timeNanos))
                 .map(cell -> new PastRun(
                         cell.failure == null ? PastRun.Result.OK : PastRun.Result.FAILED,
                         Instant.ofEpochSecond(0, cell.timeNanos),

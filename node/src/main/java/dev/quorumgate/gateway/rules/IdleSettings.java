@@ -1,5 +1,9 @@
 package dev.quorumgate.gateway.rules;
 
+import dev.quorumgate.state.select.GroupSelector;
+import java.util.Optional;
+import dev.quorumgate.gateway.jobs.Schedule;
+import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.metrics.sum.GaugeMode;
 import dev.quorumgate.state.command.ReservedFamilies;
@@ -34,7 +38,7 @@ public final class IdleSettings {
             idle.check(next.list().get(i), " of rule " + (i + 1) + " ");
             idle.checkAccess(next.list().get(i), next.access(), i + 1);
         }
-        return idle.warnings;
+        return idle.warnings.stream().distinct().toList();
     }
 
     private void check(Rule rule, String ofRule) {
@@ -43,9 +47,8 @@ public final class IdleSettings {
                         && !expiry.keepPushTime().equals(RulesParser.KEEP_PUSH_TIME_DEFAULT_MIN))
                 .ifPresent(any ->
                         warnings.add("keep_push_time" + ofRule + "has no effect, because its groups never expire"));
-        if (rule.timing().filter(Timing::isNever).isPresent()
-                && rule.eachGroup().orElse(false)) {
-            warnings.add("each_group" + ofRule + "has no effect, because its groups are never expected");
+        if (rule.eachGroup().orElse(false)) {
+            checkEachGroup(rule, ofRule);
         }
         rule.failedWhen()
                 .orElse(List.of())
@@ -65,12 +68,29 @@ public final class IdleSettings {
     private void checkAccess(Rule rule, List<Grant> access, int number) {
         Set<String> dropped = rule.aggregation().map(Aggregation::droppedLabels).orElse(Set.of());
         for (Grant grant : access) {
+            if (excludesJob(grant.selector(), rule.selector()) || excludesJob(rule.selector(), grant.selector())) {
+                continue;
+            }
             grant.selector().matchers().stream()
                     .filter(matcher ->
                             dropped.contains(matcher.name()) && !matcher.matches("") && grant.gives(Right.PUSH))
                     .forEach(matcher -> warnings.add("drop_labels of rule " + number + " removes " + matcher.name()
                             + ", so user \"" + grant.user() + "\" adds to totals outside its own groups"));
         }
+    }
+
+    private static boolean excludesJob(GroupSelector selector, GroupSelector ofOneJob) {
+        return ofOneJob.onlyJob().filter(job -> selector.matchers().stream().anyMatch(matcher -> matcher.name().equals(GroupingKey.JOB) && !matcher.matches(job))).isPresent();
+    }
+
+    /** Only stored groups are judged, so a silent host must stay until it is overdue. */
+    private void checkEachGroup(Rule rule, String ofRule) {
+        Optional<Schedule> schedule = rule.timing().flatMap(Schedule::of);
+        if (rule.timing().isPresent() && schedule.isEmpty()) {
+            warnings.add("each_group" + ofRule + "has no effect, because its groups are never expected");
+        }
+        schedule.flatMap(known -> rule.expiry().filter(expiry -> !expiry.after().isZero() && expiry.after().plus(expiry.keepPushTime()).compareTo(known.interval()) <= 0))
+                .ifPresent(any -> warnings.add("each_group" + ofRule + "has no effect, because its groups are gone before they are due; raise keep_push_time"));
     }
 
     /** A mistake in the name would leave a failing job green. */

@@ -24,6 +24,9 @@ class IdleSettingsTest {
             aggregate: true, gauges: {'call*': last}     ; matches no stored gauge
             aggregate: true, drop_labels: zone           ; a group that the rule does not match
             expire_after: never, keep_push_time: 1h      ; its groups never expire
+            each_group: true, expected_every: never      ; never expected
+            each_group: true, expected_every: 1d, expire_after: 1h, keep_push_time: 0s ; gone before they are due
+            failed_when: backup_sucess == 0              ; check its spelling
             """)
     void warnsOfASettingWithoutItsEffect(String settings, String warning) throws InvalidRulesException {
         assertThat(warnings(settings)).singleElement().asString().contains(warning);
@@ -38,6 +41,7 @@ class IdleSettingsTest {
                 .singleElement()
                 .asString()
                 .contains("user \"a\" adds to totals outside");
+        assertThat(IdleSettings.of(RulesParser.parse(rules.replace("'{}'", "'job=\"web\"'").replace("team=", "job=\"etl\",team=")), view)).isEmpty();
     }
 
     @Test

@@ -28,6 +28,7 @@ class RulesParserTest {
             rules: [{match: '{}', gauges: sum}]            | 1:23: gauges: this key needs 'aggregate: true'
             rules: [{match: '{}', schedule: '0 3 * *'}]    | 1:33: schedule: expected five fields
             rules: [{match: '{}', schedule: '0 0 30 2 *'}] | 1:33: schedule: this day does not occur
+            rules: [{match: '{}', schedule: @daily}]       | 1:33: this is not YAML: a value must not begin with @
             rules: [{match: '{}', timezone: UTC}]          | 1:23: timezone: this key needs schedule
             rules: [{match: '{}', schedule: '@daily', timezone: CEST}]      | 1:53: timezone: expected the name of a time zone
             rules: [{match: '{}', schedule: '@daily', expected_every: 1h}]  | 1:23: schedule: a rule takes either

@@ -1,5 +1,6 @@
 package dev.quorumgate.http.query;
 
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
@@ -93,6 +94,29 @@ class JobRulesApiTest {
 
         server.put(BACKUP, "errors 0\n");
         assertThat(scene.states()).containsExactly("backup new");
+    }
+
+    @Test
+    void theStripEndsWithTheLatestRunAndItsReason() throws IOException {
+        scene.ago("1H");
+        rule("expected_every: 1d");
+        int seconds = 9;
+        for (String ping : List.of("a/1", "b/0", "b/0", "c/2")) {
+            scene.ago(seconds-- + "S").get("/ping/job/backup/instance/" + ping);
+        }
+
+        assertThat(scene.strip("backup")).isEqualTo("ok failed");
+        assertThat(scene.job("backup").at("/runs/1/reason").asText()).isEqualTo("exit code 2");
+    }
+
+    @Test
+    void theStripHasNoRunsOfHiddenGroups() throws IOException {
+        scene.ago("3H").get("/ping/job/backup/instance/b/0");
+        scene.ago("1H").get("/ping/job/backup/instance/a/9");
+
+        server.rules("access: [{user: '*', match: 'instance=\"b\"', may: scrape}]");
+
+        assertThat(scene.strip("backup")).isEqualTo("ok");
     }
 
     @Test

@@ -53,6 +53,7 @@ public final class GroupGetVerb extends OnlineVerb {
                 .fact("families", Cell.of(summary.getFamilies()))
                 .fact("series", Cell.of(summary.getSeries()))
                 .fact("bytes", Cell.bytes(summary.getBytes()))
+                .fact("failing", summary.getFailing().isEmpty() ? Cell.nothing() : Cell.of(summary.getFailing()))
                 .fact("aggregated", Cell.of(summary.getAggregated()))
                 .fact("expiry_time", Texts.time(summary.getExpiryNanos()))
                 .fact("rules", Cell.of(List.copyOf(summary.getRulesList())))
@@ -62,6 +63,7 @@ public final class GroupGetVerb extends OnlineVerb {
 
     /** These are messages, so that the output stays a text that can be pushed. */
     private void describeRules(GroupSummary summary) {
+        summary.getFailing().lines().findFirst().ifPresent(reason -> say("this group is failing: " + reason));
         summary.getRulesList().forEach(this::say);
         if (summary.getAggregated()) {
             say("this group is a sum: each push adds to its totals");
