@@ -8,6 +8,9 @@
 @if(group.lastFailure().isPresent())
 <div class="notice ${group.row().failure().isPresent() ? "error" : "past"}"><strong>${group.row().failure().map(failure -> failure.title().replace("Push refused", "The last push was refused")).orElse("An earlier push was refused")}</strong> @template.time(frame = frame, time = group.lastFailure().get().time())@if(!group.lastFailure().get().source().isEmpty()), from <span class="mono">${group.lastFailure().get().source()}</span>@endif${group.row().failure().isPresent() ? "" : "; the latest one succeeded"}<pre class="reason">${group.lastFailure().get().reason()}</pre>@if(!group.lastFailure().get().output().isEmpty())<pre class="reason">${group.lastFailure().get().output()}</pre>@endif</div>
 @endif
+@if(group.missedRun().isPresent())
+<div class="notice warning"><strong>This group is overdue.</strong> A run was expected @template.time(frame = frame, time = group.missedRun().get()).</div>
+@endif
 @if(group.otherHost().isPresent())
 <div class="notice warning"><strong>Two hosts keep overwriting this group:</strong> <span class="mono">${group.lastSource()}</span> and <span class="mono">${group.otherHost().get()}</span>. Each PUT overwrites the other's metrics. Add a grouping label such as <code>instance</code>.</div>
 @endif

@@ -74,6 +74,12 @@ public final class JobJudge {
         return Optional.ofNullable(faultOf(group, GroupFacts.of(group, rules)));
     }
 
+    /** Returns when a group should have run, if it is judged by itself and is overdue by its own schedule. */
+    public Optional<Instant> missedRunOf(Group group) {
+        GroupFacts facts = GroupFacts.of(group, rules);
+        return Optional.ofNullable(facts.ownDue()).filter(due -> due.notBefore(facts.runEndsBy()).isOverdue(now)).map(Due::expectedAt);
+    }
+
     /** Returns the keys of all stored groups that are failing. That is quicker than to ask for each. */
     public Set<GroupingKey> failingKeys() {
         Set<GroupingKey> keys = new HashSet<>();

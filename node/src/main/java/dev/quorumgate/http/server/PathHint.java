@@ -38,6 +38,9 @@ final class PathHint {
                     ? "\nthe group is shown at GET " + prefix + Refusals.API_V2 + "/groups/" + group
                     : "\ndid you mean " + prefix + "/" + METRICS + "/" + group + "?";
         }
+        if (components.contains("ping")) {
+            return "\na ping goes to " + prefix + "/ping/job/JOB";
+        }
         if (!PUSHING.contains(method)) {
             return "";
         }

@@ -78,6 +78,11 @@ class PingTest {
     }
 
     @Test
+    void aPathWithoutTheWordJobGetsAHint() throws IOException {
+        assertThat(server.get("/ping/backup/0").text()).contains("a ping goes to /ping/job/JOB");
+    }
+
+    @Test
     void theGaugesShowTheLastRunAndOutliveAPut() throws IOException {
         scene.at(Instant.ofEpochSecond(100)).get(PING + "/start");
         scene.at(Instant.ofEpochSecond(160)).get(PING + "/0");

@@ -286,6 +286,8 @@ class JobRulesApiTest {
                 .hasSize(10)
                 .doesNotContain("web-0");
         assertThat(server.get("/").text()).contains("10 of 11 overdue", "web-10");
+        assertThat(server.get("/group?job=backup&instance=web-1").text()).contains("This group is overdue");
+        assertThat(server.get("/group?job=backup&instance=web-0").text()).doesNotContain("This group is overdue");
 
         server.delete("/api/v2/groups?match=job=%22backup%22,instance!=%22web-0%22");
         assertThat(scene.states()).containsExactly("backup ok");

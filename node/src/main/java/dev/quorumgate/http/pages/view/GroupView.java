@@ -1,5 +1,6 @@
 package dev.quorumgate.http.pages.view;
 
+import java.time.Instant;
 import dev.quorumgate.gateway.jobs.Fault;
 import dev.quorumgate.gateway.jobs.JobJudge;
 import dev.quorumgate.gateway.rules.GroupRules;
@@ -34,6 +35,7 @@ public record GroupView(
         GroupRow row,
         GroupRules rules,
         Optional<GroupRow.Failure> lastFailure,
+        Optional<Instant> missedRun,
         List<FamilyView> times,
         String lastSource,
         Optional<String> otherHost,
@@ -69,6 +71,7 @@ public record GroupView(
                                 .filter(earlier -> earlier.timeNanos() != 0)
                                 .map(earlier -> Fault.of(group.key(), earlier)))
                         .map(GroupRow.Failure::of),
+                judge.missedRunOf(group),
                 Stream.of(TimeFamilies.PUSH_TIME, TimeFamilies.FAILURE_TIME)
                         .flatMap(time -> view.family(group.key(), time.name()).stream())
                         .map(time -> FamilyView.of(view, time, group.key(), 1))
