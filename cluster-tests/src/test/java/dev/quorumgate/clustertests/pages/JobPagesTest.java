@@ -45,7 +45,7 @@ class JobPagesTest {
         browser.click(".states .failing");
         browser.awaitCount("tr.job", 2);
         browser.click("tr.job:nth-child(2) .job-name");
-        browser.await("#rows", "backup_bytes 91824719824");
+        browser.await("#rows", "backup_bytes 85.5 GiB");
         browser.click(".found a.bad");
         browser.awaitCount("tr.group", 1);
         browser.await("#rows", "backup_bytes 1,5");
