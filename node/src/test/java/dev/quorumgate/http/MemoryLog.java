@@ -189,7 +189,8 @@ public final class MemoryLog implements CommandLog, GroupsReader, AutoCloseable 
                 return;
             }
             long index = groups.position().appliedIndex() + 1;
-            Instant time = clock.map(Supplier::get).orElse(Instant.ofEpochSecond(FIRST_SECONDS + index - refusalCount()));
+            Instant time =
+                    clock.map(Supplier::get).orElse(Instant.ofEpochSecond(FIRST_SECONDS + index - refusalCount()));
             Transition step = CommandExecutor.apply(
                     groups, new Batch(index, ChronoUnit.NANOS.between(Instant.EPOCH, time), List.of(command)));
             groups = step.next();

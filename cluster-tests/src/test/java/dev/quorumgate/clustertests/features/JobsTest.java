@@ -35,7 +35,10 @@ class JobsTest {
         assertThat(cluster.cli().require("job", "list").out())
                 .containsPattern(
                         "backup +failing +2 .*\ninvoices +overdue +1 .* 1d 0h .*\ncleanup +ok .*\nfleet-0 +new +300 .*too few runs");
-        assertThat(cluster.cli().require("group", "get", "--job=backup", "-g", "instance=db-2").err()).contains("this group is failing: ");
+        assertThat(cluster.cli()
+                        .require("group", "get", "--job=backup", "-g", "instance=db-2")
+                        .err())
+                .contains("this group is failing: ");
         assertThat(cluster.cli().require("job", "refused").out()).contains("backup_bytes 1,5");
 
         assertThat(follower.send("PUT", "/api/v1/admin/wipe", "").status()).isEqualTo(202);

@@ -1,6 +1,5 @@
 package dev.quorumgate.clustertests.storage;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.clustertests.harness.ClusterNode;
@@ -11,6 +10,7 @@ import dev.quorumgate.clustertests.harness.Waiting;
 import dev.quorumgate.clustertests.harness.machine.SmallDisk;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**

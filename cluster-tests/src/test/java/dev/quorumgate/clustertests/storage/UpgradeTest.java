@@ -249,7 +249,10 @@ class UpgradeTest {
         // The old member could not apply these.
         assertThat(voter.gateway().get("/ping/job/j/1").status()).isEqualTo(503);
         assertThat(voter.gateway().push("/job/j", "m one\n").status()).isEqualTo(400);
-        assertThat(Cli.of(run, List.of(voter.address().admin())).run("import", voter.gateway().url(), "--add-to-totals").err()).contains("needs a newer version on n2");
+        assertThat(Cli.of(run, List.of(voter.address().admin()))
+                        .run("import", voter.gateway().url(), "--add-to-totals")
+                        .err())
+                .contains("needs a newer version on n2");
         assertThat(nonVoter.gateway().push("/job/j", "m 1\n").status()).isEqualTo(200);
     }
 

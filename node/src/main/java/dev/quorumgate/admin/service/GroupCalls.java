@@ -1,9 +1,5 @@
 package dev.quorumgate.admin.service;
 
-import java.time.Instant;
-import dev.quorumgate.gateway.jobs.JobJudge;
-import dev.quorumgate.gateway.jobs.Fault;
-import dev.quorumgate.state.rules.Permissions;
 import com.google.protobuf.ByteString;
 import dev.quorumgate.admin.service.base.CallDeadline;
 import dev.quorumgate.admin.service.base.Errors;
@@ -12,6 +8,8 @@ import dev.quorumgate.admin.service.base.PartStream;
 import dev.quorumgate.cluster.model.ClusterAdmin;
 import dev.quorumgate.cluster.model.RefusedException;
 import dev.quorumgate.common.grpc.FlowControlledStream;
+import dev.quorumgate.gateway.jobs.Fault;
+import dev.quorumgate.gateway.jobs.JobJudge;
 import dev.quorumgate.gateway.query.GroupPage;
 import dev.quorumgate.gateway.query.GroupQuery;
 import dev.quorumgate.gateway.query.GroupSize;
@@ -30,6 +28,7 @@ import dev.quorumgate.proto.admin.WipeRequest;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.InvalidParameterException;
 import dev.quorumgate.state.select.Selection;
@@ -40,6 +39,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.FilterOutputStream;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -190,7 +190,10 @@ final class GroupCalls {
                         .map(time -> TimeUnit.SECONDS.toNanos(time.getEpochSecond()))
                         .orElse(0L))
                 .setAggregated(rules.isSum())
-                .setFailing(new JobJudge(view, Permissions.ALL, Instant.now()).faultOf(group).map(Fault::reason).orElse(""))
+                .setFailing(new JobJudge(view, Permissions.ALL, Instant.now())
+                        .faultOf(group)
+                        .map(Fault::reason)
+                        .orElse(""))
                 .build();
     }
 

@@ -79,8 +79,7 @@ public record Fault(Cause cause, GroupingKey key, long timeNanos, String reason,
                 "the value " + number(failed.value()) + " was pushed (failed_when"
                         + (failed.detail().isEmpty() ? "" : ": " + failed.detail()) + ")";
             case REFUSED -> failed.detail().isEmpty() ? "the push was refused" : failed.detail();
-            case PING_REFUSED ->
-                "a ping could not create its group; the list of refused pushes has the reason";
+            case PING_REFUSED -> "a ping could not create its group; the list of refused pushes has the reason";
             case RECOVERED -> "";
         };
     }

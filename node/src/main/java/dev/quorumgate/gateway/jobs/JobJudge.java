@@ -77,7 +77,9 @@ public final class JobJudge {
     /** Returns when a group should have run, if it is judged by itself and is overdue by its own schedule. */
     public Optional<Instant> missedRunOf(Group group) {
         GroupFacts facts = GroupFacts.of(group, rules);
-        return Optional.ofNullable(facts.ownDue()).filter(due -> due.notBefore(facts.runEndsBy()).isOverdue(now)).map(Due::expectedAt);
+        return Optional.ofNullable(facts.ownDue())
+                .filter(due -> due.notBefore(facts.runEndsBy()).isOverdue(now))
+                .map(Due::expectedAt);
     }
 
     /** Returns the keys of all stored groups that are failing. That is quicker than to ask for each. */
@@ -233,7 +235,8 @@ public final class JobJudge {
     /** The history of a job has the runs of all its groups, and those of hidden groups would look successful. */
     private boolean seesAllOf(String job) {
         return client.selectors(Right.SCRAPE).stream()
-                .anyMatch(selector -> selector.matchers().stream().allMatch(matcher -> matcher.name().equals(GroupingKey.JOB) && matcher.matches(job)));
+                .anyMatch(selector -> selector.matchers().stream()
+                        .allMatch(matcher -> matcher.name().equals(GroupingKey.JOB) && matcher.matches(job)));
     }
 
     /** Returns the groups of a job that are in the trash. */

@@ -238,7 +238,8 @@ final class RunStrip {
         addRuns(runs.pushes());
         for (Pings.Start start : runs.pings().open()) {
             if (isUnfinished(start, group)) {
-                cell(burstAt(seconds(start.timeNanos())), 0, start.timeNanos()).fail(start.timeNanos(), () -> "the run never ended");
+                cell(burstAt(seconds(start.timeNanos())), 0, start.timeNanos())
+                        .fail(start.timeNanos(), () -> "the run never ended");
             }
         }
     }

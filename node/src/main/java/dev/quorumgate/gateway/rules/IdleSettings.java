@@ -1,7 +1,5 @@
 package dev.quorumgate.gateway.rules;
 
-import dev.quorumgate.state.select.GroupSelector;
-import java.util.Optional;
 import dev.quorumgate.gateway.jobs.Schedule;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.sum.Aggregation;
@@ -11,12 +9,13 @@ import dev.quorumgate.state.rules.Grant;
 import dev.quorumgate.state.rules.Right;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
-import dev.quorumgate.state.rules.Timing;
+import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.state.view.SharedFamily;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -80,7 +79,10 @@ public final class IdleSettings {
     }
 
     private static boolean excludesJob(GroupSelector selector, GroupSelector ofOneJob) {
-        return ofOneJob.onlyJob().filter(job -> selector.matchers().stream().anyMatch(matcher -> matcher.name().equals(GroupingKey.JOB) && !matcher.matches(job))).isPresent();
+        return ofOneJob.onlyJob()
+                .filter(job -> selector.matchers().stream()
+                        .anyMatch(matcher -> matcher.name().equals(GroupingKey.JOB) && !matcher.matches(job)))
+                .isPresent();
     }
 
     /** Only stored groups are judged, so a silent host must stay until it is overdue. */
@@ -89,8 +91,11 @@ public final class IdleSettings {
         if (rule.timing().isPresent() && schedule.isEmpty()) {
             warnings.add("each_group" + ofRule + "has no effect, because its groups are never expected");
         }
-        schedule.flatMap(known -> rule.expiry().filter(expiry -> !expiry.after().isZero() && expiry.after().plus(expiry.keepPushTime()).compareTo(known.interval()) <= 0))
-                .ifPresent(any -> warnings.add("each_group" + ofRule + "has no effect, because its groups are gone before they are due; raise keep_push_time"));
+        schedule.flatMap(known -> rule.expiry()
+                        .filter(expiry -> !expiry.after().isZero()
+                                && expiry.after().plus(expiry.keepPushTime()).compareTo(known.interval()) <= 0))
+                .ifPresent(any -> warnings.add("each_group" + ofRule
+                        + "has no effect, because its groups are gone before they are due; raise keep_push_time"));
     }
 
     /** A mistake in the name would leave a failing job green. */

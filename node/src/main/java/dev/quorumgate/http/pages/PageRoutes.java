@@ -116,7 +116,12 @@ public final class PageRoutes {
             if (group.isEmpty()) {
                 PageAnswer.send(ctx, 404, Pages.failure(frame, "No such group", missing(key)));
             } else if (!PageAnswer.isKnown(
-                    ctx, frame, seen.data(), List.of(seen.data().judge().faultOf(group.get()), seen.data().judge().missedRunOf(group.get())))) {
+                    ctx,
+                    frame,
+                    seen.data(),
+                    List.of(
+                            seen.data().judge().faultOf(group.get()),
+                            seen.data().judge().missedRunOf(group.get())))) {
                 PageAnswer.send(ctx, 200, Pages.group(frame, seen.data(), group.get(), names));
             }
         });

@@ -41,7 +41,10 @@ class IdleSettingsTest {
                 .singleElement()
                 .asString()
                 .contains("user \"a\" adds to totals outside");
-        assertThat(IdleSettings.of(RulesParser.parse(rules.replace("'{}'", "'job=\"web\"'").replace("team=", "job=\"etl\",team=")), view)).isEmpty();
+        assertThat(IdleSettings.of(
+                        RulesParser.parse(rules.replace("'{}'", "'job=\"web\"'").replace("team=", "job=\"etl\",team=")),
+                        view))
+                .isEmpty();
     }
 
     @Test

@@ -1,8 +1,8 @@
 package dev.quorumgate.metrics.format;
 
-import dev.quorumgate.Seeds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.Seeds;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;

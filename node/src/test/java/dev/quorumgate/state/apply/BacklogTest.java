@@ -1,6 +1,5 @@
 package dev.quorumgate.state.apply;
 
-import org.junit.jupiter.api.Tag;
 import static dev.quorumgate.state.apply.LargePushes.gauge;
 import static dev.quorumgate.state.apply.LargePushes.groups;
 import static dev.quorumgate.state.apply.LargePushes.names;
@@ -34,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

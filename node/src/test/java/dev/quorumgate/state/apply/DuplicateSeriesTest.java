@@ -1,6 +1,5 @@
 package dev.quorumgate.state.apply;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.metrics.model.GroupingKey;
@@ -17,6 +16,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Goal: one push cannot hold up everybody else's. */

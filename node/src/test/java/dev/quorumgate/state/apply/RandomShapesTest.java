@@ -1,6 +1,5 @@
 package dev.quorumgate.state.apply;
 
-import dev.quorumgate.Seeds;
 import static dev.quorumgate.state.apply.LargePushes.counter;
 import static dev.quorumgate.state.apply.LargePushes.gauge;
 import static dev.quorumgate.state.apply.LargePushes.groups;
@@ -9,6 +8,7 @@ import static dev.quorumgate.state.apply.LargePushes.nativeHistogram;
 import static dev.quorumgate.state.apply.TestPushes.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.Seeds;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.metrics.model.PushedFamily;

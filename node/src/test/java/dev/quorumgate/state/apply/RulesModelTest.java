@@ -1,8 +1,8 @@
 package dev.quorumgate.state.apply;
 
-import dev.quorumgate.Seeds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.Seeds;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.rules.Permissions;

@@ -1,6 +1,5 @@
 package dev.quorumgate.http.pages.view;
 
-import java.time.Instant;
 import dev.quorumgate.gateway.jobs.Fault;
 import dev.quorumgate.gateway.jobs.JobJudge;
 import dev.quorumgate.gateway.rules.GroupRules;
@@ -15,6 +14,7 @@ import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.Groups;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -141,7 +141,8 @@ public record JobRow(Job job) {
                                 .compareTo(Collections.max(List.of(earlier.dividedBy(3), Duration.ofSeconds(1))))
                         > 0;
         boolean isLatest = job.runs().get(job.runs().size() - 1).result() == PastRun.Result.OK;
-        return (isLatest ? "took " : "last success took ") + Units.duration(last)
+        return (isLatest ? "took " : "last success took ")
+                + Units.duration(last)
                 + (differs
                         ? (last.compareTo(earlier) > 0 ? ", up from " : ", down from ") + Units.duration(earlier)
                         : "");
