@@ -164,7 +164,8 @@ final class RunStrip {
             cell(burstAt(seconds(fault.timeNanos())), 0, fault.timeNanos()).fail(fault.timeNanos(), fault::reason);
         }
         Deque<PastRun> runs = new ArrayDeque<>();
-        long next = now.getEpochSecond();
+        long next =
+                now.minusNanos(1).getEpochSecond() + 1; // rounded up, so that a run is missed as soon as it is overdue
         boolean isAwaited = !isOfOneGroup
                 && expectation.filter(known -> !known.due().isOverdue(now)).isPresent();
         for (Burst burst : bursts.descendingMap().values()) {

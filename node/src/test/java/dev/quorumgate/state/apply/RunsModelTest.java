@@ -6,12 +6,14 @@ import dev.quorumgate.gateway.jobs.Job;
 import dev.quorumgate.gateway.jobs.JobJudge;
 import dev.quorumgate.gateway.jobs.JobList;
 import dev.quorumgate.gateway.jobs.JobProblems;
+import dev.quorumgate.gateway.jobs.PastRun;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.state.view.Views;
 import java.time.Instant;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -34,6 +36,23 @@ class RunsModelTest {
                     .containsExactlyInAnyOrderElementsOf(
                             jobs.stream().flatMap(job -> job.failure().stream()).toList());
         }
+    }
+
+    @Test
+    void aRunIsMissedFromTheMomentAtWhichItsJobIsOverdue() {
+        TestReplica replica = new TestReplica();
+        replica.run(TestRules.set("rules: [{match: 'job=\"a\"', schedule: '@daily'}]"));
+        Instant overdue = jobs(replica.view(), Instant.EPOCH)
+                .get(0)
+                .expectation()
+                .orElseThrow()
+                .due()
+                .overdueAt();
+
+        assertThat(jobs(replica.view(), overdue).get(0).runs()).isEmpty();
+        Job job = jobs(replica.view(), overdue.plusMillis(1)).get(0);
+        assertThat(job.state()).isEqualTo(Job.State.OVERDUE);
+        assertThat(job.runs()).extracting(PastRun::result).containsExactly(PastRun.Result.MISSED);
     }
 
     private static List<Job> jobs(Groups view, Instant now) {
