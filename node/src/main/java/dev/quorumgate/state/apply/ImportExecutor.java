@@ -136,13 +136,18 @@ final class ImportExecutor {
         List<MetricFamily> pushed =
                 push.families().stream().filter(each -> each.metricCount() > 0).toList();
         if (group.isExpired()
-                || group.pushTimeNanos() != times.pushedAtNanos()
-                || group.failure().timeNanos() < times.failedAtNanos()
+                || seconds(group.pushTimeNanos()) != seconds(times.pushedAtNanos())
+                || seconds(group.failure().timeNanos()) < seconds(times.failedAtNanos())
                 || group.families().size() != pushed.size()) {
             return false;
         }
         delta.work().spendExcused(pushed.size(), group.families().workToUnpack());
         pushed.forEach(family -> delta.work().spendExcused(0, family.byteCount()));
         return group.families().all().stream().map(GroupFamily::family).toList().equals(pushed);
+    }
+
+    /** A source gives its times as it exposes them, which loses the last digits. */
+    private static double seconds(long nanos) {
+        return nanos / 1e9;
     }
 }
