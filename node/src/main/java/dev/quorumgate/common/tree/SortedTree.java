@@ -178,6 +178,13 @@ public final class SortedTree<K, V> implements Iterable<Leaf<K, V>> {
         }
     }
 
+    /** Returns the values from {@code first} on, up to the first key that is not wanted. The caller may change the list. */
+    public List<V> valuesFrom(K first, Predicate<? super K> isWanted) {
+        List<V> values = new ArrayList<>();
+        visitFrom(first, (key, value) -> isWanted.test(key) && values.add(value));
+        return values;
+    }
+
     /** Receives the entries that differ between two versions. */
     @FunctionalInterface
     public interface Differing<K, V> {

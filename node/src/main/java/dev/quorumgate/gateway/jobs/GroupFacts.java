@@ -51,7 +51,7 @@ record GroupFacts(
         private volatile @Nullable OfLeaf latest;
     }
 
-    /** Returns the facts for each position in a leaf; an empty list if all its groups are {@link #plain}. */
+    /** Returns the facts for each position in a leaf; an empty list if all its groups are plain. */
     static List<GroupFacts> of(Leaf<GroupingKey, Group> leaf, JobRules rules) {
         Kept kept = leaf.derived(Kept.class, any -> new Kept());
         OfLeaf known = kept.latest;
@@ -65,8 +65,9 @@ record GroupFacts(
         return known.facts;
     }
 
-    static GroupFacts plain() {
-        return PLAIN;
+    /** Returns the facts at a position of a leaf. */
+    static GroupFacts at(List<GroupFacts> ofLeaf, int position) {
+        return ofLeaf.isEmpty() ? PLAIN : ofLeaf.get(position);
     }
 
     static GroupFacts of(Group group, JobRules rules) {

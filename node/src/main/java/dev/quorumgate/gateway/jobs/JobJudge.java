@@ -8,6 +8,7 @@ import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Right;
 import dev.quorumgate.state.runs.PushHistory;
 import dev.quorumgate.state.runs.RefusedGroups;
+import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.Groups;
 import java.time.Instant;
@@ -88,7 +89,7 @@ public final class JobJudge {
         for (Leaf<GroupingKey, Group> leaf : view.byKey()) {
             List<GroupFacts> facts = GroupFacts.of(leaf, rules);
             for (int i = 0; i < leaf.size(); i++) {
-                if (faultOf(leaf.value(i), facts.isEmpty() ? GroupFacts.plain() : facts.get(i)) != null) {
+                if (faultOf(leaf.value(i), GroupFacts.at(facts, i)) != null) {
                     keys.add(leaf.key(i));
                 }
             }
@@ -147,7 +148,7 @@ public final class JobJudge {
                     withoutGroups.remove(job);
                     tally = begin(job);
                 }
-                tally.add(leaf.value(i), facts.isEmpty() ? GroupFacts.plain() : facts.get(i));
+                tally.add(leaf.value(i), GroupFacts.at(facts, i));
             }
         }
         finish(tally, action);
@@ -217,7 +218,7 @@ public final class JobJudge {
             List<GroupFacts> facts = GroupFacts.of(leaf, rules);
             int i = slot.position();
             for (; i < leaf.size() && leaf.key(i).job().equals(job); i++) {
-                GroupFacts ofGroup = facts.isEmpty() ? GroupFacts.plain() : facts.get(i);
+                GroupFacts ofGroup = GroupFacts.at(facts, i);
                 tally.add(leaf.value(i), ofGroup);
                 forEachGroup.accept(leaf.value(i), ofGroup);
             }
@@ -241,13 +242,14 @@ public final class JobJudge {
 
     /** Returns the groups of a job that are in the trash. */
     List<Group> deletedGroups(String job) {
-        List<Group> found = new ArrayList<>();
-        view.history()
+        return view
+                .history()
                 .trash()
                 .byKey()
-                .visitFrom(
-                        GroupingKey.ofJob(job), (key, deleted) -> key.job().equals(job) && found.add(deleted.group()));
-        return found;
+                .valuesFrom(GroupingKey.ofJob(job), key -> key.job().equals(job))
+                .stream()
+                .map(DeletedGroup::group)
+                .toList();
     }
 
     /** Returns a job with all details. */

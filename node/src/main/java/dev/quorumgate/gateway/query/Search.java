@@ -78,15 +78,14 @@ public record Search(GroupSelector selector, List<String> words) {
 
     /** Returns the groups that are found, in the order of their keys. The caller may change the list. */
     public List<Group> groups(Groups view) throws TooMuchToMatchException {
+        String job = selector.onlyJob().orElse("");
         List<Group> found = new ArrayList<>();
-        selector.onlyJob()
-                .filter(job -> !job.isEmpty())
-                .ifPresentOrElse(
-                        job -> view.byKey()
-                                .visitFrom(
-                                        GroupingKey.ofJob(job),
-                                        (key, group) -> key.job().equals(job) && found.add(group)),
-                        () -> view.byKey().forEachEntry((key, group) -> found.add(group)));
+        if (job.isEmpty()) {
+            view.byKey().forEachEntry((key, group) -> found.add(group));
+        } else {
+            found.addAll(view.byKey()
+                    .valuesFrom(GroupingKey.ofJob(job), key -> key.job().equals(job)));
+        }
         Selections.retain(found, selector);
         WordMatcher matcher = new WordMatcher(words);
         found.removeIf(group -> !matcher.matches(group));

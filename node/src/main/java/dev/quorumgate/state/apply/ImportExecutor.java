@@ -7,6 +7,7 @@ import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.command.TimeFamilies;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.ImportedKeys;
@@ -135,19 +136,15 @@ final class ImportExecutor {
     private boolean isSame(Group group) {
         List<MetricFamily> pushed =
                 push.families().stream().filter(each -> each.metricCount() > 0).toList();
+        // A source gives its times as it exposes them.
         if (group.isExpired()
-                || seconds(group.pushTimeNanos()) != seconds(times.pushedAtNanos())
-                || seconds(group.failure().timeNanos()) < seconds(times.failedAtNanos())
+                || TimeFamilies.seconds(group.pushTimeNanos()) != TimeFamilies.seconds(times.pushedAtNanos())
+                || TimeFamilies.seconds(group.failure().timeNanos()) < TimeFamilies.seconds(times.failedAtNanos())
                 || group.families().size() != pushed.size()) {
             return false;
         }
         delta.work().spendExcused(pushed.size(), group.families().workToUnpack());
         pushed.forEach(family -> delta.work().spendExcused(0, family.byteCount()));
         return group.families().all().stream().map(GroupFamily::family).toList().equals(pushed);
-    }
-
-    /** A source gives its times as it exposes them, which loses the last digits. */
-    private static double seconds(long nanos) {
-        return nanos / 1e9;
     }
 }

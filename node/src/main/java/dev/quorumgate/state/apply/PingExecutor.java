@@ -3,6 +3,7 @@ package dev.quorumgate.state.apply;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.command.TimeFamilies;
 import dev.quorumgate.state.runs.Pings;
 import dev.quorumgate.state.runs.Run;
 import dev.quorumgate.state.runs.RunFamilies;
@@ -19,8 +20,6 @@ import java.util.Optional;
 
 /** Applies a ping: it changes the runs of its group, and the {@link RunFamilies} that show them. For one use. */
 final class PingExecutor {
-    private static final double NANOS_PER_SECOND = 1e9;
-
     private final GroupsDelta delta;
     private final HistoryDelta history;
     private final Command.Ping ping;
@@ -56,7 +55,7 @@ final class PingExecutor {
         }
         Runs runs = switch (ping.signal()) {
             case START -> {
-                values.put(RunFamilies.START, timeNanos / NANOS_PER_SECOND);
+                values.put(RunFamilies.START, TimeFamilies.seconds(timeNanos));
                 yield old.runs().with(pings.started(start).logged(ping.output()));
             }
             case LOG -> old.runs().with(pings.logged(ping.output()));
@@ -78,11 +77,11 @@ final class PingExecutor {
         Pings pings = runs.pings().ended(end, ping.output());
         pings.last()
                 .flatMap(Run::duration)
-                .ifPresent(duration -> values.put(RunFamilies.DURATION, duration.toNanos() / NANOS_PER_SECOND));
-        values.put(RunFamilies.END, timeNanos / NANOS_PER_SECOND);
+                .ifPresent(duration -> values.put(RunFamilies.DURATION, TimeFamilies.seconds(duration.toNanos())));
+        values.put(RunFamilies.END, TimeFamilies.seconds(timeNanos));
         values.put(RunFamilies.EXIT_CODE, end.value());
         if (!end.isFailure()) {
-            values.put(RunFamilies.SUCCESS, timeNanos / NANOS_PER_SECOND);
+            values.put(RunFamilies.SUCCESS, TimeFamilies.seconds(timeNanos));
         }
         return new RunRecorder(delta, history, timeNanos).counted(key, runs.with(pings));
     }

@@ -44,11 +44,16 @@ public final class TimeFamilies {
     }
 
     public static MetricFamily pushTime(GroupingKey key, long nanos) {
-        return gauge(PUSH_TIME, key, nanos / NANOS_PER_SECOND);
+        return gauge(PUSH_TIME, key, seconds(nanos));
     }
 
     public static MetricFamily failureTime(GroupingKey key, long nanos) {
-        return gauge(FAILURE_TIME, key, nanos / NANOS_PER_SECOND);
+        return gauge(FAILURE_TIME, key, seconds(nanos));
+    }
+
+    /** Returns a time as a gauge exposes it, which loses the last digits. */
+    public static double seconds(long nanos) {
+        return nanos / NANOS_PER_SECOND;
     }
 
     /** Returns the sorted labels of the two series of a group. */

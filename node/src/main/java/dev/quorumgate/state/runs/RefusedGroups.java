@@ -56,11 +56,7 @@ public final class RefusedGroups {
 
     /** Returns the entries of a job, in the order of their keys. */
     public List<Entry> ofJob(String job) {
-        List<Entry> found = new ArrayList<>();
-        if (!byKey.isEmpty()) {
-            byKey.visitFrom(GroupingKey.ofJob(job), (key, entry) -> key.job().equals(job) && found.add(entry));
-        }
-        return found;
+        return byKey.valuesFrom(GroupingKey.ofJob(job), key -> key.job().equals(job));
     }
 
     /** Returns a part for readers. */
