@@ -42,6 +42,7 @@
     <grpc.version>1.85.1</grpc.version>
     <!-- The newest code generator with a Linux executable; its output runs on grpc.version. -->
     <grpc.codegen.version>1.83.1</grpc.codegen.version>
+    <opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
     <javalin.version>7.2.3</javalin.version>
     <jetty.version>12.1.14</jetty.version>
     <prometheus-metrics.version>1.8.0</prometheus-metrics.version>
@@ -158,6 +159,11 @@
         <groupId>org.rocksdb</groupId>
         <artifactId>rocksdbjni</artifactId>
         <version>${rocksdb.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.opentelemetry.proto</groupId>
+        <artifactId>opentelemetry-proto</artifactId>
+        <version>${opentelemetry-proto.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

@@ -24,6 +24,7 @@ import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import dev.quorumgate.gateway.push.PushService;
 import dev.quorumgate.http.NodeApi;
+import dev.quorumgate.state.command.ExportCommands;
 import dev.quorumgate.state.command.PushCommands;
 import io.javalin.Javalin;
 import io.javalin.config.JavalinConfig;
@@ -129,7 +130,8 @@ class ArchitectureTest {
 
     private static boolean buildsAPartOfAView(AccessTarget target) {
         JavaClass owner = target.getOwner();
-        if (!Set.of("dev.quorumgate.state.view", "dev.quorumgate.state.runs").contains(owner.getPackageName())
+        if (!Set.of("dev.quorumgate.state.view", "dev.quorumgate.state.runs", "dev.quorumgate.state.senders")
+                        .contains(owner.getPackageName())
                 || !(target instanceof CodeUnitAccessTarget code)) {
             return false;
         }
@@ -171,11 +173,12 @@ class ArchitectureTest {
     @CsvSource(delimiter = ';', textBlock = """
             org.apache.ratis ; cluster.raft
             org.rocksdb      ; storage.rocks
-            io.grpc          ; common.grpc common.tls cluster.peer admin app
+            io.grpc          ; common.grpc common.tls cluster.peer http.otlp admin app
             io.javalin       ; http
             jakarta.servlet  ; http
             org.eclipse.jetty; http
-            tools.jackson    ; http.json admin.cli
+            tools.jackson    ; metrics.parse.otlp http.json admin.cli
+            io.opentelemetry ; metrics.parse.otlp http.otlp
             gg.jte           ; http.pages
             org.yaml         ; common.yaml admin.cli
             picocli          ; admin.cli
@@ -269,7 +272,7 @@ class ArchitectureTest {
     void onlyThePushServiceTurnsABodyIntoACommand() {
         noClasses()
                 .that()
-                .doNotBelongToAnyOf(PushService.class, PushCommands.class)
+                .doNotBelongToAnyOf(PushService.class, PushCommands.class, ExportCommands.class)
                 .should()
                 .callMethodWhere(target(owner(assignableTo(PushCommands.class))))
                 .check(CLASSES);

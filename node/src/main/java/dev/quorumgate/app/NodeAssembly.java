@@ -55,6 +55,7 @@ import dev.quorumgate.gateway.telemetry.RefusalLog;
 import dev.quorumgate.gateway.telemetry.RuleMetrics;
 import dev.quorumgate.http.NodeApi;
 import dev.quorumgate.http.NodeServices;
+import dev.quorumgate.http.otlp.OtlpGrpcServer;
 import dev.quorumgate.http.server.HttpServer;
 import dev.quorumgate.http.server.ServerLimits;
 import dev.quorumgate.http.webconfig.WebConfigFile;
@@ -187,14 +188,13 @@ final class NodeAssembly implements Closeable {
                         tls.map(NodeTls::rpc),
                         List.of(peers.bindService(), operators.definition())));
         parts.opened("health over gRPC", reportHealth(rpc));
-        HttpServer http = parts.opened(
-                "HTTP",
-                new NodeApi(
-                                services,
-                                config.web(),
-                                webConfig,
-                                ServerLimits.of(config.push().bodyBytesMax()))
-                        .serve());
+        NodeApi api = new NodeApi(
+                services, config.web(), webConfig, ServerLimits.of(config.push().bodyBytesMax()));
+        HttpServer http = parts.opened("HTTP", api.serve());
+        if (config.otlp().grpcAddress().isPresent()) {
+            parts.opened(
+                    "OTLP over gRPC", serveOtlp(api, config.otlp().grpcAddress().get()));
+        }
         webUrl = webUrl(http, bootstrap.self());
         parts.opened("leadership", node::transferLeadershipAtStop);
 
@@ -348,7 +348,10 @@ final class NodeAssembly implements Closeable {
         metrics.showStore(node::latest);
         metrics.showLimits(
                 node::latest,
-                PushSettings.of(config.push(), config.limits()).rules().store());
+                PushSettings.of(config.push(), config.limits(), config.otlp())
+                        .rules()
+                        .store());
+        metrics.showSenders(node::latest, config.otlp().senderBytes());
         metrics.showLastBackup(lastBackup);
         metrics.showJobs(() -> JobProblems.of(node.latest(), Instant.now()));
         return metrics;
@@ -376,7 +379,7 @@ final class NodeAssembly implements Closeable {
         return new NodeServices(
                 identity.node(),
                 new PushService(
-                        PushSettings.of(config.push(), config.limits()),
+                        PushSettings.of(config.push(), config.limits(), config.otlp()),
                         reader,
                         appender,
                         MemoryBudget.ofThisProcess()),
@@ -448,6 +451,14 @@ final class NodeAssembly implements Closeable {
             return RpcServer.start(address.toSocketAddress(), tls, messageBytesMax(), services);
         } catch (IOException | RuntimeException e) {
             throw FreeAddress.refusal("--admin.listen-address", address, e);
+        }
+    }
+
+    private static OtlpGrpcServer serveOtlp(NodeApi api, ListenAddress address) throws IOException {
+        try {
+            return api.serveOtlp(address);
+        } catch (IOException | RuntimeException e) {
+            throw FreeAddress.refusal("--otlp.grpc-listen-address", address, e);
         }
     }
 

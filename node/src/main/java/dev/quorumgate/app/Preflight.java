@@ -64,6 +64,9 @@ final class Preflight {
         run(() ->
                 FreeAddress.require("--cluster.listen-address", config.cluster().listenAddress()));
         run(() -> FreeAddress.require("--admin.listen-address", config.cluster().adminListenAddress()));
+        config.otlp()
+                .grpcAddress()
+                .ifPresent(address -> run(() -> FreeAddress.require("--otlp.grpc-listen-address", address)));
     }
 
     private void checkDataFolder(boolean withContent) throws IOException, InterruptedException {

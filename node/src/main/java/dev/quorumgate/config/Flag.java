@@ -127,6 +127,14 @@ enum Flag {
             "--push.timeout=6s",
             "How long to hold a push while no leader is available, before the answer is 503 or 504. Once"
                     + " there has been no leader for this long, new pushes are held for 1 s only."),
+    OTLP_GRPC_LISTEN_ADDRESS(
+            "--otlp.grpc-listen-address=",
+            "Address for OTLP over gRPC, such as :4317. It has the passwords and the TLS of --web.config.file. Without"
+                    + " this flag, OTLP is accepted only over HTTP."),
+    OTLP_SENDER_MEMORY(
+            "--otlp.sender-memory=16MiB",
+            "Memory for the last values of the processes that export over OTLP. When it is full, the oldest are"
+                    + " forgotten. Use the same value on all nodes."),
     LIMIT_GROUPS("--limit.groups=0", "Maximum number of stored groups. 0 means no limit."),
     LIMIT_SERIES(
             "--limit.series=0",

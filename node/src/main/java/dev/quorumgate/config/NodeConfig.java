@@ -27,6 +27,7 @@ public record NodeConfig(
         Duration shutdownDelay,
         Cluster cluster,
         Push push,
+        Otlp otlp,
         Limits limits,
         Scrape scrape,
         Raft raft,
@@ -125,6 +126,14 @@ public record NodeConfig(
             return Math.multiplyExact(2, bodyBytesMax);
         }
     }
+
+    /**
+     * Exports of OpenTelemetry.
+     *
+     * @param grpcAddress empty if they are accepted only over HTTP
+     * @param senderBytes room for all that the cluster remembers about their senders
+     */
+    public record Otlp(Optional<ListenAddress> grpcAddress, long senderBytes) {}
 
     /**
      * Limits for stored data and pushes; {@link #NONE} has none.

@@ -79,6 +79,11 @@ public final class NodeConfigReader {
                         bool(Flag.PUSH_DROP_TIMESTAMPS),
                         (int) bytes(Flag.PUSH_MAX_BODY_SIZE, 1 << 10, 256L << 20),
                         duration(Flag.PUSH_TIMEOUT, Duration.ofMillis(100), Duration.ofMinutes(5))),
+                new NodeConfig.Otlp(
+                        Optional.of(values.get(Flag.OTLP_GRPC_LISTEN_ADDRESS))
+                                .filter(text -> !text.isEmpty())
+                                .map(text -> address(Flag.OTLP_GRPC_LISTEN_ADDRESS, text)),
+                        bytes(Flag.OTLP_SENDER_MEMORY, 64 << 10, 16L << 30)),
                 new NodeConfig.Limits(
                         limit(Flag.LIMIT_GROUPS),
                         limit(Flag.LIMIT_SERIES),

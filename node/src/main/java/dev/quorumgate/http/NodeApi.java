@@ -5,13 +5,18 @@ import static dev.quorumgate.http.auth.Guard.CORS;
 import static dev.quorumgate.http.auth.Guard.SAME_SITE;
 import static dev.quorumgate.http.auth.Guard.SAME_SITE_IF_AUTHENTICATED;
 
+import dev.quorumgate.config.ListenAddress;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.gateway.push.PushSettings;
 import dev.quorumgate.gateway.request.RequestException;
+import dev.quorumgate.http.auth.Admission;
 import dev.quorumgate.http.auth.AuthHandler;
 import dev.quorumgate.http.auth.Cors;
 import dev.quorumgate.http.auth.CsrfCheck;
 import dev.quorumgate.http.auth.Guard;
+import dev.quorumgate.http.otlp.OtlpGrpcServer;
+import dev.quorumgate.http.otlp.OtlpReceiver;
+import dev.quorumgate.http.otlp.OtlpRoutes;
 import dev.quorumgate.http.pages.PageAsset;
 import dev.quorumgate.http.pages.PageRoutes;
 import dev.quorumgate.http.pages.PageViews;
@@ -33,6 +38,7 @@ import dev.quorumgate.http.server.Failures;
 import dev.quorumgate.http.server.HttpServer;
 import dev.quorumgate.http.server.LinearizableReads;
 import dev.quorumgate.http.server.NormalizedRequest;
+import dev.quorumgate.http.server.OtlpAnswer;
 import dev.quorumgate.http.server.Refusals;
 import dev.quorumgate.http.server.RequestBodies;
 import dev.quorumgate.http.server.SendingSlots;
@@ -65,6 +71,7 @@ public final class NodeApi {
     private final PushSettings settings;
     private final LinearizableReads reads;
     private final PushMonitor monitor;
+    private final Admission admission;
 
     /** @param webConfig is followed from the start of the server on */
     public NodeApi(NodeServices node, NodeConfig.Web web, WebConfigFile webConfig, ServerLimits limits) {
@@ -78,6 +85,7 @@ public final class NodeApi {
                 node.readMemory(),
                 new SendingSlots(ServerLimits.API_READS_MAX, SendingSlots.SLOW_AFTER, "answers of the query API"));
         this.monitor = new PushMonitor(node.metrics(), node.refusals(), node.nodeName());
+        this.admission = new Admission(webConfig::state, node.metrics());
     }
 
     /**
@@ -89,12 +97,22 @@ public final class NodeApi {
         return HttpServer.start(this::register, web, webConfig, limits);
     }
 
+    /**
+     * Begins to listen for OTLP over gRPC. Close it before the web server, whose check of passwords it shares.
+     *
+     * @throws IOException if it cannot
+     */
+    public OtlpGrpcServer serveOtlp(ListenAddress address) throws IOException {
+        return new OtlpGrpcServer(address, new OtlpReceiver(node.pushes(), monitor), admission, webConfig, web);
+    }
+
     /** Registers the API with Javalin. */
     public void register(JavalinConfig config) {
         Cors cors = new Cors(web.corsOrigins(), config.router, webConfig::state);
         aroundEachRequest(config, cors);
         errors(config, cors);
         pushes(config.routes);
+        otlp(config.routes);
         apiV1(config.routes);
         apiV2(config.routes);
         quit(config.routes);
@@ -104,19 +122,18 @@ public final class NodeApi {
     }
 
     private void aroundEachRequest(JavalinConfig config, Cors cors) {
-        AuthHandler passwords = new AuthHandler(webConfig::state, web, limits.bodies(), node.metrics());
         CsrfCheck csrf = new CsrfCheck(web);
         if (!web.trustedProxies().isEmpty()) {
             config.jetty.modifyHttpConfiguration(http -> http.addCustomizer(new TrustedProxies(web.trustedProxies())));
         }
-        config.events.serverStopped(passwords::close);
+        config.events.serverStopped(admission::close);
         config.events.handlerAdded(cors::add);
 
         config.routes.before(Failures::rememberContext);
         config.routes.before(RequestBodies::closeIfLengthIsAmbiguous);
         config.routes.before(cors::answerPreflight);
         config.routes.before(cors::addHeaders);
-        config.routes.before(passwords);
+        config.routes.before(new AuthHandler(admission, web, limits.bodies()));
         config.routes.beforeMatched(ctx -> Guard.check(ctx, node.reader(), csrf, cors));
         config.routes.afterMatched(ctx -> Counted.count(ctx, node.metrics()));
         config.routes.after(limits.bodies()::discardIfRefused);
@@ -155,6 +172,15 @@ public final class NodeApi {
         }
         if (web.adminApi()) {
             routes.put("/api/v1/admin/wipe", delete::wipe, Counted.as("wipe"), SAME_SITE);
+        }
+    }
+
+    private void otlp(RoutesConfig routes) {
+        OtlpRoutes otlp = new OtlpRoutes(new OtlpReceiver(node.pushes(), monitor), limits.bodies());
+        for (String base : OtlpAnswer.BASES) {
+            routes.post(base + "metrics", otlp::metrics, Counted.as("otlp"), SAME_SITE, CORS);
+            routes.post(base + "traces", otlp::traces, Counted.as("otlp/traces"));
+            routes.post(base + "logs", otlp::logs, Counted.as("otlp/logs"));
         }
     }
 

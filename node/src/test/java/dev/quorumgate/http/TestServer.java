@@ -22,6 +22,7 @@ import dev.quorumgate.gateway.telemetry.NodeInfo;
 import dev.quorumgate.gateway.telemetry.NodeMetrics;
 import dev.quorumgate.gateway.telemetry.Readiness;
 import dev.quorumgate.gateway.telemetry.RefusalLog;
+import dev.quorumgate.http.otlp.OtlpGrpcServer;
 import dev.quorumgate.http.server.HttpServer;
 import dev.quorumgate.http.server.ReadMemory;
 import dev.quorumgate.http.server.RequestBodies;
@@ -107,7 +108,11 @@ public final class TestServer implements AutoCloseable {
                 setup.checked, setup.utf8Names, setup.dropsTimestamps, BODY_BYTES_MAX, Duration.ofSeconds(15));
         NodeServices services = new NodeServices(
                 NODE,
-                new PushService(PushSettings.of(push, setup.limits), log, appender, memory),
+                new PushService(
+                        PushSettings.of(push, setup.limits, new NodeConfig.Otlp(Optional.empty(), 16 << 20)),
+                        log,
+                        appender,
+                        memory),
                 appender,
                 log,
                 () -> leadership.get(),
@@ -173,6 +178,11 @@ public final class TestServer implements AutoCloseable {
                 NodeConfig.Web.on(List.of(new ListenAddress("localhost", 0))),
                 WebConfigFile.open(Optional.empty()),
                 ServerLimits.of(BODY_BYTES_MAX));
+    }
+
+    /** Opens the port for OTLP over gRPC. */
+    public OtlpGrpcServer serveOtlp() throws IOException {
+        return api.serveOtlp(new ListenAddress("localhost", 0));
     }
 
     /** The routes as Javalin knows them. */

@@ -54,7 +54,7 @@ final class TakeoverPushes {
     TakeoverPushes(GroupsReader reader, CommandLog log, int groupBytesMax, Consumer<String> progress) {
         PushRules unchecked = new PushRules(false, PushLimits.UNLIMITED, StoreLimits.UNLIMITED);
         this.service = new PushService(
-                new PushSettings(NameRules.UTF8, unchecked, true, groupBytesMax),
+                new PushSettings(NameRules.UTF8, unchecked, true, groupBytesMax, 0),
                 reader,
                 new CommandAppender(log),
                 MemoryBudget.ofThisProcess());

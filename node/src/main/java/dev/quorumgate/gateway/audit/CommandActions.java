@@ -41,6 +41,11 @@ enum CommandActions implements Command.Cases<Optional<Action>> {
     }
 
     @Override
+    public Optional<Action> export(Command.Export export) {
+        return Optional.empty();
+    }
+
+    @Override
     public Optional<Action> delete(Command.Delete delete) {
         return action("delete", List.of(delete.key()));
     }

@@ -114,7 +114,9 @@ record GroupFacts(
                         group.runs()
                                 .problem()
                                 .filter(run -> run.kind() == Run.Kind.REFUSED)
-                                .map(run -> Fault.of(key, run, "")),
+                                .map(run -> run.detail().isEmpty()
+                                        ? Fault.of(key, group.failure())
+                                        : Fault.of(key, run, "")),
                         metCondition(group, rules),
                         pings.last().filter(Run::isFailure).map(run -> Fault.of(key, run, pings.output())))
                 .flatMap(Optional::stream)
@@ -128,7 +130,7 @@ record GroupFacts(
         if (conditions.isEmpty()) {
             return Optional.empty();
         }
-        boolean isSum = rules.aggregationOf(group.key()).isPresent();
+        boolean isSum = group.hasExports() || rules.aggregationOf(group.key()).isPresent();
         Optional<Fault> recorded = group.runs()
                 .problem()
                 .filter(run -> run.kind() == Run.Kind.CONDITION_MET

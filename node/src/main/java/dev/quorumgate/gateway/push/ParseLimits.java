@@ -69,15 +69,20 @@ final class ParseLimits {
          * otherwise fill the memory many times over.
          */
         void addFamilies(GroupingKey key, List<PushedFamily> families) {
-            long each = 0;
-            for (Label label : key.labels()) {
-                each += Utf8Length.of(label.name()) + Utf8Length.of(label.value());
-            }
             long metrics = 0;
             for (PushedFamily family : families) {
                 metrics += family.metrics().size();
             }
-            size = new PushResult.Size(size.families() + families.size(), size.series() + metrics);
+            addMetrics(key, families.size(), metrics);
+        }
+
+        /** Like {@link #addFamilies}, with their numbers. */
+        void addMetrics(GroupingKey key, int families, long metrics) {
+            long each = 0;
+            for (Label label : key.labels()) {
+                each += Utf8Length.of(label.name()) + Utf8Length.of(label.value());
+            }
+            size = new PushResult.Size(size.families() + families, size.series() + metrics);
             if (each * metrics > labelBytesMax - labelBytes) {
                 throw new RequestException(
                         Reason.TOO_LARGE,

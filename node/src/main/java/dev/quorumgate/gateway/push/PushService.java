@@ -14,6 +14,8 @@ import dev.quorumgate.metrics.format.MalformedPushException;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.PushedFamily;
 import dev.quorumgate.metrics.parse.PushBody;
+import dev.quorumgate.metrics.parse.otlp.ExportedResource;
+import dev.quorumgate.metrics.parse.otlp.OtlpEncoding;
 import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.LimitExceededException;
@@ -22,6 +24,7 @@ import dev.quorumgate.state.command.PushCommands;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Right;
 import dev.quorumgate.state.select.InvalidParameterException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -220,6 +223,62 @@ public final class PushService {
         return command(client, push, PushBody.of(part.body()), usage);
     }
 
+    /**
+     * Adds an OTLP export to the totals. Points that cannot be stored are part of the result. The future fails with {@link RequestException} if
+     * the request is refused as a whole, or has to be repeated.
+     */
+    public CompletableFuture<ExportResult> export(Client client, OtlpEncoding encoding, RawBody body) {
+        ParseLimits.Usage usage = limits.usageOf(client);
+        return Access.current(
+                        reader,
+                        client,
+                        rights -> rights.denialForAny(Right.PUSH).isEmpty())
+                .thenAccept(rights -> Access.refuse(rights.denialForAny(Right.PUSH)))
+                .thenCompose(allowed -> body.read().get())
+                .thenCompose(bytes ->
+                        usage.parse(bytes, () -> resources(client, encoding, decode(bytes, body, usage), usage)))
+                .thenCompose(resources -> resources.stream()
+                        .map(resource -> store(client, resource))
+                        .reduce((earlier, later) -> earlier.thenCombine(later, ExportResult::plus))
+                        .orElse(CompletableFuture.completedFuture(ExportResult.EMPTY)))
+                .thenApply(result -> {
+                    if (result.isForbidden()) {
+                        throw result.refusals().get(0).refusal();
+                    }
+                    return result;
+                });
+    }
+
+    private List<ResourceExport> resources(
+            Client client, OtlpEncoding encoding, PushBody body, ParseLimits.Usage usage) {
+        usage.takeBody(body.length()); // again, because the messages of the request take as much as its metrics
+        List<ResourceExport> resources = new ArrayList<>();
+        try {
+            for (ExportedResource resource : encoding.read(body.stream())) {
+                resources.add(new ResourceExport(
+                        resource,
+                        resources.size(),
+                        client,
+                        reader.latest().rules().document(),
+                        settings,
+                        usage));
+            }
+        } catch (MalformedPushException e) {
+            throw malformed(e);
+        }
+        return resources;
+    }
+
+    /** The state machine records the refusal of some points. If all were refused, it may not have seen them, or have no group for them. */
+    private CompletableFuture<ExportResult> store(Client client, ResourceExport resource) {
+        return requireRight(client, resource.key())
+                .thenCompose(allowed -> resource.store(command -> appender.append(client, command)))
+                .exceptionally(resource::refusedAsAWhole)
+                .thenCompose(result -> result.refused().count() < result.points()
+                        ? CompletableFuture.completedFuture(result)
+                        : refusals.record(client, result.refusals().get(0)).thenApply(recorded -> result));
+    }
+
     private static PushResult accepted(List<GroupingKey> keys, Outcome outcome, ParseLimits.Usage usage) {
         return new PushResult.Accepted(
                 keys, outcome instanceof Outcome.Accepted accepted ? accepted.hint() : Optional.empty(), usage.size());
@@ -230,7 +289,7 @@ public final class PushService {
     }
 
     /** Any other failure is a fault of this node, and no result. */
-    private static RequestException refusal(Throwable failure) {
+    static RequestException refusal(Throwable failure) {
         if (Futures.cause(failure) instanceof RequestException refusal) {
             return refusal;
         }

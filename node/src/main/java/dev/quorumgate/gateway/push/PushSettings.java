@@ -13,9 +13,11 @@ import dev.quorumgate.state.rules.StoreLimits;
  * @param rules what pushes are checked against; they travel with each push
  * @param dropsTimestamps whether the timestamps of samples are removed; otherwise a push with one is refused
  * @param bodyBytesMax how large a body may be, before and after decompression
+ * @param senderBytesMax the room for all that the cluster remembers about the senders of exports
  */
-public record PushSettings(NameRules names, PushRules rules, boolean dropsTimestamps, int bodyBytesMax) {
-    public static PushSettings of(NodeConfig.Push push, NodeConfig.Limits limits) {
+public record PushSettings(
+        NameRules names, PushRules rules, boolean dropsTimestamps, int bodyBytesMax, long senderBytesMax) {
+    public static PushSettings of(NodeConfig.Push push, NodeConfig.Limits limits, NodeConfig.Otlp otlp) {
         return new PushSettings(
                 push.utf8Names() ? NameRules.UTF8 : NameRules.LEGACY,
                 new PushRules(
@@ -27,6 +29,7 @@ public record PushSettings(NameRules names, PushRules rules, boolean dropsTimest
                                 limits.labelValueBytes()),
                         new StoreLimits(limits.groups(), limits.series())),
                 push.dropsTimestamps(),
-                push.bodyBytesMax());
+                push.bodyBytesMax(),
+                otlp.senderBytes());
     }
 }

@@ -40,7 +40,7 @@ public enum Reason {
         this.label = label;
     }
 
-    static Reason of(Outcome.Cause cause) {
+    public static Reason of(Outcome.Cause cause) {
         return switch (cause) {
             case INCONSISTENT -> INCONSISTENT;
             case NOT_ADDABLE -> NOT_ADDABLE;
@@ -59,6 +59,11 @@ public enum Reason {
     /** The value of the label {@code reason} in the metric of refused pushes. */
     public String label() {
         return label;
+    }
+
+    /** Whether the same request may succeed soon. */
+    public boolean isTemporary() {
+        return this == TIMEOUT || status >= UNAVAILABLE.status;
     }
 
     /** Whether the push contradicts stored groups, or exceeds a limit on them. */

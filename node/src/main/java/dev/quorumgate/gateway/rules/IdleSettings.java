@@ -49,6 +49,14 @@ public final class IdleSettings {
         if (rule.eachGroup().orElse(false)) {
             checkEachGroup(rule, ofRule);
         }
+        if (rule.resourceLabels().isPresent()) {
+            rule.selector().matchers().stream()
+                    .filter(matcher -> !matcher.name().equals(GroupingKey.JOB) && !matcher.matches(""))
+                    .findFirst()
+                    .ifPresent(matcher ->
+                            warnings.add("resource_labels" + ofRule + "has no effect, because an export has no label "
+                                    + matcher.name() + " until a rule adds it; match only the job"));
+        }
         rule.failedWhen()
                 .orElse(List.of())
                 .forEach(condition -> checkCondition(condition.metric(), "'" + condition.text() + "'" + ofRule));

@@ -24,7 +24,8 @@ public enum RuleKey {
     GRACE(Rule::grace),
     EACH_GROUP(Rule::eachGroup),
     FAILED_WHEN(Rule::failedWhen),
-    AGGREGATION(Rule::aggregation);
+    AGGREGATION(Rule::aggregation),
+    RESOURCE_LABELS(Rule::resourceLabels);
 
     @SuppressWarnings("ImmutableEnumChecker") // an accessor has no state
     private final Function<Rule, Optional<?>> setting;
@@ -70,6 +71,8 @@ public enum RuleKey {
                         + rule.failedWhen().orElseThrow().stream()
                                 .map(FailureCondition::text)
                                 .toList());
+            case RESOURCE_LABELS ->
+                List.of("resource_labels: " + rule.resourceLabels().orElseThrow());
             case AGGREGATION -> describe(rule.aggregation().orElseThrow());
         };
     }

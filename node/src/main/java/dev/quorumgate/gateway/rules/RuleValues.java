@@ -3,6 +3,8 @@ package dev.quorumgate.gateway.rules;
 import dev.quorumgate.common.text.Quantities;
 import dev.quorumgate.common.yaml.Section;
 import dev.quorumgate.gateway.jobs.Cron;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.parse.otlp.OtlpNames;
 import dev.quorumgate.state.rules.FailureCondition;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.InvalidParameterException;
@@ -106,6 +108,16 @@ final class RuleValues {
                 comparison,
                 Double.parseDouble(parts.group(3)),
                 String.join(" ", parts.group(1), parts.group(2), parts.group(3)));
+    }
+
+    /** Returns the label for an attribute. Its own name is accepted too. */
+    static Optional<String> resourceLabel(Section.Text text) {
+        return text.parsed(
+                value -> Optional.of(value)
+                        .filter(key -> key.matches("[^\\s,*]{1,200}"))
+                        .map(OtlpNames::resourceLabel)
+                        .filter(name -> !name.equals(GroupingKey.JOB) && !name.startsWith("__")),
+                "one attribute of a resource other than job, such as deployment.environment.name; write several as a list");
     }
 
     /** A list in one text and a pattern are refused, because they would be taken for a name that never occurs. */

@@ -31,6 +31,7 @@ public final class RulesParser {
     private static final int ENTRIES_MAX = 200;
     private static final int PROGRAM_SIZE_MAX = 5000;
     private static final int CONDITIONS_MAX = 20;
+    private static final int RESOURCE_LABELS_MAX = 20;
     private static final int MISTAKES_MAX = 50;
 
     private static final String RULES = "rules";
@@ -50,6 +51,7 @@ public final class RulesParser {
     private static final String AGGREGATE = "aggregate";
     private static final String GAUGES = "gauges";
     private static final String DROP_LABELS = "drop_labels";
+    private static final String RESOURCE_LABELS = "resource_labels";
     private static final String USER = "user";
     private static final String MAY = "may";
 
@@ -68,7 +70,8 @@ public final class RulesParser {
             MAX_SERIES,
             AGGREGATE,
             GAUGES,
-            DROP_LABELS);
+            DROP_LABELS,
+            RESOURCE_LABELS);
 
     /** Alerts on old pushes need time to fire and to be seen. */
     static final Duration KEEP_PUSH_TIME_DEFAULT_MIN = Duration.ofDays(1);
@@ -132,7 +135,8 @@ public final class RulesParser {
                 entry.has(EACH_GROUP) ? Optional.of(entry.bool(EACH_GROUP, false)) : Optional.empty(),
                 conditions(entry),
                 new StoreLimits(limit(entry, MAX_GROUPS), limit(entry, MAX_SERIES)),
-                aggregation(entry));
+                aggregation(entry),
+                resourceLabels(entry));
     }
 
     private static GroupSelector selector(Section entry) {
@@ -204,6 +208,20 @@ public final class RulesParser {
                 .flatMap(text -> RuleValues.droppedLabel(text).stream())
                 .collect(Collectors.toSet());
         return entry.has(AGGREGATE) ? Optional.of(new Aggregation(isOn, gauges, dropped)) : Optional.empty();
+    }
+
+    private static Optional<List<String>> resourceLabels(Section entry) {
+        List<Section.Text> texts = oneOrMore(entry, RESOURCE_LABELS);
+        if (texts.size() > RESOURCE_LABELS_MAX) {
+            entry.refuse(
+                    RESOURCE_LABELS, "expected at most " + RESOURCE_LABELS_MAX + " attributes, got " + texts.size());
+        }
+        return Optional.of(texts.stream()
+                        .flatMap(text -> RuleValues.resourceLabel(text).stream())
+                        .distinct()
+                        .sorted()
+                        .toList())
+                .filter(any -> entry.has(RESOURCE_LABELS));
     }
 
     private static List<Section.Text> oneOrMore(Section entry, String key) {

@@ -32,6 +32,7 @@ public final class NodeMetrics {
     private static final double NANOS_PER_SECOND = 1e9;
 
     private final PrometheusRegistry registry = new PrometheusRegistry();
+    private final OtlpMetrics exports = new OtlpMetrics(registry);
     private final OwnFamilies families;
     private final Counter requests;
     private final PushSummary pushDuration;
@@ -218,6 +219,16 @@ public final class NodeMetrics {
 
     public RuleMetrics showRules(Supplier<Groups> latest) {
         return new RuleMetrics(registry, latest);
+    }
+
+    /** Adds the size of what the cluster remembers about the senders of exports. */
+    public void showSenders(Supplier<Groups> latest, long bytesMax) {
+        exports.showSenders(() -> latest.get().history().senders(), bytesMax);
+    }
+
+    /** Counts the points of an export. The refused ones include the forgotten ones. */
+    public void countPoints(long all, long refused, long forgotten) {
+        exports.count(all, refused, forgotten);
     }
 
     /** Adds the jobs that are overdue or failing. */

@@ -6,9 +6,11 @@ import dev.quorumgate.gateway.push.PushService;
 import dev.quorumgate.gateway.request.Reason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.http.server.Answer;
+import dev.quorumgate.http.server.OtlpAnswer;
 import dev.quorumgate.http.server.RequestBodies;
 import dev.quorumgate.http.server.Requests;
 import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.state.command.Command;
 import io.javalin.http.Context;
 import io.javalin.http.Header;
@@ -19,6 +21,9 @@ import java.util.concurrent.CompletableFuture;
  * status and headers. A 200 means that the push is on disk on a majority.
  */
 public final class PushHandler {
+    /** An SDK of OpenTelemetry appends this to its endpoint. */
+    private static final Label OF_OTLP = new Label("v1", "metrics");
+
     private final PushService service;
     private final RequestBodies bodies;
     private final PushMonitor monitor;
@@ -55,6 +60,13 @@ public final class PushHandler {
                     service.settings().names());
         } catch (RequestException malformed) {
             return CompletableFuture.completedFuture(new PushResult.Refused(malformed));
+        }
+        if (OtlpAnswer.encodingOf(ctx).isPresent() && key.labels().contains(OF_OTLP)) {
+            return CompletableFuture.completedFuture(
+                    new PushResult.Refused(
+                            new RequestException(
+                                    Reason.MALFORMED,
+                                    "this is a path for pushes; OTEL_EXPORTER_OTLP_ENDPOINT is the address of the gateway alone, and OTEL_SERVICE_NAME sets the job")));
         }
         Push push = new Push(key, scope, Requests.header(ctx, Header.CONTENT_TYPE));
         return service.push(Requests.client(ctx), push, bodies.of(ctx));

@@ -1,6 +1,7 @@
 package dev.quorumgate.http.push;
 
 import dev.quorumgate.cluster.model.RefusedPush;
+import dev.quorumgate.gateway.push.ExportResult;
 import dev.quorumgate.gateway.push.PushResult;
 import dev.quorumgate.gateway.telemetry.NodeMetrics;
 import dev.quorumgate.gateway.telemetry.RefusalLog;
@@ -24,6 +25,17 @@ public final class PushMonitor {
     private final RefusalLog refusals;
     private final String nodeName;
 
+    /** A request, as logs and the list of refused pushes show it. */
+    public record Origin(String method, String path, String source, String idempotencyKey) {
+        public static Origin of(Context ctx) {
+            return new Origin(
+                    Requests.method(ctx),
+                    Requests.rawPath(ctx),
+                    Requests.source(ctx),
+                    Requests.header(ctx, "Idempotency-Key"));
+        }
+    }
+
     public PushMonitor(NodeMetrics metrics, RefusalLog refusals, String nodeName) {
         this.metrics = metrics;
         this.refusals = refusals;
@@ -37,29 +49,32 @@ public final class PushMonitor {
 
     /** Counts and logs a push that was not stored. */
     void count(Context ctx, PushResult.Refused refused) {
+        count(Origin.of(ctx), refused);
+    }
+
+    /** Counts the points of an OTLP export, and treats those that were refused like a refused push. */
+    public void count(Origin origin, ExportResult result) {
+        metrics.countPoints(result.points(), result.refused().count(), result.forgotten());
+        result.refusals().forEach(refused -> count(origin, refused));
+    }
+
+    public void count(Origin origin, PushResult.Refused refused) {
         String reason = refused.text();
         int status = refused.reason().status();
-        metrics.countRefusedPush(refused.reason(), Requests.rawPath(ctx), Requests.header(ctx, "Idempotency-Key"));
+        metrics.countRefusedPush(refused.reason(), origin.path, origin.idempotencyKey);
         String cause = refused.cause();
         Optional<GroupingKey> key = refused.key();
         if (key.isPresent() && status < 500) { // an outage is not a mistake of the job
             refusals.tally().count(key.get().job(), reason);
         }
         refusals.add(new RefusedPush(
-                Instant.now(),
-                nodeName,
-                Requests.source(ctx),
-                Requests.method(ctx) + " " + Requests.rawPath(ctx),
-                key,
-                status,
-                cause,
-                1));
+                Instant.now(), nodeName, origin.source, origin.method + " " + origin.path, key, status, cause, 1));
         // In the words of the Pushgateway, for which people search their logs.
         boolean isRejected = refused.reason().isOfCluster();
         logger.atLevel(isRejected ? Level.ERROR : Level.DEBUG)
-                .addKeyValue("method", Requests.method(ctx))
-                .addKeyValue("path", Requests.rawPath(ctx))
-                .addKeyValue("source", Requests.source(ctx))
+                .addKeyValue("method", origin.method)
+                .addKeyValue("path", origin.path)
+                .addKeyValue("source", origin.source)
                 .addKeyValue("err", isRejected ? cause : reason)
                 .log(isRejected && status == 400 ? Outcome.Rejected.WORDS : "refused a push");
     }

@@ -1,10 +1,12 @@
 package dev.quorumgate.http.server;
 
 import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.parse.otlp.OtlpEncoding;
 import io.javalin.http.Context;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Suggests the path that the client probably meant, as a second line of the error. */
@@ -31,6 +33,10 @@ final class PathHint {
             return "";
         }
         String method = Requests.method(ctx);
+        if (Requests.rawPath(ctx).endsWith("/v1/metrics")
+                || (components.size() <= 1 && OtlpAnswer.encodingOf(ctx).equals(Optional.of(OtlpEncoding.PROTOBUF)))) {
+            return "\nan OTLP export is a POST to " + prefix + "/v1/metrics";
+        }
         int job = components.indexOf(GroupingKey.JOB);
         if (job >= 0 && job + 1 < components.size() && Requests.rawPath(ctx).length() <= SHOWN_MAX) {
             String group = group(components, job, prefix);

@@ -8,7 +8,7 @@ import java.util.Collections;
 import java.util.SortedMap;
 import org.eclipse.jetty.http.HttpStatus;
 
-/** Responds to refused requests: with text, as the Pushgateway does, or below {@code /api/v2} with {@code application/problem+json}. */
+/** Responds to refused requests: with text, as the Pushgateway does, below {@code /api/v2} with {@code application/problem+json}, or as OTLP demands. */
 public final class Refusals {
     static final String API_V2 = "/api/v2";
 
@@ -41,6 +41,15 @@ public final class Refusals {
                     status,
                     Problem.CONTENT_TYPE,
                     Problem.of(status, HttpStatus.getMessage(status), text, details));
+        } else {
+            sendPlain(ctx, status, text);
+        }
+    }
+
+    /** Responds with the text alone, unless the client is an exporter of OpenTelemetry, which would not show it. */
+    public static void sendPlain(Context ctx, int status, String text) {
+        if (OtlpAnswer.isExpected(ctx)) {
+            OtlpAnswer.refuse(ctx, status, text);
         } else {
             Answer.error(ctx, status, text);
         }

@@ -25,7 +25,7 @@ public record ServerLimits(RequestBodies bodies, SendingSlots scrapes, Duration 
     /** Pages that wait to be rendered, without a thread each. */
     public static final int PAGES_WAITING_MAX = 100;
 
-    static final int CONNECTIONS_MAX = 10_000;
+    public static final int CONNECTIONS_MAX = 10_000;
 
     /** As Go's server has it: a grouping key may be long. */
     static final int REQUEST_HEADER_BYTES_MAX = 1 << 20;
@@ -35,7 +35,7 @@ public record ServerLimits(RequestBodies bodies, SendingSlots scrapes, Duration 
     public static final int RESTING_MAX = CONNECTIONS_MAX / 2;
 
     /** Memory for bodies that have not arrived completely, as a part of the heap. */
-    private static final int ARRIVING_PART = 16;
+    public static final int ARRIVING_PART = 16;
 
     /** The limits of a node that accepts bodies of this size. */
     public static ServerLimits of(int bodyBytesMax) {

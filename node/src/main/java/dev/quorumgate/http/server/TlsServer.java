@@ -1,9 +1,7 @@
 package dev.quorumgate.http.server;
 
-import dev.quorumgate.common.tls.ClientTrust;
 import dev.quorumgate.http.server.jetty.PlainHttpRefusal;
 import dev.quorumgate.http.server.jetty.ResetControl;
-import dev.quorumgate.http.webconfig.ClientAuth;
 import dev.quorumgate.http.webconfig.Curves;
 import dev.quorumgate.http.webconfig.TlsMaterial;
 import dev.quorumgate.http.webconfig.WebConfig;
@@ -11,10 +9,7 @@ import dev.quorumgate.http.webconfig.WebConfigFile;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
-import javax.net.ssl.TrustManager;
 import org.eclipse.jetty.alpn.server.ALPNServerConnectionFactory;
 import org.eclipse.jetty.http2.SessionContainer;
 import org.eclipse.jetty.http2.server.HTTP2ServerConnectionFactory;
@@ -46,7 +41,7 @@ final class TlsServer {
         }
 
         void configure(WebConfig.Tls tls, TlsMaterial material) throws GeneralSecurityException {
-            setSslContext(context(tls, material));
+            setSslContext(material.context(tls));
             setWantClientAuth(tls.clientAuth().asks() && !tls.clientAuth().requires());
             setNeedClientAuth(tls.clientAuth().requires());
             setExcludeProtocols();
@@ -57,16 +52,6 @@ final class TlsServer {
             setIncludeCipherSuites(tls.cipherSuites().toArray(String[]::new));
             setUseCipherSuitesOrder(tls.serverOrder());
             curves = tls.curves();
-        }
-
-        private static SSLContext context(WebConfig.Tls tls, TlsMaterial material) throws GeneralSecurityException {
-            ClientAuth clients = tls.clientAuth();
-            ClientTrust trust = clients.verifies()
-                    ? ClientTrust.verifying(material.clientAuthorities(), tls.clientAllowedNames())
-                    : ClientTrust.unverified(tls.clientAllowedNames());
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(new KeyManager[] {material.credentials().keyManager()}, new TrustManager[] {trust}, null);
-            return context;
         }
     }
 

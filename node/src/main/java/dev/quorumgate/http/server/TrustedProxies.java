@@ -34,7 +34,8 @@ public record TrustedProxies(List<AddressRange> proxies) implements HttpConfigur
         return client.equals(peer.getAddress()) ? request : from(new InetSocketAddress(client, 0), request);
     }
 
-    InetAddress client(InetAddress peer, List<String> headers) {
+    /** Returns the address of the client, given the values of {@code X-Forwarded-For}. */
+    public InetAddress client(InetAddress peer, List<String> headers) {
         String hops = String.join(",", headers);
         InetAddress client = peer;
         for (int end = hops.length(); end > 0 && isTrusted(client); ) {

@@ -1,14 +1,19 @@
 package dev.quorumgate.http.webconfig;
 
 import dev.quorumgate.common.text.Problems;
+import dev.quorumgate.common.tls.ClientTrust;
 import dev.quorumgate.common.tls.Credentials;
 import dev.quorumgate.common.tls.InvalidPemException;
 import dev.quorumgate.common.tls.Pem;
 import dev.quorumgate.common.yaml.Place;
+import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 
 /**
  * The certificates and the key that the TLS configuration names.
@@ -18,6 +23,16 @@ import java.util.Optional;
 public record TlsMaterial(Credentials credentials, List<X509Certificate> clientAuthorities) {
     public TlsMaterial {
         clientAuthorities = List.copyOf(clientAuthorities);
+    }
+
+    /** Returns a context for servers, which treats client certificates as the configuration says. */
+    public SSLContext context(WebConfig.Tls tls) throws GeneralSecurityException {
+        ClientTrust trust = tls.clientAuth().verifies()
+                ? ClientTrust.verifying(clientAuthorities, tls.clientAllowedNames())
+                : ClientTrust.unverified(tls.clientAllowedNames());
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(new KeyManager[] {credentials.keyManager()}, new TrustManager[] {trust}, null);
+        return context;
     }
 
     /** Reads all of them. Returns nothing if that fails; {@code problems} then explain why. */

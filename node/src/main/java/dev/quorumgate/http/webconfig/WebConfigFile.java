@@ -8,9 +8,9 @@ import dev.quorumgate.common.yaml.Place;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -24,7 +24,7 @@ public final class WebConfigFile implements Closeable {
     private static final Logger logger = LoggerFactory.getLogger(WebConfigFile.class);
 
     private final Optional<Path> file;
-    private final List<Consumer<State>> listeners = new ArrayList<>();
+    private final List<Consumer<State>> listeners = new CopyOnWriteArrayList<>();
     private final FileWatcher watcher = new FileWatcher(this::reload);
     private final OwnerThread thread = new OwnerThread("web-config");
 
@@ -77,7 +77,7 @@ public final class WebConfigFile implements Closeable {
         return problem;
     }
 
-    /** Calls {@code listener} with each new state. Add it before {@link #follow}. */
+    /** Calls {@code listener} with each new state. */
     public void onChange(Consumer<State> listener) {
         listeners.add(listener);
     }

@@ -221,9 +221,14 @@ public final class MetricFamily {
 
         /** Adds the labels of the current metric of a cursor, without a value. */
         public Builder addLabels(MetricCursor metric) {
-            byte[] labels = withValue(metric, NO_METRICS);
-            reserve(labels.length);
-            length = write(labels, bytes, length);
+            return add(metric, NO_METRICS);
+        }
+
+        /** Adds the labels of the current metric of a cursor, with another value. */
+        public Builder add(MetricCursor labels, byte[] value) {
+            byte[] metric = withValue(labels, value);
+            reserve(metric.length);
+            length = write(metric, bytes, length);
             metricCount++;
             return this;
         }

@@ -23,6 +23,9 @@ import java.util.TreeSet;
 public record Aggregation(boolean isOn, Map<String, GaugeMode> gauges, Set<String> droppedLabels) {
     public static final String OTHER_GAUGES = "*";
 
+    /** That of OTLP exports without a rule. */
+    public static final Aggregation DEFAULT = new Aggregation(true, Map.of(), Set.of());
+
     /** Each series has this label, so that Prometheus adds none. It is the only one that may be empty. */
     private static final Label NO_INSTANCE = new Label("instance", "");
 

@@ -12,6 +12,7 @@ final class HistogramSum {
     private static final String START_AGAIN =
             "; give all senders the same buckets, or delete the metric to start again";
     private static final int SHOWN_BOUNDS_MAX = 20;
+    private static final int SCHEMA_MIN = -4;
 
     private final List<Histogram> parts;
     private final Histogram.Builder total = Histogram.newBuilder();
@@ -37,6 +38,20 @@ final class HistogramSum {
             sum.addNative();
         }
         return sum.total;
+    }
+
+    /** Lowers the resolution of a sum with whole counts until it has at most this number of native buckets. */
+    static Histogram.Builder within(Histogram.Builder sum, int bucketsMax) throws NotAddableException {
+        Histogram.Builder coarser = sum;
+        while (coarser.getNegativeDeltaCount() + coarser.getPositiveDeltaCount() > bucketsMax
+                && coarser.getSchema() > SCHEMA_MIN) {
+            Histogram empty = Histogram.newBuilder()
+                    .setSchema(coarser.getSchema() - 1)
+                    .setZeroThreshold(coarser.getZeroThreshold())
+                    .build();
+            coarser = of(Optional.of(coarser.build()), empty);
+        }
+        return coarser;
     }
 
     private static void requireSameBuckets(Histogram stored, Histogram pushed) throws NotAddableException {

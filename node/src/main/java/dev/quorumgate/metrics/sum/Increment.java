@@ -25,6 +25,8 @@ public record Increment(MetricFamily family, GaugeMode mode, boolean isGaugeByRu
     /** Where the values come from. */
     public enum Origin {
         PUSH,
+        /** From OTLP. A process with few observations has the highest resolution, so the total of many limits its own. */
+        EXPORT,
         /** See {@link LegacySums}. */
         LEGACY_PUSH,
         /** Totals that were stored elsewhere. They keep their creation times, and do not replace the last value of a gauge. */
@@ -101,8 +103,7 @@ public record Increment(MetricFamily family, GaugeMode mode, boolean isGaugeByRu
                 }
                 totals.add(labels, total.orElseThrow().toByteArray());
             } catch (NotAddableException e) {
-                throw new NotAddableException(
-                        NotAddableException.subject(pushed.name() + Label.format(labels)) + e.getMessage());
+                throw e.about(pushed.name() + Label.format(labels));
             }
         }
         for (; hasOld; hasOld = old.nextMetric()) {

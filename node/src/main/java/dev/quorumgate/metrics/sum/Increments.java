@@ -80,7 +80,7 @@ public final class Increments {
 
     private void add(MetricFamily family, @Nullable MetricFamily owner) throws NotAddableException {
         String name = family.name();
-        work.accept(aggregation.gauges().size() / NAMES_PER_STEP + patterns * (1 + name.length() / BYTES_PER_STEP));
+        spendOnMode(name);
         boolean isNamed = aggregation.gauges().containsKey(name);
         if (owner != null && family.type() == MetricType.GAUGE && !isNamed && areCreationTimes(owner, family)) {
             // Client libraries give both the same HELP text.
@@ -99,6 +99,19 @@ public final class Increments {
             note(name, "is a " + family.type().word() + ", so it is added up although 'gauges' of the rule names it");
         }
         byName.put(name, Increment.of(family, aggregation));
+    }
+
+    /** Returns the mode that a rule gives a gauge of this name. */
+    public static GaugeMode modeOf(MetricFamily family, Aggregation aggregation, LongConsumer work) {
+        if (family.type() != MetricType.GAUGE) {
+            return GaugeMode.LAST;
+        }
+        new Increments(aggregation, work).spendOnMode(family.name());
+        return Increment.of(family, aggregation).mode();
+    }
+
+    private void spendOnMode(String name) {
+        work.accept(aggregation.gauges().size() / NAMES_PER_STEP + patterns * (1 + name.length() / BYTES_PER_STEP));
     }
 
     private boolean areCreationTimes(MetricFamily owner, MetricFamily gauge) throws NotAddableException {

@@ -1,6 +1,7 @@
 package dev.quorumgate.metrics.sum;
 
 import dev.quorumgate.proto.client.BucketSpan;
+import dev.quorumgate.proto.client.Histogram;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -26,6 +27,25 @@ final class NativeBucketSum {
 
     NativeBucketSum(int schema) {
         this.schema = schema;
+    }
+
+    /** Returns the negative buckets of a histogram with whole counts, at a resolution that is not higher than its own. */
+    static NativeBucketSum ofNegative(Histogram histogram, int schema) throws NotAddableException {
+        NativeBucketSum sum = new NativeBucketSum(schema);
+        sum.add(
+                histogram.getSchema(),
+                histogram.getNegativeSpanList(),
+                ofDeltas(histogram.getNegativeDeltaCount(), histogram::getNegativeDelta));
+        return sum;
+    }
+
+    static NativeBucketSum ofPositive(Histogram histogram, int schema) throws NotAddableException {
+        NativeBucketSum sum = new NativeBucketSum(schema);
+        sum.add(
+                histogram.getSchema(),
+                histogram.getPositiveSpanList(),
+                ofDeltas(histogram.getPositiveDeltaCount(), histogram::getPositiveDelta));
+        return sum;
     }
 
     static double[] ofDeltas(int size, IntToLongFunction deltas) {
@@ -75,6 +95,18 @@ final class NativeBucketSum {
         for (; old < oldSize; old++) {
             append(oldIndexes[old], oldCounts[old]);
         }
+    }
+
+    /** Takes buckets of the same resolution away, which may leave empty ones. Returns false if one has too little for that. */
+    boolean subtract(NativeBucketSum less) {
+        for (int i = 0; i < less.size; i++) {
+            int own = Arrays.binarySearch(indexes, 0, size, less.indexes[i]);
+            if (own < 0 || counts[own] < less.counts[i]) {
+                return false;
+            }
+            counts[own] -= less.counts[i];
+        }
+        return true;
     }
 
     private void addLast(int index, double count) throws NotAddableException {

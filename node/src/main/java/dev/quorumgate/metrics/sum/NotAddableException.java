@@ -24,6 +24,11 @@ public final class NotAddableException extends Exception {
         return "cannot add up " + Utf16.cut(metric, SHOWN_MAX) + ": ";
     }
 
+    /** Returns the same refusal with the metric or the series that it concerns. */
+    public NotAddableException about(String metric) {
+        return new NotAddableException(subject(metric) + getMessage());
+    }
+
     public boolean isTooLarge() {
         return isTooLarge;
     }

@@ -15,6 +15,9 @@ import java.util.Optional;
  * @param timeNanos the creation time of new totals
  */
 record SeriesSum(MetricType type, GaugeMode mode, Increment.Origin origin, long timeNanos) {
+    /** Twice the default of the SDKs of OpenTelemetry. This belongs to the format of the log. */
+    private static final int EXPORTED_BUCKETS_MAX = 320;
+
     Metric add(Optional<Metric> stored, Metric pushed) throws NotAddableException {
         if (stored.isPresent()
                 && origin == Increment.Origin.TOTALS
@@ -98,7 +101,8 @@ record SeriesSum(MetricType type, GaugeMode mode, Increment.Origin origin, long 
         }
         double storedSum = stored.map(Histogram::getSampleSum).orElse(0.0);
         Amounts.requireEffect(storedSum, pushed.getSampleSum());
-        return HistogramSum.of(stored, DistributionCheck.completed(pushed, storedSum));
+        Histogram.Builder total = HistogramSum.of(stored, DistributionCheck.completed(pushed, storedSum));
+        return origin == Increment.Origin.EXPORT ? HistogramSum.within(total, EXPORTED_BUCKETS_MAX) : total;
     }
 
     private double sum(double stored, double pushed) throws NotAddableException {

@@ -41,6 +41,11 @@ record AccessCheck(Permissions client, EntryWork work) implements Command.Cases<
     }
 
     @Override
+    public Optional<String> export(Command.Export export) {
+        return client.denial(Right.PUSH, export.key());
+    }
+
+    @Override
     public Optional<String> delete(Command.Delete delete) {
         return client.denial(Right.DELETE, delete.key());
     }

@@ -209,6 +209,11 @@ public final class CommandExecutor implements Command.Cases<Outcome> {
     }
 
     @Override
+    public Outcome export(Command.Export export) {
+        return ExportExecutor.apply(delta, history, export, sequence, timeNanos);
+    }
+
+    @Override
     public Outcome delete(Command.Delete delete) {
         return deletions.one(delete.key(), client, sequence);
     }

@@ -279,6 +279,13 @@ final class GroupsDelta {
         }
     }
 
+    /** Records that a stored group has totals of exports. */
+    void markExported(Group group) {
+        if (!group.hasExports()) {
+            putGroup(group.withExports());
+        }
+    }
+
     /** Replaces the runs of a stored group. */
     void setRuns(Group group, Runs runs) {
         if (!runs.equals(group.runs())) {
@@ -395,5 +402,13 @@ final class GroupsDelta {
     /** Returns how pushes with this key are added up; empty if they replace each other. */
     Optional<Aggregation> aggregationOf(GroupingKey key) {
         return rules().document().aggregationOf(key, matching());
+    }
+
+    /** Returns how the stored values of a group were added up, by a rule or by exports; empty if they are no totals. */
+    Optional<Aggregation> aggregationOfTotals(GroupingKey key) {
+        return aggregationOf(key)
+                .or(() -> Optional.ofNullable(group(key))
+                        .filter(Group::hasExports)
+                        .map(any -> Aggregation.DEFAULT));
     }
 }

@@ -7,6 +7,7 @@ import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.runs.PushHistory;
 import dev.quorumgate.state.runs.RefusedGroups;
 import dev.quorumgate.state.runs.Run;
+import dev.quorumgate.state.senders.Senders;
 import dev.quorumgate.state.view.AppliedBatches;
 import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.EntryWork;
@@ -261,6 +262,14 @@ final class HistoryDelta {
         work.spendExcused(2 * KEY_STEPS, 0);
         IdempotencyKeys keys = history.keys().with(use);
         history = history.with(keys.hasExcess(timeNanos) ? keys.withoutOldest() : keys);
+    }
+
+    Senders senders() {
+        return history.senders();
+    }
+
+    void setSenders(Senders next) {
+        history = history.with(next);
     }
 
     AppliedBatches batches() {

@@ -106,6 +106,7 @@ final class PingExecutor {
                 old.families(),
                 delta.rules().renewal(),
                 false,
+                old.hasExports(),
                 runs);
         delta.write(next, written, losesDuration ? List.of(duration) : List.of(), sequence);
     }

@@ -98,6 +98,7 @@ final class PushTransaction {
                 GroupFamilies.none(),
                 delta.rules().renewal(),
                 old.isExpired(),
+                old.hasExports(),
                 old.runs());
         delta.work().spendExcused(old.families().size(), 0);
         List<GroupFamily> families = old.families().all().stream()
@@ -129,6 +130,7 @@ final class PushTransaction {
                         families,
                         delta.rules().renewal(),
                         false,
+                        old != null && old.hasExports() && push.scope() != Command.Scope.GROUP,
                         old == null ? Runs.NONE : old.runs()),
                 written,
                 push.scope() == Command.Scope.GROUP ? replaced(old, written) : emptied(families),

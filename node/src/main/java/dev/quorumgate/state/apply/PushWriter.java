@@ -60,7 +60,7 @@ final class PushWriter {
             return new Refusal(Outcome.Cause.TOO_LARGE, tooLong.get());
         }
         try {
-            Optional<Aggregation> aggregation = mayAdd ? delta.aggregationOf(push.key()) : Optional.empty();
+            Optional<Aggregation> aggregation = mayAdd ? aggregationOf(push) : Optional.empty();
             push.families().forEach(family -> delta.work().allowFor(family, aggregation.isPresent()));
             if (!changed.isEmpty()) {
                 delta.work().beginFurtherGroup();
@@ -78,6 +78,11 @@ final class PushWriter {
         } catch (EntryWork.ExceededException e) {
             return Refusal.because(e, delta.work());
         }
+    }
+
+    /** A push replaces the totals of exports, unless it is an import that is meant to add to them. */
+    private Optional<Aggregation> aggregationOf(Command.Push push) {
+        return push.imported().isPresent() ? delta.aggregationOfTotals(push.key()) : delta.aggregationOf(push.key());
     }
 
     private @Nullable Refusal add(Command.Push push, Aggregation aggregation, long sequence)

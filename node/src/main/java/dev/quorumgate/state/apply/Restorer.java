@@ -5,6 +5,7 @@ import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.runs.PushHistory;
 import dev.quorumgate.state.runs.RefusedGroups;
+import dev.quorumgate.state.senders.Sender;
 import dev.quorumgate.state.view.ActiveRules;
 import dev.quorumgate.state.view.AppliedBatches;
 import dev.quorumgate.state.view.Backlog;
@@ -101,6 +102,14 @@ public final class Restorer {
 
     public void refused(RefusedGroups.Entry entry) {
         history = history.with(history.refused().with(entry));
+    }
+
+    public void exporter(Sender sender) {
+        history = history.with(history.senders().with(sender));
+    }
+
+    public void forgottenExporters(int share, long startNanos, long seenNanos) {
+        history = history.with(history.senders().withForgotten(share, startNanos, seenNanos));
     }
 
     public void sender(AppliedBatches.Sender sender) {

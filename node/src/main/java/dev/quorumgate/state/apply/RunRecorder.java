@@ -45,6 +45,14 @@ final class RunRecorder {
         }
     }
 
+    /** Records an export of which only a part was stored. The failure of the group has the reason, whose text must stay out of the state hash. */
+    void partlyRefused(GroupingKey key, String source) {
+        history.ran(key);
+        history.forgetRefusal(key);
+        Group group = Objects.requireNonNull(delta.group(key));
+        delta.setRuns(group, counted(key, group.runs()).with(Run.ofPush(Run.Kind.REFUSED, timeNanos, 0, "", source)));
+    }
+
     /** Adds the present time to the runs of a group that is judged by itself. */
     Runs counted(GroupingKey key, Runs runs) {
         return delta.rules().document().isJudgedAlone(key, delta.matching())
@@ -81,7 +89,7 @@ final class RunRecorder {
         }
         boolean isOver = !keepsValue
                 || push.scope() == Command.Scope.GROUP
-                || delta.aggregationOf(key).isPresent();
+                || delta.aggregationOfTotals(key).isPresent();
         return problem.filter(any -> isOver).map(any -> Run.ofPush(Run.Kind.RECOVERED, timeNanos, 0, "", ""));
     }
 

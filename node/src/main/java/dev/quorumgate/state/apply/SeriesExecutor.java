@@ -142,6 +142,7 @@ final class SeriesExecutor {
                         GroupFamilies.none(),
                         source.renewedNanos(),
                         false,
+                        source.hasExports(),
                         present == null ? Runs.NONE : present.runs());
         delta.write(next, List.of(sum), List.of(), sequence);
     }

@@ -89,7 +89,7 @@ final class SeriesRestoreExecutor {
     }
 
     private Optional<Aggregation> aggregation() {
-        return delta.aggregationOf(command.key());
+        return delta.aggregationOfTotals(command.key());
     }
 
     /** Returns the stored family of that name; null if there is none, or only an older push that the undo of an earlier deletion brought back. */

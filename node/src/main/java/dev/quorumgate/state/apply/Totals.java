@@ -45,7 +45,7 @@ final class Totals {
     Optional<GroupingKey> keyFor(GroupingKey pushed) {
         return !work.isBounded() || delta.tooLong(pushed).isPresent()
                 ? Optional.empty()
-                : delta.aggregationOf(pushed).map(rule -> keyFor(pushed, rule));
+                : delta.aggregationOfTotals(pushed).map(rule -> keyFor(pushed, rule));
     }
 
     Increments incrementsOf(List<MetricFamily> pushed, Aggregation aggregation) throws NotAddableException {
@@ -64,7 +64,7 @@ final class Totals {
         MetricFamily before =
                 series.among(pushed, this::spend).family(stored == null ? pushed.metadata() : stored.metadata());
         MetricFamily after = increment.addTo(before.joined(), origin, timeNanos, this::spend);
-        boolean isPush = stored == null || origin == Increment.Origin.PUSH;
+        boolean isPush = stored == null || origin != Increment.Origin.TOTALS;
         return compact(new GroupFamily(
                 after.metadata(),
                 series.with(renewed(after), this::spend),

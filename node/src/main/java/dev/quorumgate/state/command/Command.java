@@ -1,8 +1,11 @@
 package dev.quorumgate.state.command;
 
 import dev.quorumgate.common.text.Utf16;
+import dev.quorumgate.metrics.model.ExportedFamily;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.metrics.model.PointStream;
+import dev.quorumgate.metrics.model.RefusedPoints;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.select.GroupSelector;
@@ -31,6 +34,8 @@ public sealed interface Command {
         R noteRefusal(NoteRefusal refusal);
 
         R ping(Ping ping);
+
+        R export(Export export);
 
         R delete(Delete delete);
 
@@ -231,6 +236,45 @@ public sealed interface Command {
         @Override
         public <R> R match(Cases<R> cases) {
             return cases.ping(this);
+        }
+    }
+
+    /**
+     * Points that one process has exported over OTLP. They are added to totals whatever the rules say, and a refused one does not affect the others.
+     *
+     * @param resourceLabels the names that the proposer has taken from the rules for {@code key}
+     * @param id the same for its retries; 0 if it has no deltas, so that a retry does no harm
+     * @param refused the points that the proposer has left out
+     * @param senderBytesMax the room for all that the cluster remembers about senders
+     */
+    record Export(
+            GroupingKey key,
+            List<String> resourceLabels,
+            List<Points> metrics,
+            long id,
+            RefusedPoints refused,
+            boolean checked,
+            StoreLimits limits,
+            long senderBytesMax,
+            String source)
+            implements Command {
+        @Override
+        public <R> R match(Cases<R> cases) {
+            return cases.export(this);
+        }
+    }
+
+    /**
+     * The points of one metric in an {@link Export}.
+     *
+     * @param family in canonical form, except that neighbours can have the same labels
+     * @param streams one for each point if they are cumulative; otherwise none
+     */
+    record Points(MetricFamily family, ExportedFamily.Temporality temporality, List<PointStream> streams) {
+        public Points {
+            if (streams.size() != (temporality == ExportedFamily.Temporality.CUMULATIVE ? family.metricCount() : 0)) {
+                throw new IllegalArgumentException(streams.size() + " streams for " + family);
+            }
         }
     }
 

@@ -25,7 +25,7 @@ public final class LogFormat {
     /** Rules and expiry. */
     public static final int RULES = 6;
 
-    /** A bound on the work of each entry, and the backlog for the rest. Imports respect deletions. Single series change and expire, and sums are checked. Runs are recorded. */
+    /** A bound on the work of each entry, and the backlog for the rest. Imports respect deletions. Single series change and expire, and sums are checked. Runs are recorded, and OTLP exports are added up. */
     public static final int BOUNDED_WORK = 7;
 
     /** The highest format that the oldest compatible version reads. */

@@ -1,5 +1,6 @@
 package dev.quorumgate.state.command;
 
+import dev.quorumgate.metrics.model.RefusedPoints;
 import java.util.Optional;
 
 /** The replicated decision about one command. */
@@ -97,6 +98,17 @@ public sealed interface Outcome {
             return new SeriesChanged(deletion, series + later.series, lost + later.lost);
         }
     }
+
+    /**
+     * Some points of a {@link Command.Export} were refused, or all of them.
+     *
+     * @param cause that of the first one
+     * @param forgotten the number of refused points whose sender may have been forgotten
+     */
+    record Exported(RefusedPoints refused, Cause cause, long forgotten) implements Outcome {}
+
+    /** The command had no effect, because its proposer has used other rules than the present ones. */
+    record Outdated() implements Outcome {}
 
     /** A command with series was refused after some of its steps. Only {@code CommandSteps} returns it, so the log has no form of it. */
     record Stopped(SeriesChanged soFar, Rejected refusal) implements Outcome {}

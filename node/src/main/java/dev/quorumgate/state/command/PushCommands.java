@@ -2,6 +2,7 @@ package dev.quorumgate.state.command;
 
 import dev.quorumgate.common.text.CodePointOrder;
 import dev.quorumgate.common.text.Utf16;
+import dev.quorumgate.metrics.model.FamilyMetadata;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricFamily;
@@ -31,7 +32,7 @@ public final class PushCommands {
     private final Command.Scope scope;
     private final PushRules rules;
     private final String source;
-    private final Reasons mistakes = new Reasons();
+    private Reasons mistakes = new Reasons();
     private final MetricFamily.Builder canonical = new MetricFamily.Builder();
 
     /** The stored labels of a metric that was pushed without any. */
@@ -63,6 +64,28 @@ public final class PushCommands {
         PushSize.check(key, List.of(), rules.push());
     }
 
+    /** Returns the checks for the points of an export, which are refused one by one. */
+    static PushCommands forPoints(GroupingKey key, PushRules rules) {
+        return new PushCommands(key, Command.Scope.NAMED_FAMILIES, rules, "");
+    }
+
+    /** Returns the mistakes that were found since the previous call. */
+    Optional<String> takeMistakes() {
+        if (mistakes.isEmpty()) {
+            return Optional.empty();
+        }
+        String text = mistakes.text();
+        mistakes = new Reasons();
+        return Optional.of(text);
+    }
+
+    /** Returns a metric with the labels that are stored, and checks them. */
+    PushedMetric labelled(PushedFamily family, PushedMetric metric) {
+        PushedMetric labelled = metric.withLabels(withGroupingLabels(metric.labels()));
+        checkMetric(family, labelled);
+        return labelled;
+    }
+
     private Command command(List<PushedFamily> pushed) throws LimitExceededException {
         PushSize.check(key, pushed, rules.push());
         for (PushedFamily family : pushed) {
@@ -85,7 +108,7 @@ public final class PushCommands {
         families.sort((a, b) -> CodePointOrder.compare(a.name(), b.name()));
         for (MetricFamily family : families) {
             if (family.metricCount() > 0) {
-                checkNames(family, types);
+                checkNames(family.metadata(), types);
             }
         }
         if (!mistakes.isEmpty()) {
@@ -112,9 +135,7 @@ public final class PushCommands {
     private MetricFamily canonical(PushedFamily family) {
         List<PushedMetric> metrics = new ArrayList<>(family.metrics().size());
         for (PushedMetric metric : family.metrics()) {
-            PushedMetric labelled = metric.withLabels(withGroupingLabels(metric.labels()));
-            checkMetric(family, labelled);
-            metrics.add(labelled);
+            metrics.add(labelled(family, metric));
         }
         metrics.sort(PushedMetric.EXPOSITION_ORDER);
         for (int i = 0; i < metrics.size(); i++) {
@@ -194,7 +215,7 @@ public final class PushCommands {
         return "collected metric \"" + family.name() + "\" " + Label.format(labels);
     }
 
-    private void checkNames(MetricFamily family, Map<String, MetricType> types) {
+    void checkNames(FamilyMetadata family, Map<String, MetricType> types) {
         String name = family.name();
         for (NameClashes.Colliding other : NameClashes.of(name, family.type(), types::get)) {
             // Each collision is visible from both sides. It is reported from the side that the Pushgateway meets

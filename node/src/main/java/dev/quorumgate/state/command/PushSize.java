@@ -31,13 +31,16 @@ final class PushSize {
         }
     }
 
-    private void check(List<PushedFamily> families) throws LimitExceededException {
-        long series =
-                families.stream().mapToLong(family -> family.metrics().size()).sum();
+    static void checkSeries(long series, PushLimits limits) throws LimitExceededException {
         if (series > limits.series()) {
             throw new LimitExceededException("the push has " + series + " series; the limit is " + limits.series()
                     + " (--limit.series-per-push); push less at a time");
         }
+    }
+
+    private void check(List<PushedFamily> families) throws LimitExceededException {
+        checkSeries(
+                families.stream().mapToLong(family -> family.metrics().size()).sum(), limits);
         for (Label label : key.labels()) {
             checkLength(label, "the grouping key");
         }

@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param grace by how much a run may be late, and how long it may take after its start
  * @param eachGroup whether each group must run, instead of any group of its job
  * @param limits for all matching groups together; expired groups and the two times of a group do not count
+ * @param resourceLabels the sorted names of the grouping labels that OTLP exports get from their resource
  */
 public record Rule(
         GroupSelector selector,
@@ -24,7 +25,8 @@ public record Rule(
         Optional<Boolean> eachGroup,
         Optional<List<FailureCondition>> failedWhen,
         StoreLimits limits,
-        Optional<Aggregation> aggregation) {
+        Optional<Aggregation> aggregation,
+        Optional<List<String>> resourceLabels) {
     /**
      * When a group expires.
      *

@@ -150,6 +150,11 @@ public final class Rules {
         return aggregates ? first(key, Rule::aggregation, matching).filter(Aggregation::isOn) : Optional.empty();
     }
 
+    /** Returns the grouping labels that the exports of a job get. A rule for them sees only the job, because the others follow from it. */
+    public List<String> resourceLabelsOf(String job, Matching matching) {
+        return first(GroupingKey.ofJob(job), Rule::resourceLabels, matching).orElse(List.of());
+    }
+
     /** Returns the position of the rule that decides a setting for a group; -1 if there is none. */
     public int positionOf(GroupingKey key, Function<Rule, ? extends Optional<?>> setting) {
         return positionOf(key, setting, Matching.DIRECT);

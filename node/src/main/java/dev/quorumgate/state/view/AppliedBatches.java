@@ -4,6 +4,7 @@ import dev.quorumgate.common.text.CodePointOrder;
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.metrics.model.Hash64;
+import dev.quorumgate.metrics.model.RefusedPoints;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Outcome;
 import java.util.ArrayList;
@@ -108,12 +109,26 @@ public final class AppliedBatches {
         int reasons = 0;
         for (int i = 0; i < kept.size(); i++) {
             if (kept.get(i) instanceof Outcome.Rejected rejected) {
-                String reason = reasons++ < REASONS_MAX
-                        ? Utf16.cut(rejected.reason(), REASON_LENGTH_MAX)
-                        : "the reason was lost with the leader; send the request again to see it";
-                kept.set(i, new Outcome.Rejected(rejected.cause(), reason, rejected.position()));
+                kept.set(
+                        i,
+                        new Outcome.Rejected(
+                                rejected.cause(), shortened(rejected.reason(), reasons++), rejected.position()));
+            } else if (kept.get(i) instanceof Outcome.Exported exported) {
+                String reason = shortened(exported.refused().reasons().get(0), reasons++);
+                kept.set(
+                        i,
+                        new Outcome.Exported(
+                                new RefusedPoints(exported.refused().count(), List.of(reason)),
+                                exported.cause(),
+                                exported.forgotten()));
             }
         }
         return List.copyOf(kept);
+    }
+
+    private static String shortened(String reason, int earlierReasons) {
+        return earlierReasons < REASONS_MAX
+                ? Utf16.cut(reason, REASON_LENGTH_MAX)
+                : "the reason was lost with the leader; send the request again to see it";
     }
 }

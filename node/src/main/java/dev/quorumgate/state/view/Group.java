@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param families the pushed families, without those of {@link TimeFamilies}
  * @param renewedNanos reading of the {@link ExpiryClock} at the last push, restore or expiry; 0 if expiry was off
  * @param isExpired whether the metrics have expired, and only the times are left
+ * @param hasExports whether it has totals of OTLP exports, which no rule has to ask for
  */
 public record Group(
         GroupingKey key,
@@ -34,6 +35,7 @@ public record Group(
         GroupFamilies families,
         long renewedNanos,
         boolean isExpired,
+        boolean hasExports,
         Runs runs) {
     /**
      * The last refused push.
@@ -63,6 +65,7 @@ public record Group(
                 RecentPushers.NONE,
                 GroupFamilies.none(),
                 renewedNanos,
+                false,
                 false,
                 Runs.NONE);
     }
@@ -119,12 +122,32 @@ public record Group(
 
     public Group with(GroupFamilies next) {
         return new Group(
-                key, since, pushSequence, pushTimeNanos, failure, sources, next, renewedNanos, isExpired, runs);
+                key,
+                since,
+                pushSequence,
+                pushTimeNanos,
+                failure,
+                sources,
+                next,
+                renewedNanos,
+                isExpired,
+                hasExports,
+                runs);
     }
 
     public Group with(Failure next) {
         return new Group(
-                key, since, pushSequence, pushTimeNanos, next, sources, families, renewedNanos, isExpired, runs);
+                key,
+                since,
+                pushSequence,
+                pushTimeNanos,
+                next,
+                sources,
+                families,
+                renewedNanos,
+                isExpired,
+                hasExports,
+                runs);
     }
 
     public Group with(Runs next) {
@@ -138,16 +161,53 @@ public record Group(
                 families,
                 renewedNanos,
                 isExpired,
+                hasExports,
                 next.isEmpty() ? Runs.NONE : next);
     }
 
+    public Group withExports() {
+        return new Group(
+                key,
+                since,
+                pushSequence,
+                pushTimeNanos,
+                failure,
+                sources,
+                families,
+                renewedNanos,
+                isExpired,
+                true,
+                runs);
+    }
+
     public Group renewed(long nanos) {
-        return new Group(key, since, pushSequence, pushTimeNanos, failure, sources, families, nanos, isExpired, runs);
+        return new Group(
+                key,
+                since,
+                pushSequence,
+                pushTimeNanos,
+                failure,
+                sources,
+                families,
+                nanos,
+                isExpired,
+                hasExports,
+                runs);
     }
 
     public Group expired(long nanos) {
         return new Group(
-                key, since, pushSequence, pushTimeNanos, failure, sources, GroupFamilies.none(), nanos, true, runs);
+                key,
+                since,
+                pushSequence,
+                pushTimeNanos,
+                failure,
+                sources,
+                GroupFamilies.none(),
+                nanos,
+                true,
+                false,
+                runs);
     }
 
     /**
@@ -161,6 +221,7 @@ public record Group(
         hash = Hash64.mix(hash, Hash64.of(failure.source));
         // Versions without these fields must get the same hash.
         hash = pushSequence == 0 ? hash : Hash64.mix(hash, pushSequence);
+        hash = hasExports ? Hash64.mix(hash, 1) : hash;
         hash = runs.isEmpty() ? hash : Hash64.mix(hash, runs.hash());
         return renewedNanos == 0 && !isExpired ? hash : Hash64.mix(Hash64.mix(hash, renewedNanos), isExpired ? 1 : 0);
     }

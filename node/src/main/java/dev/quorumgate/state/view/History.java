@@ -5,8 +5,9 @@ import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.state.runs.PushHistory;
 import dev.quorumgate.state.runs.RefusedGroups;
+import dev.quorumgate.state.senders.Senders;
 
-/** The past of a view: when jobs have pushed, which groups were imported, deleted or refused, and which pushes were added up. Scrapes do not depend on it. Immutable. */
+/** The past of a view: when jobs have pushed, which groups were imported, deleted or refused, and which pushes and exports were added up. Scrapes do not depend on it. Immutable. */
 public final class History {
     public static final History EMPTY = new History(
             SortedTree.empty(CodePointOrder.INSTANCE),
@@ -15,7 +16,8 @@ public final class History {
             IdempotencyKeys.EMPTY,
             AppliedBatches.EMPTY,
             ImportedKeys.EMPTY,
-            RefusedGroups.EMPTY);
+            RefusedGroups.EMPTY,
+            Senders.EMPTY);
 
     private final SortedTree<String, PushHistory> jobs;
     private final long jobsHash;
@@ -24,6 +26,7 @@ public final class History {
     private final AppliedBatches batches;
     private final ImportedKeys imports;
     private final RefusedGroups refused;
+    private final Senders senders;
 
     private History(
             SortedTree<String, PushHistory> jobs,
@@ -32,7 +35,8 @@ public final class History {
             IdempotencyKeys keys,
             AppliedBatches batches,
             ImportedKeys imports,
-            RefusedGroups refused) {
+            RefusedGroups refused,
+            Senders senders) {
         this.jobs = jobs;
         this.jobsHash = jobsHash;
         this.trash = trash;
@@ -40,6 +44,7 @@ public final class History {
         this.batches = batches;
         this.imports = imports;
         this.refused = refused;
+        this.senders = senders;
     }
 
     /** Returns the pushes by job. A job is forgotten when it has no groups any more, not even in the trash, and no schedule names it. */
@@ -67,6 +72,10 @@ public final class History {
         return refused;
     }
 
+    public Senders senders() {
+        return senders;
+    }
+
     /** Returns whether there are no jobs and no deleted groups. The other parts exist only in later formats. */
     public boolean isEmpty() {
         return jobs.isEmpty() && trash.byKey().isEmpty();
@@ -74,27 +83,37 @@ public final class History {
 
     /** Returns the part of the history in the state hash; 0 if it is empty. */
     public long hash() {
-        return jobsHash + trash.hash() + keys.hash() + batches.hash() + imports.hash() + refused.hash();
+        return jobsHash
+                + trash.hash()
+                + keys.hash()
+                + batches.hash()
+                + imports.hash()
+                + refused.hash()
+                + senders.hash();
     }
 
     public History with(Trash next) {
-        return new History(jobs, jobsHash, next, keys, batches, imports, refused);
+        return new History(jobs, jobsHash, next, keys, batches, imports, refused, senders);
     }
 
     public History with(IdempotencyKeys next) {
-        return new History(jobs, jobsHash, trash, next, batches, imports, refused);
+        return new History(jobs, jobsHash, trash, next, batches, imports, refused, senders);
     }
 
     public History with(AppliedBatches next) {
-        return new History(jobs, jobsHash, trash, keys, next, imports, refused);
+        return new History(jobs, jobsHash, trash, keys, next, imports, refused, senders);
     }
 
     public History with(ImportedKeys next) {
-        return new History(jobs, jobsHash, trash, keys, batches, next, refused);
+        return new History(jobs, jobsHash, trash, keys, batches, next, refused, senders);
     }
 
     public History with(RefusedGroups next) {
-        return new History(jobs, jobsHash, trash, keys, batches, imports, next);
+        return new History(jobs, jobsHash, trash, keys, batches, imports, next, senders);
+    }
+
+    public History with(Senders next) {
+        return new History(jobs, jobsHash, trash, keys, batches, imports, refused, next);
     }
 
     public History withJob(String job, PushHistory pushes) {
@@ -105,11 +124,12 @@ public final class History {
                 keys,
                 batches,
                 imports,
-                refused);
+                refused,
+                senders);
     }
 
     public History withoutJob(String job) {
-        return new History(jobs.without(job), hashWithout(job), trash, keys, batches, imports, refused);
+        return new History(jobs.without(job), hashWithout(job), trash, keys, batches, imports, refused, senders);
     }
 
     private long hashWithout(String job) {

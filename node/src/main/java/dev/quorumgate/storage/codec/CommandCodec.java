@@ -119,7 +119,7 @@ public final class CommandCodec {
 
     private static boolean stores(dev.quorumgate.proto.log.Command command) {
         return switch (command.getKindCase()) {
-            case PUSH, PUSH_GROUPS, RECORD_FAILURE, RESTORE, RESTORE_SERIES, PING, NOTE_REFUSAL -> true;
+            case PUSH, PUSH_GROUPS, RECORD_FAILURE, RESTORE, RESTORE_SERIES, PING, NOTE_REFUSAL, EXPORT -> true;
             case EXPIRE -> true; // groups must not age while their pushes are refused
 
             case DELETE, DELETE_MATCHING, DELETE_GROUPS, WIPE, CHANGE_SERIES, SET_RULES, RESUME, KIND_NOT_SET -> false;
@@ -142,7 +142,7 @@ public final class CommandCodec {
             case DELETE_GROUPS, RESTORE -> LogFormat.HISTORY;
             case SET_RULES -> RulesCodec.formatOf(command.getSetRules());
             case EXPIRE -> LogFormat.RULES;
-            case RESUME, CHANGE_SERIES, RESTORE_SERIES, PING, NOTE_REFUSAL -> LogFormat.BOUNDED_WORK;
+            case RESUME, CHANGE_SERIES, RESTORE_SERIES, PING, NOTE_REFUSAL, EXPORT -> LogFormat.BOUNDED_WORK;
             case KIND_NOT_SET -> LogFormat.NEWEST;
         };
     }

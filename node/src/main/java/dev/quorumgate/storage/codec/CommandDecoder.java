@@ -8,6 +8,7 @@ import dev.quorumgate.proto.log.ChangeSeries;
 import dev.quorumgate.proto.log.Client;
 import dev.quorumgate.proto.log.DeleteGroups;
 import dev.quorumgate.proto.log.DeleteMatching;
+import dev.quorumgate.proto.log.Export;
 import dev.quorumgate.proto.log.NoteRefusal;
 import dev.quorumgate.proto.log.Ping;
 import dev.quorumgate.proto.log.Push;
@@ -80,6 +81,7 @@ final class CommandDecoder {
                 yield new Command.NoteRefusal(decode(note.getKey()), note.getReason(), note.getSource());
             }
             case PING -> decode(command.getPing());
+            case EXPORT -> decode(command.getExport());
             case DELETE -> new Command.Delete(decode(command.getDelete().getKey()));
             case DELETE_MATCHING -> decode(command.getDeleteMatching());
             case DELETE_GROUPS -> {
@@ -147,6 +149,27 @@ final class CommandDecoder {
                 ping.getChecked(),
                 decode(ping.getLimits()),
                 ping.getSource());
+    }
+
+    private Command decode(Export export) throws IOException {
+        List<Command.Points> metrics = new ArrayList<>();
+        for (Export.Points points : export.getMetricsList()) {
+            try {
+                metrics.add(PointsCodec.decode(points));
+            } catch (IOException e) {
+                throw unknown("an export (" + e.getMessage() + ")");
+            }
+        }
+        return new Command.Export(
+                decode(export.getKey()),
+                List.copyOf(export.getResourceLabelsList()),
+                metrics,
+                export.getId(),
+                PointsCodec.decode(export.getRefused()),
+                export.getChecked(),
+                decode(export.getLimits()),
+                export.getSenderBytesMax(),
+                export.getSource());
     }
 
     private List<MetricFamily> families(List<ByteString> encoded) throws IOException {

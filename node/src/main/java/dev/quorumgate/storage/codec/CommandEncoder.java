@@ -9,6 +9,7 @@ import dev.quorumgate.proto.log.Delete;
 import dev.quorumgate.proto.log.DeleteGroups;
 import dev.quorumgate.proto.log.DeleteMatching;
 import dev.quorumgate.proto.log.Expire;
+import dev.quorumgate.proto.log.Export;
 import dev.quorumgate.proto.log.NoteRefusal;
 import dev.quorumgate.proto.log.Ping;
 import dev.quorumgate.proto.log.Push;
@@ -75,6 +76,21 @@ final class CommandEncoder implements Command.Cases<dev.quorumgate.proto.log.Com
                         .setLimits(encode(ping.limits()))
                         .setSource(ping.source()))
                 .build();
+    }
+
+    @Override
+    public dev.quorumgate.proto.log.Command export(Command.Export export) {
+        Export.Builder encoded = Export.newBuilder()
+                .setKey(encode(export.key()))
+                .addAllResourceLabels(export.resourceLabels())
+                .setId(export.id())
+                .setRefused(PointsCodec.encode(export.refused()))
+                .setChecked(export.checked())
+                .setLimits(encode(export.limits()))
+                .setSenderBytesMax(export.senderBytesMax())
+                .setSource(export.source());
+        export.metrics().forEach(points -> encoded.addMetrics(PointsCodec.encode(points)));
+        return command().setExport(encoded).build();
     }
 
     @Override

@@ -43,8 +43,7 @@ public final class OutcomeCodec {
         dev.quorumgate.proto.log.Outcome.Builder encoded = dev.quorumgate.proto.log.Outcome.newBuilder();
         if (outcome instanceof Outcome.Rejected rejected) {
             encoded.setRejectedBecause(rejected.reason())
-                    .setRejectedCause(dev.quorumgate.proto.log.Outcome.Cause.valueOf(
-                            rejected.cause().name()))
+                    .setRejectedCause(encode(rejected.cause()))
                     .setRejectedPosition(rejected.position());
         } else if (outcome instanceof Outcome.UnexpectedCount unexpected) {
             encoded.setUnexpectedCount(unexpected.matching());
@@ -58,6 +57,12 @@ public final class OutcomeCodec {
                     .setDeletion(changed.deletion())
                     .setSeries(changed.series())
                     .setLost(changed.lost());
+        } else if (outcome instanceof Outcome.Exported exported) {
+            encoded.setRefusedPoints(PointsCodec.encode(exported.refused()))
+                    .setRejectedCause(encode(exported.cause()))
+                    .setForgottenPoints(exported.forgotten());
+        } else if (outcome instanceof Outcome.Outdated) {
+            encoded.setOutdated(true);
         } else if (outcome instanceof Outcome.Forgotten) {
             encoded.setForgotten(true);
         } else if (outcome instanceof Outcome.Deferred) {
@@ -73,6 +78,10 @@ public final class OutcomeCodec {
             accepted.hint().ifPresent(hint -> encode(hint, encoded));
         }
         return encoded.build();
+    }
+
+    private static dev.quorumgate.proto.log.Outcome.Cause encode(Outcome.Cause cause) {
+        return dev.quorumgate.proto.log.Outcome.Cause.valueOf(cause.name());
     }
 
     private static void encode(Hint hint, dev.quorumgate.proto.log.Outcome.Builder encoded) {
@@ -99,10 +108,14 @@ public final class OutcomeCodec {
 
     private static Outcome decode(dev.quorumgate.proto.log.Outcome one) {
         if (one.hasRejectedBecause()) {
-            Outcome.Cause cause = one.getRejectedCause() == dev.quorumgate.proto.log.Outcome.Cause.UNRECOGNIZED
-                    ? Outcome.Cause.INCONSISTENT
-                    : Outcome.Cause.valueOf(one.getRejectedCause().name());
-            return new Outcome.Rejected(cause, one.getRejectedBecause(), one.getRejectedPosition());
+            return new Outcome.Rejected(causeOf(one), one.getRejectedBecause(), one.getRejectedPosition());
+        }
+        if (one.hasRefusedPoints()) {
+            return new Outcome.Exported(
+                    PointsCodec.decode(one.getRefusedPoints()), causeOf(one), one.getForgottenPoints());
+        }
+        if (one.getOutdated()) {
+            return new Outcome.Outdated();
         }
         if (one.hasUnfinished()) {
             return new Outcome.Unfinished(
@@ -112,6 +125,12 @@ public final class OutcomeCodec {
             return one.getDeferred() ? new Outcome.Deferred() : new Outcome.Forgotten();
         }
         return effect(one);
+    }
+
+    private static Outcome.Cause causeOf(dev.quorumgate.proto.log.Outcome one) {
+        return one.getRejectedCause() == dev.quorumgate.proto.log.Outcome.Cause.UNRECOGNIZED
+                ? Outcome.Cause.INCONSISTENT
+                : Outcome.Cause.valueOf(one.getRejectedCause().name());
     }
 
     private static Outcome effect(dev.quorumgate.proto.log.Outcome one) {

@@ -56,6 +56,8 @@ public final class RulesCodec {
                 .ifPresent(conditions -> encoded.setFailedWhen(Conditions.newBuilder()
                         .addAllConditions(
                                 conditions.stream().map(RulesCodec::encode).toList())));
+        rule.resourceLabels()
+                .ifPresent(names -> encoded.getResourceLabelsBuilder().addAllNames(names));
         if (rule.hasLimits()) {
             encoded.setMaxGroups(rule.limits().groups())
                     .setMaxSeries(rule.limits().series());
@@ -99,6 +101,7 @@ public final class RulesCodec {
                         || rule.hasGraceNanos()
                         || rule.hasEachGroup()
                         || rule.hasFailedWhen()
+                        || rule.hasResourceLabels()
                         || rule.getDropLabelsCount() > 0
                         || rule.getGaugesMap().keySet().stream().anyMatch(Aggregation::isPattern));
         return isBeyondRules ? LogFormat.BOUNDED_WORK : LogFormat.RULES;
@@ -131,6 +134,9 @@ public final class RulesCodec {
                 rule.hasAggregate()
                         ? Optional.of(
                                 new Aggregation(rule.getAggregate(), gauges, Set.copyOf(rule.getDropLabelsList())))
+                        : Optional.empty(),
+                rule.hasResourceLabels()
+                        ? Optional.of(List.copyOf(rule.getResourceLabels().getNamesList()))
                         : Optional.empty());
     }
 

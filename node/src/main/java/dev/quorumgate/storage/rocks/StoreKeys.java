@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keys of the records. The first byte is the kind, in the order in which a start needs them: meta, names, groups, deleted groups, jobs,
- * rules, idempotency keys, senders, backlog, imported keys, deleted series, refused groups.
+ * rules, idempotency keys, senders, backlog, imported keys, deleted series, refused groups, exporters, forgotten exporters.
  *
  * <p>The families of a group follow its record: {@code 03 <grouping key> 00 00} and {@code 03 <grouping key> 00 00 <name>}. {@code 00 00} sorts
  * before anything that can follow in a longer grouping key. A single series has the key of its family, {@code FF}, and its labels.
@@ -27,6 +27,8 @@ final class StoreKeys {
     static final byte IMPORTED = 10;
     static final byte DELETED_SERIES = 11;
     static final byte REFUSED = 12;
+    static final byte EXPORTER = 13;
+    static final byte FORGOTTEN = 14;
 
     /** Ends the name of a family, in which UTF-8 never has it. */
     private static final byte LABELS = (byte) 0xFF;
@@ -77,6 +79,14 @@ final class StoreKeys {
 
     static byte[] imported(long keyHash) {
         return named(IMPORTED, Long.toString(keyHash));
+    }
+
+    static byte[] exporter(long id) {
+        return named(EXPORTER, Long.toString(id));
+    }
+
+    static byte[] forgotten(int share) {
+        return named(FORGOTTEN, Integer.toString(share));
     }
 
     private static byte[] named(byte kind, String name) {

@@ -118,6 +118,8 @@ public final class StoreLoader {
                 case StoreKeys.RULES -> RuleRecords.restoreRules(records.value(), restorer);
                 case StoreKeys.IDEMPOTENCY_KEY -> restorer.key(RuleRecords.keyOf(id, records.value()));
                 case StoreKeys.SENDER -> restorer.sender(RuleRecords.senderOf(id, records.value()));
+                case StoreKeys.EXPORTER -> restorer.exporter(ExporterRecords.exporterOf(id, records.value()));
+                case StoreKeys.FORGOTTEN -> ExporterRecords.restoreForgotten(id, records.value(), restorer);
                 case StoreKeys.BACKLOG -> restorer.backlog(BacklogRecords.backlogOf(records.value()));
                 case StoreKeys.IMPORTED ->
                     restorer.imported(Long.parseLong(id), StoreRecords.importedOf(records.value()));

@@ -122,7 +122,8 @@ final class StoreRecords {
                 .setHostBefore(group.sources().before())
                 .setHostReturns(group.sources().returns())
                 .setRenewedNanos(group.renewedNanos())
-                .setExpired(group.isExpired());
+                .setExpired(group.isExpired())
+                .setHasExports(group.hasExports());
         return group.runs().isEmpty() ? record : record.setRuns(RunRecords.runs(group.runs()));
     }
 
@@ -137,6 +138,7 @@ final class StoreRecords {
                 families,
                 record.getRenewedNanos(),
                 record.getExpired(),
+                record.getHasExports(),
                 record.hasRuns() ? RunRecords.runsOf(record.getRuns()) : Runs.NONE);
     }
 

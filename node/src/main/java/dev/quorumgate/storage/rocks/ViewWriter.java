@@ -1,6 +1,7 @@
 package dev.quorumgate.storage.rocks;
 
 import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.senders.Senders;
 import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamilies;
@@ -45,6 +46,7 @@ final class ViewWriter {
             }
             writeChanges(base, after);
             writeHistory(before.history(), after.history());
+            writeSenders(before.history().senders(), after.history().senders());
             if (!after.rules().equals(before.rules())) {
                 put(StoreKeys.rules(), RuleRecords.rules(after.rules()));
             }
@@ -109,6 +111,19 @@ final class ViewWriter {
             GroupingKey group = Objects.requireNonNull(now == null ? old : now).key();
             writeDeleted(StoreKeys.deletedSeries(id, group), old, now);
         });
+    }
+
+    private void writeSenders(Senders before, Senders after) {
+        after.byId()
+                .visitDifferences(
+                        before.byId(),
+                        (id, old, now) ->
+                                put(StoreKeys.exporter(id), now == null ? null : ExporterRecords.exporter(now)));
+        after.shares()
+                .visitDifferences(
+                        before.shares(),
+                        (share, old, now) ->
+                                put(StoreKeys.forgotten(share), now == null ? null : ExporterRecords.forgotten(now)));
     }
 
     private void writeDeleted(byte[] key, @Nullable DeletedGroup old, @Nullable DeletedGroup now) {

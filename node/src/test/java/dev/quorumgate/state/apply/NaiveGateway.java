@@ -147,6 +147,11 @@ final class NaiveGateway implements Command.Cases<String> {
     }
 
     @Override
+    public String export(Command.Export export) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
     public String delete(Command.Delete delete) {
         if (groups.remove(delete.key()) != null) {
             return "deleted 1";

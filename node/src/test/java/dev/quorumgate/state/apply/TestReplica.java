@@ -63,7 +63,7 @@ public final class TestReplica {
         return taken;
     }
 
-    void pass(Duration time) {
+    public void pass(Duration time) {
         timeNanos += time.toNanos();
     }
 
@@ -77,7 +77,7 @@ public final class TestReplica {
     }
 
     /** Continues with the view that a node would load from a snapshot. */
-    void restart() {
+    public void restart() {
         view = Views.restored(view);
     }
 

@@ -4,6 +4,7 @@ import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.state.apply.Restorer;
+import dev.quorumgate.state.senders.Senders;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -35,6 +36,11 @@ public final class Views {
         groups.history().trash().byKey().forEachEntry((key, group) -> lines.add(group + " " + group.bytes()));
         groups.history().trash().series().forEachEntry((id, series) -> lines.add(series + " " + series.hash()));
         groups.history().refused().byKey().forEachEntry((key, entry) -> lines.add(entry.toString()));
+        Senders senders = groups.history().senders();
+        senders.byId().forEachEntry((id, sender) -> lines.add(sender.toString()));
+        senders.shares()
+                .forEachEntry((number, share) ->
+                        lines.add("share " + number + " " + share.bytes() + " " + share.forgotten()));
         lines.add(groups.rules().toString());
         lines.add(groups.backlog().toString());
         groups.history().keys().byId().forEachEntry((id, use) -> lines.add(use.toString()));
@@ -95,6 +101,14 @@ public final class Views {
         view.history().batches().senders().forEachEntry((id, sender) -> restorer.sender(sender));
         view.history().imports().byKeyHash().forEachEntry(restorer::imported);
         view.history().refused().byKey().forEachEntry((key, entry) -> restorer.refused(entry));
+        view.history().senders().byId().forEachEntry((id, sender) -> restorer.exporter(sender));
+        view.history()
+                .senders()
+                .shares()
+                .forEachEntry((number, share) -> restorer.forgottenExporters(
+                        number,
+                        share.forgotten().startNanos(),
+                        share.forgotten().seenNanos()));
         return restorer.finish(view.position());
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.proto.store.MetaRecord;
 import dev.quorumgate.state.apply.CommandExecutor;
+import dev.quorumgate.state.apply.RandomExports;
 import dev.quorumgate.state.apply.RandomLog;
 import dev.quorumgate.state.apply.RandomRuleLog;
 import dev.quorumgate.state.apply.RandomRunLog;
@@ -58,9 +59,10 @@ class GroupStoreTest {
     @MethodSource("seeds")
     void loadsTheViewOfACheckpoint(int seed) throws IOException {
         Random random = new Random(seed);
-        List<Batch> log = switch (seed % 3) {
+        List<Batch> log = switch (seed % 4) {
             case 0 -> new RandomLog(seed, 30).batchesWithHistory(80);
             case 1 -> new RandomRuleLog(seed, Groups.EMPTY).batches(200);
+            case 2 -> new RandomExports(seed, true).batches(150);
             default -> new RandomRunLog(seed).batches(200);
         };
         Groups atCheckpoint = Groups.EMPTY;

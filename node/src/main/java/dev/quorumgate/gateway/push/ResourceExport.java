@@ -1,0 +1,152 @@
+package dev.quorumgate.gateway.push;
+
+import dev.quorumgate.gateway.request.Client;
+import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RequestException;
+import dev.quorumgate.metrics.model.ExportedFamily.Temporality;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Hash64;
+import dev.quorumgate.metrics.model.RefusedPoints;
+import dev.quorumgate.metrics.parse.otlp.ExportedResource;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.ExportCommands;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.select.Matching;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
+
+/** The commands for one resource of an OTLP export, and the result that their outcomes make. Each command counts by itself. */
+final class ResourceExport {
+    private final GroupingKey key;
+    private final List<Command.Export> commands;
+    private final long points;
+    private final RefusedPoints refused;
+    private final boolean isAmbiguous;
+
+    /**
+     * @param position that of the resource in its request
+     * @param rules those that this node knows; the state machine notices if they are outdated
+     */
+    ResourceExport(
+            ExportedResource resource,
+            int position,
+            Client client,
+            Rules rules,
+            PushSettings settings,
+            ParseLimits.Usage usage) {
+        boolean isTooLong = rules.tooLong(GroupingKey.ofJob(resource.job())).isPresent();
+        List<String> labels = isTooLong ? List.of() : rules.resourceLabelsOf(resource.job(), Matching.DIRECT);
+        this.key = resource.key(labels);
+        this.points = resource.points();
+        this.isAmbiguous = !resource.isDistinct()
+                && resource.families().stream().anyMatch(family -> family.temporality() != Temporality.CURRENT);
+        usage.addMetrics(
+                key, resource.families().size(), points - resource.refused().count());
+        ExportCommands.Parts parts = ExportCommands.parts(key, resource.families(), settings.rules());
+        this.refused = resource.refused().plus(parts.refused());
+        this.commands = new ArrayList<>();
+        long id = idOf(resource, position, client);
+        for (List<Command.Points> part : parts.each()) {
+            boolean hasDeltas = part.stream().anyMatch(metric -> metric.temporality() == Temporality.DELTA);
+            commands.add(new Command.Export(
+                    key,
+                    labels,
+                    part,
+                    hasDeltas ? Hash64.mix(id, commands.size()) : 0,
+                    refused,
+                    settings.rules().checked(),
+                    settings.rules().store(),
+                    settings.senderBytesMax(),
+                    client.source()));
+        }
+    }
+
+    /**
+     * Returns a number that retries repeat. The content is the best one, because a load balancer gives each attempt of the client a new key. If
+     * other processes may send the same content, the key still covers the retries of the balancer, and a random number those of this node.
+     */
+    private static long idOf(ExportedResource resource, int position, Client client) {
+        if (resource.isDistinct()) {
+            return resource.fingerprint();
+        }
+        long ofRequest = client.idempotencyKey()
+                .map(UUID::getMostSignificantBits)
+                .orElseGet(ThreadLocalRandom.current()::nextLong);
+        return Hash64.mix(Hash64.mix(resource.fingerprint(), ofRequest), position);
+    }
+
+    GroupingKey key() {
+        return key;
+    }
+
+    /** Appends the commands. The future fails with {@link RequestException} if the sender has to repeat the export. */
+    CompletableFuture<ExportResult> store(Function<Command, CompletableFuture<Outcome>> append) {
+        CompletableFuture<ExportResult> all = CompletableFuture.completedFuture(refusing(Reason.MALFORMED, refused, 0));
+        for (Command.Export command : commands) {
+            long size = command.metrics().stream()
+                    .mapToLong(metric -> metric.family().metricCount())
+                    .sum();
+            all = all.thenCombine(
+                    append.apply(command)
+                            .thenApply(outcome -> resultOf(outcome, size))
+                            .exceptionally(failure -> lost(failure, size)),
+                    ExportResult::plus);
+        }
+        return all.thenApply(this::summary);
+    }
+
+    /** Returns the result if none of its points could be stored. */
+    ExportResult refusedAsAWhole(Throwable failure) {
+        return summary(lost(failure, points));
+    }
+
+    private ExportResult resultOf(Outcome outcome, long size) {
+        if (outcome instanceof Outcome.Outdated) {
+            throw new RequestException(
+                    Reason.UNAVAILABLE, "not stored, because the rules have just changed; send it again");
+        }
+        if (outcome instanceof Outcome.Exported exported) {
+            return refusing(Reason.of(exported.cause()), exported.refused(), exported.forgotten());
+        }
+        return outcome instanceof Outcome.Rejected rejected
+                ? refusing(Reason.of(rejected.cause()), RefusedPoints.NONE.plus(size, rejected.reason()), 0)
+                : ExportResult.EMPTY;
+    }
+
+    private ExportResult lost(Throwable failure, long size) {
+        RequestException refusal = PushService.refusal(failure);
+        if (refusal.reason().isTemporary()) {
+            throw refusal.with(PushResult.Refused.GROUP, key.asMap());
+        }
+        return refusing(refusal.reason(), RefusedPoints.NONE.plus(size, refusal.text()), 0);
+    }
+
+    private ExportResult refusing(Reason reason, RefusedPoints lost, long forgotten) {
+        return lost.isEmpty()
+                ? ExportResult.EMPTY
+                : new ExportResult(0, lost, forgotten, List.of(refusal(reason, lost)), false);
+    }
+
+    /** Gives the whole resource one refusal, with the reason of its first one. */
+    private ExportResult summary(ExportResult parts) {
+        return new ExportResult(
+                points,
+                parts.refused(),
+                parts.forgotten(),
+                parts.refusals().stream()
+                        .limit(1)
+                        .map(first -> refusal(first.reason(), parts.refused()))
+                        .toList(),
+                isAmbiguous);
+    }
+
+    private PushResult.Refused refusal(Reason reason, RefusedPoints lost) {
+        return new PushResult.Refused(
+                new RequestException(reason, lost.text()).with(PushResult.Refused.GROUP, key.asMap()));
+    }
+}

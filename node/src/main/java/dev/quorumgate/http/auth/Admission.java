@@ -1,0 +1,125 @@
+package dev.quorumgate.http.auth;
+
+import dev.quorumgate.common.tls.CertificateNames;
+import dev.quorumgate.gateway.telemetry.NodeMetrics;
+import dev.quorumgate.http.webconfig.WebConfig;
+import dev.quorumgate.http.webconfig.WebConfigFile;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides whether a request may go on, over HTTP and over gRPC: it checks that the web configuration is valid, then the rate limit, and then the
+ * password. Thread-safe.
+ *
+ * <p>Source: {@code docs/pushgateway.md}, "Web configuration file". Texts and order are those of the Pushgateway.
+ */
+public final class Admission implements AutoCloseable {
+    private static final Logger logger = LoggerFactory.getLogger(Admission.class);
+
+    private final Supplier<WebConfigFile.State> state;
+    private final Passwords passwords = new Passwords();
+    private final Optional<RateLimiter> rateLimiter;
+    private final FailedLogins failures;
+
+    /** Why a request is not admitted. */
+    public enum Denial {
+        BROKEN_CONFIGURATION(500, "Internal Server Error"),
+        RATE_LIMIT(429, "Too Many Requests"),
+        NO_PASSWORD(401, "Unauthorized"),
+        TOO_MANY_PASSWORDS(503, "too many passwords are being checked; try again soon");
+
+        private final int status;
+        private final String text;
+
+        Denial(int status, String text) {
+            this.status = status;
+            this.text = text;
+        }
+
+        public int status() {
+            return status;
+        }
+
+        public String text() {
+            return text;
+        }
+    }
+
+    /** @param userNames the user of the password, or else the names in a verified client certificate */
+    public record Decision(Optional<Denial> denial, List<String> userNames) {
+        private static Decision deny(Denial denial) {
+            return new Decision(Optional.of(denial), List.of());
+        }
+
+        private static Decision admit(List<String> userNames) {
+            return new Decision(Optional.empty(), userNames);
+        }
+    }
+
+    /** @param state the current web configuration; the rate limit stays as it is at the start */
+    public Admission(Supplier<WebConfigFile.State> state, NodeMetrics metrics) {
+        this.state = state;
+        this.failures = new FailedLogins(metrics);
+        this.rateLimiter = state.get()
+                .config()
+                .rateLimit()
+                .map(limit -> new RateLimiter(limit.interval(), limit.burst(), System::nanoTime));
+    }
+
+    WebConfig config() {
+        return state.get().config();
+    }
+
+    /**
+     * Decides about a request. The future is complete at once, or is completed by a thread that checks passwords, and must not do more.
+     *
+     * @param authorization the value of that header; null if there is none
+     * @param certificate the one that the client has presented
+     */
+    public CompletableFuture<Decision> decide(
+            @Nullable String authorization, Supplier<String> address, Supplier<Optional<X509Certificate>> certificate) {
+        WebConfigFile.State now = state.get();
+        if (now.isBroken()) {
+            return CompletableFuture.completedFuture(Decision.deny(Denial.BROKEN_CONFIGURATION));
+        }
+        if (rateLimiter.isPresent() && !rateLimiter.get().tryTake()) {
+            return CompletableFuture.completedFuture(Decision.deny(Denial.RATE_LIMIT));
+        }
+        if (now.config().passwords().isEmpty()) {
+            Optional<X509Certificate> verified = now.config().verifiesClients() ? certificate.get() : Optional.empty();
+            return CompletableFuture.completedFuture(Decision.admit(
+                    verified.map(each -> List.copyOf(CertificateNames.of(each))).orElse(List.of())));
+        }
+        return BasicCredentials.of(authorization)
+                .map(credentials -> check(now.config(), credentials, address.get()))
+                .orElseGet(() -> CompletableFuture.completedFuture(unauthorized(address.get())));
+    }
+
+    private CompletableFuture<Decision> check(WebConfig config, BasicCredentials credentials, String address) {
+        return passwords.check(config.passwords(), credentials, address).thenApply(verdict -> {
+            if (verdict == Passwords.Verdict.RIGHT) {
+                return Decision.admit(List.of(credentials.user()));
+            }
+            failures.add(Optional.of(credentials.user()).filter(config.passwords()::containsKey), address);
+            return verdict == Passwords.Verdict.WRONG
+                    ? unauthorized(address)
+                    : Decision.deny(Denial.TOO_MANY_PASSWORDS);
+        });
+    }
+
+    private static Decision unauthorized(String address) {
+        logger.debug("no password, or a wrong one, from {}", address);
+        return Decision.deny(Denial.NO_PASSWORD);
+    }
+
+    @Override
+    public void close() {
+        passwords.close();
+    }
+}

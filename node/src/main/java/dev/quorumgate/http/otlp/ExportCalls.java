@@ -1,0 +1,151 @@
+package dev.quorumgate.http.otlp;
+
+import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.common.text.ControlCharacters;
+import dev.quorumgate.gateway.push.RawBody;
+import dev.quorumgate.gateway.request.Client;
+import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RequestException;
+import dev.quorumgate.http.auth.Admission;
+import dev.quorumgate.http.push.PushMonitor;
+import dev.quorumgate.http.server.TrustedProxies;
+import dev.quorumgate.metrics.parse.otlp.OtlpEncoding;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceResponse;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Answers the gRPC calls that export metrics. A message is asked for only once its client may push. */
+final class ExportCalls implements ServerCallHandler<InputStream, ExportMetricsServiceResponse> {
+    private static final Logger logger = LoggerFactory.getLogger(ExportCalls.class);
+
+    private static final Metadata.Key<String> AUTHORIZATION = header("authorization");
+    private static final Metadata.Key<String> IDEMPOTENCY_KEY = header("idempotency-key");
+    private static final Metadata.Key<String> FORWARDED_FOR = header("x-forwarded-for");
+
+    private final OtlpReceiver receiver;
+    private final Admission admission;
+    private final TrustedProxies proxies;
+    private final Executor executor;
+
+    ExportCalls(OtlpReceiver receiver, Admission admission, TrustedProxies proxies, Executor executor) {
+        this.receiver = receiver;
+        this.admission = admission;
+        this.proxies = proxies;
+        this.executor = executor;
+    }
+
+    private static Metadata.Key<String> header(String name) {
+        return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
+    }
+
+    @Override
+    public ServerCall.Listener<InputStream> startCall(
+            ServerCall<InputStream, ExportMetricsServiceResponse> call, Metadata headers) {
+        ArrivingMessage message = ArrivingMessage.CURRENT.get();
+        InetSocketAddress source = source(call, headers);
+        PushMonitor.Origin origin = new PushMonitor.Origin(
+                "gRPC",
+                "/" + call.getMethodDescriptor().getFullMethodName(),
+                source.getAddress().getHostAddress() + ":" + source.getPort(),
+                Objects.requireNonNullElse(headers.get(IDEMPOTENCY_KEY), ""));
+        RawBody body = new RawBody("", () -> {
+            call.request(1);
+            return message.bytes(executor);
+        });
+        CompletableFuture<ExportMetricsServiceResponse> response = admission
+                .decide(headers.get(AUTHORIZATION), source.getAddress()::getHostAddress, () -> certificate(call))
+                .thenComposeAsync(
+                        decision ->
+                                receiver.export(client(decision, origin, call), origin, OtlpEncoding.PROTOBUF, body),
+                        executor);
+        Futures.whenDone(response, (known, failure) -> answer(call, known, failure));
+        return new ServerCall.Listener<>() {
+            @Override
+            public void onMessage(InputStream bytes) {
+                message.read(bytes);
+            }
+
+            @Override
+            public void onHalfClose() {
+                message.end("the call has no request");
+            }
+        };
+    }
+
+    private Client client(Admission.Decision decision, PushMonitor.Origin origin, ServerCall<?, ?> call) {
+        decision.denial().ifPresent(denial -> {
+            Status status = denial == Admission.Denial.NO_PASSWORD ? Status.UNAUTHENTICATED : Status.UNAVAILABLE;
+            throw status.withDescription(denial.text()).asRuntimeException();
+        });
+        return new Client(
+                false,
+                decision.userNames(),
+                origin.source(),
+                Client.hashOfKey(origin.idempotencyKey()),
+                call::isCancelled,
+                executor);
+    }
+
+    private InetSocketAddress source(ServerCall<?, ?> call, Metadata headers) {
+        InetSocketAddress peer =
+                (InetSocketAddress) Objects.requireNonNull(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
+        List<String> hops = new ArrayList<>();
+        Optional.ofNullable(headers.getAll(FORWARDED_FOR)).ifPresent(values -> values.forEach(hops::add));
+        InetAddress client = proxies.client(peer.getAddress(), hops);
+        return client.equals(peer.getAddress()) ? peer : new InetSocketAddress(client, 0);
+    }
+
+    private static Optional<X509Certificate> certificate(ServerCall<?, ?> call) {
+        SSLSession session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
+        try {
+            return session == null ? Optional.empty() : Optional.of((X509Certificate) session.getPeerCertificates()[0]);
+        } catch (SSLPeerUnverifiedException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static void answer(
+            ServerCall<InputStream, ExportMetricsServiceResponse> call,
+            @Nullable ExportMetricsServiceResponse response,
+            @Nullable Throwable failure) {
+        if (failure == null) {
+            call.sendHeaders(new Metadata());
+            call.sendMessage(response);
+        }
+        call.close(failure == null ? Status.OK : statusOf(Futures.cause(failure)), new Metadata());
+    }
+
+    /** SDKs repeat an export after UNAVAILABLE. Some also do so after RESOURCE_EXHAUSTED, which would be in vain for a large one. */
+    private static Status statusOf(Throwable failure) {
+        if (failure instanceof RequestException refusal) {
+            Status status = refusal.reason().isTemporary()
+                    ? Status.UNAVAILABLE
+                    : refusal.reason() == Reason.FORBIDDEN ? Status.PERMISSION_DENIED : Status.INVALID_ARGUMENT;
+            return status.withDescription(ControlCharacters.escape(refusal.text()));
+        }
+        if (failure instanceof StatusRuntimeException denied) {
+            return denied.getStatus();
+        }
+        logger.error("internal error while answering an export; please report this", failure);
+        return Status.UNAVAILABLE.withDescription("internal error; the log of this node has the details");
+    }
+}

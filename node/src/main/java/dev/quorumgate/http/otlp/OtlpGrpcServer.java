@@ -1,0 +1,194 @@
+package dev.quorumgate.http.otlp;
+
+import dev.quorumgate.config.ListenAddress;
+import dev.quorumgate.config.NodeConfig;
+import dev.quorumgate.gateway.push.MemoryBudget;
+import dev.quorumgate.http.auth.Admission;
+import dev.quorumgate.http.server.ServerLimits;
+import dev.quorumgate.http.server.TrustedProxies;
+import dev.quorumgate.http.server.jetty.StoppingConnector;
+import dev.quorumgate.http.webconfig.WebConfigFile;
+import io.grpc.Attributes;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.ServerStreamTracer;
+import io.grpc.ServerTransportFilter;
+import io.grpc.Status;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
+import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
+import io.opentelemetry.proto.collector.logs.v1.LogsServiceGrpc;
+import io.opentelemetry.proto.collector.metrics.v1.MetricsServiceGrpc;
+import io.opentelemetry.proto.collector.trace.v1.TraceServiceGrpc;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.security.GeneralSecurityException;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The port for OTLP over gRPC. It has its own threads, so that its clients cannot delay the calls between the nodes. */
+public final class OtlpGrpcServer implements Closeable {
+    private static final Logger logger = LoggerFactory.getLogger(OtlpGrpcServer.class);
+
+    private static final int CALLS_PER_CONNECTION_MAX = 1000;
+
+    /** A client can send this much on a connection before the node has agreed to read it. */
+    private static final int WINDOW_BYTES = 64 << 10;
+
+    private static final int THREADS =
+            Math.max(2, Math.min(8, Runtime.getRuntime().availableProcessors()));
+
+    /** Leaves a request as bytes, so that it is parsed within the memory for pushes. */
+    private static final MethodDescriptor.Marshaller<InputStream> UNPARSED = new MethodDescriptor.Marshaller<>() {
+        @Override
+        public InputStream stream(InputStream value) {
+            return value;
+        }
+
+        @Override
+        public InputStream parse(InputStream stream) {
+            return stream;
+        }
+    };
+
+    private final EventLoopGroup network = new MultiThreadIoEventLoopGroup(
+            THREADS / 2, new DefaultThreadFactory("otlp-network", true), NioIoHandler.newFactory());
+    private final ThreadPoolExecutor workers = new ThreadPoolExecutor(
+            THREADS, THREADS, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), new DefaultThreadFactory("otlp", true));
+    private final Server server;
+
+    /**
+     * Begins to listen.
+     *
+     * @throws IOException if the address cannot be bound
+     */
+    public OtlpGrpcServer(
+            ListenAddress address,
+            OtlpReceiver receiver,
+            Admission admission,
+            WebConfigFile webConfig,
+            NodeConfig.Web web)
+            throws IOException {
+        workers.allowCoreThreadTimeOut(true);
+        NettyServerBuilder builder = NettyServerBuilder.forAddress(address.toSocketAddress())
+                .channelType(NioServerSocketChannel.class)
+                .bossEventLoopGroup(network)
+                .workerEventLoopGroup(network)
+                .executor(workers)
+                .addService(metrics(
+                        new ExportCalls(receiver, admission, new TrustedProxies(web.trustedProxies()), workers)))
+                .addService(refusing(TraceServiceGrpc.SERVICE_NAME, "traces"))
+                .addService(refusing(LogsServiceGrpc.SERVICE_NAME, "logs"));
+        limit(builder, receiver.service().settings().bodyBytesMax());
+        if (webConfig.state().tls().isPresent()) {
+            builder.protocolNegotiator(tls(webConfig));
+        }
+        this.server = builder.build().start();
+        logger.atInfo()
+                .addKeyValue("address", new ListenAddress(address.host(), port()))
+                .log("listening for OTLP over gRPC");
+    }
+
+    private static ServerServiceDefinition metrics(ExportCalls calls) {
+        var export = MetricsServiceGrpc.getExportMethod();
+        return ServerServiceDefinition.builder(MetricsServiceGrpc.SERVICE_NAME)
+                .addMethod(
+                        export.toBuilder(UNPARSED, export.getResponseMarshaller())
+                                .build(),
+                        calls)
+                .build();
+    }
+
+    private static ServerServiceDefinition refusing(String service, String signal) {
+        MethodDescriptor<InputStream, InputStream> export = MethodDescriptor.newBuilder(UNPARSED, UNPARSED)
+                .setType(MethodDescriptor.MethodType.UNARY)
+                .setFullMethodName(MethodDescriptor.generateFullMethodName(service, "Export"))
+                .build();
+        return ServerServiceDefinition.builder(service)
+                .addMethod(export, (call, headers) -> {
+                    call.close(Status.UNIMPLEMENTED.withDescription(OtlpReceiver.onlyMetrics(signal)), new Metadata());
+                    return new ServerCall.Listener<>() {};
+                })
+                .build();
+    }
+
+    private static void limit(NettyServerBuilder builder, int bodyBytesMax) {
+        // A message is held as it was sent, and then once more decompressed.
+        MemoryBudget arriving = new MemoryBudget(
+                Math.max(Runtime.getRuntime().maxMemory() / ServerLimits.ARRIVING_PART, bodyBytesMax * 9L / 8));
+        builder.maxInboundMessageSize(Integer.MAX_VALUE) // ArrivingMessage has the limit, and a better error
+                .addStreamTracerFactory(new ServerStreamTracer.Factory() {
+                    @Override
+                    public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
+                        return new ArrivingMessage(arriving, bodyBytesMax);
+                    }
+                })
+                .addTransportFilter(new ConnectionLimit())
+                .flowControlWindow(WINDOW_BYTES)
+                .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
+                .maxConnectionIdle(ServerLimits.IDLE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                .permitKeepAliveTime(5, TimeUnit.SECONDS)
+                .permitKeepAliveWithoutCalls(true);
+    }
+
+    private static WebTlsNegotiator tls(WebConfigFile webConfig) throws IOException {
+        try {
+            WebTlsNegotiator tls = new WebTlsNegotiator(webConfig.state());
+            webConfig.onChange(tls::reload);
+            return tls;
+        } catch (GeneralSecurityException e) {
+            throw new IOException("this version of Java does not support the TLS settings: " + e.getMessage(), e);
+        }
+    }
+
+    /** gRPC closes a connection whose filter throws. */
+    private static final class ConnectionLimit extends ServerTransportFilter {
+        private static final Attributes.Key<Boolean> COUNTED = Attributes.Key.create("counted");
+
+        private final Semaphore room = new Semaphore(ServerLimits.CONNECTIONS_MAX);
+
+        @Override
+        public Attributes transportReady(Attributes attributes) {
+            if (!room.tryAcquire()) {
+                throw Status.UNAVAILABLE.withDescription("too many connections").asRuntimeException();
+            }
+            return attributes.toBuilder().set(COUNTED, true).build();
+        }
+
+        @Override
+        public void transportTerminated(@Nullable Attributes attributes) {
+            if (attributes != null && attributes.get(COUNTED) != null) {
+                room.release();
+            }
+        }
+    }
+
+    public int port() {
+        return server.getPort();
+    }
+
+    /** Refuses new calls, and waits for the others as long as the web server does. */
+    @Override
+    public void close() {
+        server.shutdown();
+        try {
+            server.awaitTermination(StoppingConnector.STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        server.shutdownNow();
+        network.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+    }
+}

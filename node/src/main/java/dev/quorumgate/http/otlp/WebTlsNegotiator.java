@@ -1,0 +1,87 @@
+package dev.quorumgate.http.otlp;
+
+import dev.quorumgate.http.webconfig.Curves;
+import dev.quorumgate.http.webconfig.WebConfig;
+import dev.quorumgate.http.webconfig.WebConfigFile;
+import io.grpc.netty.shaded.io.grpc.netty.GrpcHttp2ConnectionHandler;
+import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiator;
+import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiators;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
+import io.grpc.netty.shaded.io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
+import io.grpc.netty.shaded.io.netty.handler.ssl.DelegatingSslContext;
+import io.grpc.netty.shaded.io.netty.handler.ssl.JdkSslContext;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SupportedCipherSuiteFilter;
+import io.grpc.netty.shaded.io.netty.util.AsciiString;
+import java.security.GeneralSecurityException;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Gives each new gRPC connection the TLS of the present web configuration. */
+final class WebTlsNegotiator implements InternalProtocolNegotiator.ProtocolNegotiator {
+    private static final Logger logger = LoggerFactory.getLogger(WebTlsNegotiator.class);
+
+    private static final ApplicationProtocolConfig HTTP_2 = new ApplicationProtocolConfig(
+            ApplicationProtocolConfig.Protocol.ALPN,
+            ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
+            ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
+            "h2");
+
+    private volatile InternalProtocolNegotiator.ProtocolNegotiator current;
+
+    /** @param state which has TLS */
+    WebTlsNegotiator(WebConfigFile.State state) throws GeneralSecurityException {
+        this.current = negotiator(state);
+    }
+
+    void reload(WebConfigFile.State state) {
+        try {
+            current = negotiator(state);
+        } catch (GeneralSecurityException e) {
+            logger.error("the new certificates are unusable; the port for OTLP keeps the old ones", e);
+        }
+    }
+
+    private static InternalProtocolNegotiator.ProtocolNegotiator negotiator(WebConfigFile.State state)
+            throws GeneralSecurityException {
+        WebConfig.Tls tls = state.config().tls().orElseThrow();
+        SslContext context = new JdkSslContext(
+                state.tls().orElseThrow().context(tls),
+                false,
+                tls.cipherSuites().isEmpty() ? null : tls.cipherSuites(),
+                SupportedCipherSuiteFilter.INSTANCE,
+                HTTP_2,
+                tls.clientAuth().requires()
+                        ? ClientAuth.REQUIRE
+                        : tls.clientAuth().asks() ? ClientAuth.OPTIONAL : ClientAuth.NONE,
+                tls.protocols().toArray(String[]::new),
+                false);
+        return InternalProtocolNegotiators.serverTls(new DelegatingSslContext(context) {
+            @Override
+            protected void initEngine(SSLEngine engine) {
+                SSLParameters parameters = engine.getSSLParameters();
+                parameters.setUseCipherSuitesOrder(tls.serverOrder());
+                Curves.choose(parameters, tls.curves());
+                engine.setSSLParameters(parameters);
+            }
+        });
+    }
+
+    @Override
+    public AsciiString scheme() {
+        return current.scheme();
+    }
+
+    @Override
+    public ChannelHandler newHandler(GrpcHttp2ConnectionHandler http2) {
+        return current.newHandler(http2);
+    }
+
+    @Override
+    public void close() {
+        current.close();
+    }
+}

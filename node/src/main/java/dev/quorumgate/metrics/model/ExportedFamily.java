@@ -1,0 +1,19 @@
+package dev.quorumgate.metrics.model;
+
+import java.util.List;
+
+/** A metric of an OTLP export, with the name and the values that it has in Prometheus. Several points can have the same labels. */
+public record ExportedFamily(FamilyMetadata metadata, Temporality temporality, List<Point> points) {
+    /** What the value of a point means. */
+    public enum Temporality {
+        /** A level, which replaces the stored one. */
+        CURRENT,
+        /** The change since the previous export. */
+        DELTA,
+        /** The sum since the start of its stream. */
+        CUMULATIVE
+    }
+
+    /** One value. */
+    public record Point(PushedMetric metric, PointStream stream) {}
+}

@@ -1,0 +1,41 @@
+package dev.quorumgate.metrics.model;
+
+import dev.quorumgate.common.text.Utf16;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The points of an export that were not stored.
+ *
+ * @param reasons the first few different ones
+ */
+public record RefusedPoints(long count, List<String> reasons) {
+    public static final RefusedPoints NONE = new RefusedPoints(0, List.of());
+
+    private static final int REASONS_MAX = 3;
+    private static final int REASON_LENGTH_MAX = 600;
+
+    public RefusedPoints plus(long points, String reason) {
+        return plus(new RefusedPoints(points, List.of(Utf16.cut(reason, REASON_LENGTH_MAX))));
+    }
+
+    public RefusedPoints plus(RefusedPoints more) {
+        return more.count == 0
+                ? this
+                : new RefusedPoints(
+                        count + more.count,
+                        Stream.concat(reasons.stream(), more.reasons.stream())
+                                .distinct()
+                                .limit(REASONS_MAX)
+                                .toList());
+    }
+
+    public boolean isEmpty() {
+        return count == 0;
+    }
+
+    /** Returns a sentence for the sender. */
+    public String text() {
+        return count + (count == 1 ? " point was" : " points were") + " not stored: " + String.join("\n", reasons);
+    }
+}

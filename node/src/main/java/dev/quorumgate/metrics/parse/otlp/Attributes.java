@@ -1,0 +1,102 @@
+package dev.quorumgate.metrics.parse.otlp;
+
+import dev.quorumgate.metrics.model.Hash64;
+import dev.quorumgate.metrics.model.Label;
+import io.opentelemetry.proto.common.v1.AnyValue;
+import io.opentelemetry.proto.common.v1.KeyValue;
+import java.io.StringWriter;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.io.NumberOutput;
+
+/** Turns attributes into labels. */
+final class Attributes {
+    private Attributes() {}
+
+    /** Returns sorted labels. The values of keys that get the same name are joined. */
+    static List<Label> labels(List<KeyValue> attributes, UnaryOperator<String> naming) {
+        if (attributes.isEmpty()) {
+            return List.of();
+        }
+        Map<String, String> values = attributes.stream()
+                .sorted(Comparator.comparing(KeyValue::getKey))
+                .collect(Collectors.groupingBy(
+                        attribute -> naming.apply(attribute.getKey()),
+                        TreeMap::new,
+                        Collectors.mapping(attribute -> text(attribute.getValue()), Collectors.joining(";"))));
+        List<Label> labels = new ArrayList<>(values.size());
+        values.forEach((name, value) -> labels.add(new Label(name, value)));
+        return labels;
+    }
+
+    /** Returns a hash that does not depend on their order. */
+    static long hash(List<KeyValue> attributes) {
+        long hash = 0;
+        for (KeyValue attribute : attributes) {
+            hash += Hash64.of(attribute.toByteArray());
+        }
+        return hash;
+    }
+
+    static String text(AnyValue value) {
+        return switch (value.getValueCase()) {
+            case STRING_VALUE -> value.getStringValue();
+            case BOOL_VALUE -> Boolean.toString(value.getBoolValue());
+            case INT_VALUE -> Long.toString(value.getIntValue());
+            case DOUBLE_VALUE -> number(value.getDoubleValue());
+            case BYTES_VALUE ->
+                Base64.getEncoder().encodeToString(value.getBytesValue().toByteArray());
+            case ARRAY_VALUE, KVLIST_VALUE -> json(value);
+            default -> "";
+        };
+    }
+
+    /** Has the digits of Go's JSON. {@link Double#toString} differs between versions of Java, which would split a series. */
+    private static String number(double value) {
+        String shortest = NumberOutput.toString(value, true);
+        if (!Double.isFinite(value)) {
+            return shortest;
+        }
+        BigDecimal digits = new BigDecimal(shortest).stripTrailingZeros();
+        return Math.abs(value) < 1e21 && Math.abs(value) >= 1e-6
+                ? digits.toPlainString()
+                : digits.toString().replace('E', 'e');
+    }
+
+    private static String json(AnyValue value) {
+        StringWriter text = new StringWriter();
+        try (JsonGenerator json = OtlpJson.FACTORY.createGenerator(ObjectWriteContext.empty(), text)) {
+            write(value, json);
+        }
+        return text.toString();
+    }
+
+    private static void write(AnyValue value, JsonGenerator json) {
+        switch (value.getValueCase()) {
+            case ARRAY_VALUE -> {
+                json.writeStartArray();
+                value.getArrayValue().getValuesList().forEach(each -> write(each, json));
+                json.writeEndArray();
+            }
+            case KVLIST_VALUE -> {
+                json.writeStartObject();
+                value.getKvlistValue().getValuesList().stream()
+                        .sorted(Comparator.comparing(KeyValue::getKey))
+                        .forEach(each -> write(each.getValue(), json.writeName(each.getKey())));
+                json.writeEndObject();
+            }
+            case STRING_VALUE, BYTES_VALUE -> json.writeString(text(value));
+            case BOOL_VALUE, INT_VALUE, DOUBLE_VALUE -> json.writeRawValue(text(value));
+            default -> json.writeNull();
+        }
+    }
+}

@@ -1,0 +1,70 @@
+package dev.quorumgate.metrics.parse.otlp;
+
+import com.google.protobuf.Message;
+import dev.quorumgate.metrics.format.MalformedPushException;
+import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The two encodings of OTLP. */
+public enum OtlpEncoding {
+    PROTOBUF("application/x-protobuf"),
+    JSON("application/json");
+
+    private static final int RESOURCES_MAX = 10_000;
+
+    private final String contentType;
+
+    OtlpEncoding(String contentType) {
+        this.contentType = contentType;
+    }
+
+    /** Returns the encoding with this {@code Content-Type}; empty if there is none. */
+    public static Optional<OtlpEncoding> of(String contentType) {
+        String name = contentType.split(";", 2)[0].strip();
+        return Stream.of(values())
+                .filter(each -> each.contentType.equalsIgnoreCase(name))
+                .findAny();
+    }
+
+    public String contentType() {
+        return contentType;
+    }
+
+    /**
+     * Returns the resources of a request that have points.
+     *
+     * @throws MalformedPushException if the body as a whole cannot be read
+     */
+    public List<ExportedResource> read(InputStream body) throws MalformedPushException {
+        ExportMetricsServiceRequest request = this == JSON ? OtlpJson.read(body) : protobuf(body);
+        if (request.getResourceMetricsCount() > RESOURCES_MAX) {
+            throw new MalformedPushException(
+                    "the export has " + request.getResourceMetricsCount() + " resources, and the limit is "
+                            + RESOURCES_MAX,
+                    "send smaller batches");
+        }
+        return request.getResourceMetricsList().stream()
+                .map(ResourceReader::read)
+                .filter(resource -> resource.points() > 0)
+                .toList();
+    }
+
+    private static ExportMetricsServiceRequest protobuf(InputStream body) throws MalformedPushException {
+        try {
+            return ExportMetricsServiceRequest.parseFrom(body);
+        } catch (IOException e) {
+            throw new MalformedPushException(
+                    "the body is not an ExportMetricsServiceRequest in protobuf: " + e.getMessage(),
+                    "JSON needs Content-Type: application/json, and a compressed body needs Content-Encoding: gzip");
+        }
+    }
+
+    /** Encodes a response or an error. */
+    public byte[] write(Message answer) {
+        return this == JSON ? OtlpJson.write(answer) : answer.toByteArray();
+    }
+}

@@ -1,0 +1,115 @@
+package dev.quorumgate.metrics.sum;
+
+import dev.quorumgate.proto.client.Bucket;
+import dev.quorumgate.proto.client.Counter;
+import dev.quorumgate.proto.client.Histogram;
+import dev.quorumgate.proto.client.Metric;
+import dev.quorumgate.proto.client.Summary;
+
+/** Finds what the cumulative value of one sender has gained since an earlier one. Counts are whole numbers, as in OTLP. */
+public final class Gains {
+    private Gains() {}
+
+    /** Returns whether a value is ahead of another one of its stream. Times cannot decide that, because two exports can have the same. */
+    public static boolean isAhead(Metric value, Metric other) {
+        return progress(value) > progress(other);
+    }
+
+    private static double progress(Metric value) {
+        return value.hasCounter()
+                ? value.getCounter().getValue()
+                : (double) (value.getHistogram().getSampleCount()
+                        + value.getSummary().getSampleCount());
+    }
+
+    /** Returns the part of a value that {@link #between} needs of the earlier one. */
+    public static Metric toRemember(Metric value) {
+        Metric.Builder kept = value.toBuilder();
+        if (value.hasCounter()) {
+            kept.getCounterBuilder().clearExemplar();
+        } else if (value.hasHistogram()) {
+            kept.getHistogramBuilder()
+                    .clearExemplars()
+                    .getBucketBuilderList()
+                    .forEach(bucket -> bucket.clearUpperBound().clearExemplar());
+        }
+        return kept.build();
+    }
+
+    /** Returns the difference, with the exemplars of what has grown. */
+    public static Metric between(Metric earlier, Metric later) throws NotAddableException {
+        Metric.Builder gain = later.toBuilder();
+        if (later.hasCounter()) {
+            Counter.Builder counter = gain.getCounterBuilder();
+            counter.setValue(counter.getValue() - earlier.getCounter().getValue());
+            if (counter.getValue() == 0) {
+                counter.clearExemplar();
+            }
+        } else if (later.hasSummary()) {
+            Summary.Builder summary = gain.getSummaryBuilder();
+            summary.setSampleCount(
+                            summary.getSampleCount() - earlier.getSummary().getSampleCount())
+                    .setSampleSum(summary.getSampleSum() - earlier.getSummary().getSampleSum());
+        } else {
+            subtract(earlier.getHistogram(), gain.getHistogramBuilder());
+        }
+        return gain.build();
+    }
+
+    private static void subtract(Histogram earlier, Histogram.Builder gain) throws NotAddableException {
+        gain.setSampleCount(gain.getSampleCount() - earlier.getSampleCount());
+        if (gain.hasSampleSum()) {
+            gain.setSampleSum(gain.getSampleSum() - earlier.getSampleSum());
+        }
+        if (gain.getSampleCount() == 0) {
+            gain.clearExemplars();
+        }
+        if (gain.getBucketCount() != earlier.getBucketCount()) {
+            throw new NotAddableException("it has other buckets than in the previous export of its sender");
+        }
+        long below = 0;
+        for (int i = 0; i < gain.getBucketCount(); i++) {
+            Bucket.Builder bucket = gain.getBucketBuilder(i);
+            bucket.setCumulativeCount(
+                    bucket.getCumulativeCount() - earlier.getBucket(i).getCumulativeCount());
+            if (bucket.getCumulativeCount() < below) {
+                throw shrunk();
+            }
+            if (bucket.getCumulativeCount() == below) {
+                bucket.clearExemplar();
+            }
+            below = bucket.getCumulativeCount();
+        }
+        if (gain.hasSchema()) {
+            subtractNative(earlier, gain);
+        }
+    }
+
+    /** The resolution of a process falls as its values spread. */
+    private static void subtractNative(Histogram earlier, Histogram.Builder gain) throws NotAddableException {
+        Histogram later = gain.build();
+        int schema = Math.min(earlier.getSchema(), later.getSchema());
+        NativeBucketSum negative = NativeBucketSum.ofNegative(later, schema);
+        NativeBucketSum positive = NativeBucketSum.ofPositive(later, schema);
+        if (later.getZeroCount() < earlier.getZeroCount()
+                || !negative.subtract(NativeBucketSum.ofNegative(earlier, schema))
+                || !positive.subtract(NativeBucketSum.ofPositive(earlier, schema))) {
+            throw shrunk();
+        }
+        gain.setSchema(schema)
+                .setZeroCount(later.getZeroCount() - earlier.getZeroCount())
+                .clearNegativeSpan()
+                .clearNegativeDelta()
+                .clearPositiveSpan()
+                .clearPositiveDelta()
+                .addAllNegativeSpan(negative.spans())
+                .addAllPositiveSpan(positive.spans());
+        negative.forEachDelta(gain::addNegativeDelta);
+        positive.forEachDelta(gain::addPositiveDelta);
+    }
+
+    private static NotAddableException shrunk() {
+        return new NotAddableException(
+                "a bucket has less than in the previous export of its sender; give each process its own service.instance.id");
+    }
+}

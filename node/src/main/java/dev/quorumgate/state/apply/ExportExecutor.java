@@ -1,0 +1,238 @@
+package dev.quorumgate.state.apply;
+
+import dev.quorumgate.common.text.CodePointOrder;
+import dev.quorumgate.metrics.model.ExportedFamily.Temporality;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Label;
+import dev.quorumgate.metrics.model.MetricCursor;
+import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.metrics.model.RefusedPoints;
+import dev.quorumgate.metrics.sum.Aggregation;
+import dev.quorumgate.metrics.sum.GaugeMode;
+import dev.quorumgate.metrics.sum.Increment;
+import dev.quorumgate.metrics.sum.Increments;
+import dev.quorumgate.metrics.sum.NotAddableException;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.series.SeriesTree;
+import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.GroupFamily;
+import dev.quorumgate.state.view.Refusal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Adds the points of an export to their totals. If they are refused together, it splits them until it has stored all that it can. For one use. */
+final class ExportExecutor {
+    /** How often the points of single metrics are halved in search of a bad one. This belongs to the format of the log. */
+    private static final int HALVINGS_MAX = 32;
+
+    private static final String FORGOTTEN =
+            "their process started before one that the cluster has forgotten, so they may have counted already; its later gains count."
+                    + " Raise --otlp.sender-memory, send deltas, or check the clock of the sender";
+
+    private final GroupsDelta delta;
+    private final HistoryDelta history;
+    private final Totals totals;
+    private final SendersDelta senders;
+    private final Command.Export export;
+    private final Aggregation aggregation;
+    private final GroupingKey key;
+    private final long sequence;
+    private final long timeNanos;
+
+    private RefusedPoints refused = RefusedPoints.NONE;
+    private Outcome.Cause cause = Outcome.Cause.INCONSISTENT;
+    private boolean hasStored;
+    private int halvings;
+
+    /**
+     * Some points of one metric.
+     *
+     * @param positions in that metric, in ascending order
+     */
+    private record Slice(Command.Points metric, List<Integer> positions) {
+        /** Returns the points with their values as they were sent. */
+        MetricFamily family() {
+            if (positions.size() == metric.family().metricCount()) {
+                return metric.family();
+            }
+            MetricFamily.Builder some = new MetricFamily.Builder();
+            MetricCursor point = metric.family().cursor();
+            for (int at = 0, next = 0; next < positions.size() && point.nextMetric(); at++) {
+                if (at == positions.get(next)) {
+                    some.add(point);
+                    next++;
+                }
+            }
+            return some.build(metric.family().metadata());
+        }
+    }
+
+    private ExportExecutor(
+            GroupsDelta delta, HistoryDelta history, Command.Export export, long sequence, long timeNanos) {
+        this.delta = delta;
+        this.history = history;
+        this.totals = new Totals(delta, timeNanos);
+        this.senders = new SendersDelta(history, delta.work(), export.key().job(), timeNanos);
+        this.export = export;
+        this.aggregation = delta.aggregationOf(export.key()).orElse(Aggregation.DEFAULT);
+        this.key = totals.keyFor(export.key(), aggregation);
+        this.sequence = sequence;
+        this.timeNanos = timeNanos;
+    }
+
+    static Outcome apply(
+            GroupsDelta delta, HistoryDelta history, Command.Export export, long sequence, long timeNanos) {
+        Optional<String> tooLong = delta.tooLong(export.key());
+        if (tooLong.isPresent()) {
+            return new Outcome.Rejected(Outcome.Cause.TOO_LARGE, tooLong.get(), 0);
+        }
+        if (export.id() != 0 && history.senders().byId().get(export.id()) != null) {
+            return Outcome.ACCEPTED;
+        }
+        if (!delta.rules()
+                .document()
+                .resourceLabelsOf(export.key().job(), delta.matching())
+                .equals(export.resourceLabels())) {
+            return new Outcome.Outdated();
+        }
+        return new ExportExecutor(delta, history, export, sequence, timeNanos).apply();
+    }
+
+    private Outcome apply() {
+        export.metrics().forEach(metric -> delta.work().allowFor(metric.family(), true));
+        store(export.metrics().stream()
+                .map(metric -> new Slice(
+                        metric,
+                        IntStream.range(0, metric.family().metricCount())
+                                .boxed()
+                                .toList()))
+                .toList());
+        cause = refused.isEmpty() ? Outcome.Cause.LIMIT : cause;
+        refused = refused.plus(senders.forgotten(), FORGOTTEN);
+        RefusedPoints all = export.refused().plus(refused);
+        if (!all.isEmpty() && delta.group(key) != null) {
+            delta.fail(key, new Group.Failure(timeNanos, all.text(), export.source()), sequence);
+        }
+        if (hasStored) {
+            senders.finish(export);
+            delta.markExported(Objects.requireNonNull(delta.group(key)));
+            RunRecorder runs = new RunRecorder(delta, history, timeNanos);
+            if (all.isEmpty()) {
+                runs.pushed(
+                        asPush(export.metrics().stream()
+                                .map(Command.Points::family)
+                                .toList()),
+                        key);
+            } else {
+                runs.partlyRefused(key, export.source());
+            }
+        }
+        return refused.isEmpty() ? Outcome.ACCEPTED : new Outcome.Exported(refused, cause, senders.forgotten());
+    }
+
+    private void store(List<Slice> slices) {
+        Refusal refusal = attempt(slices);
+        senders.endAttempt(refusal == null);
+        if (refusal == null) {
+            hasStored = true;
+        } else if (slices.size() > 1) {
+            store(slices.subList(0, slices.size() / 2));
+            store(slices.subList(slices.size() / 2, slices.size()));
+        } else {
+            storeInParts(slices.get(0), refusal);
+        }
+    }
+
+    /** A limit must not stop the series that exist, and one bad series must not stop the others of its metric. */
+    private void storeInParts(Slice slice, Refusal refusal) {
+        List<Integer> all = slice.positions;
+        List<List<Integer>> parts = List.of();
+        if (refusal.cause() == Outcome.Cause.LIMIT || refusal.cause() == Outcome.Cause.RULE_LIMIT) {
+            parts = existingAndNew(slice);
+        } else if (all.size() > 1 && ++halvings <= HALVINGS_MAX) {
+            parts = List.of(all.subList(0, all.size() / 2), all.subList(all.size() / 2, all.size()));
+        }
+        if (parts.isEmpty() || parts.contains(List.of())) {
+            cause = refused.isEmpty() ? refusal.cause() : cause;
+            refused = refused.plus(all.size(), refusal.reason());
+        } else {
+            parts.forEach(part -> store(List.of(new Slice(slice.metric, part))));
+        }
+    }
+
+    private List<List<Integer>> existingAndNew(Slice slice) {
+        MetricFamily family = slice.family();
+        SeriesTree stored = totals.seriesOf(delta.family(key, family.name()));
+        totals.spend(SeriesTree.stepsToSearch(family.metricCount(), family.byteCount()));
+        List<List<Integer>> parts = List.of(new ArrayList<>(), new ArrayList<>());
+        MetricCursor point = family.cursor();
+        for (int i = 0; point.nextMetric(); i++) {
+            MetricFamily alone = new MetricFamily.Builder().addLabels(point).build(family.metadata());
+            MetricCursor total = increment(alone, slice).family().cursor();
+            parts.get(total.nextMetric() && stored.has(total) ? 0 : 1).add(slice.positions.get(i));
+        }
+        return parts;
+    }
+
+    /** Stores all of these points, or none. Two metrics of an export can have the same name. */
+    private @Nullable Refusal attempt(List<Slice> slices) {
+        SortedMap<String, GroupFamily> written = new TreeMap<>(CodePointOrder.INSTANCE);
+        try {
+            for (Slice slice : slices) {
+                String name = slice.metric.family().name();
+                GroupFamily before = written.containsKey(name) ? written.get(name) : delta.family(key, name);
+                written.put(name, totals.add(before, increment(gains(slice), slice), Increment.Origin.EXPORT));
+            }
+        } catch (NotAddableException e) {
+            return Refusal.because(e);
+        }
+        Command.Push push =
+                asPush(written.values().stream().map(GroupFamily::family).toList());
+        return new PushTransaction(delta, push, sequence, timeNanos).apply(List.copyOf(written.values()));
+    }
+
+    private MetricFamily gains(Slice slice) throws NotAddableException {
+        totals.spend(slice.metric.family().metricCount());
+        MetricFamily family = slice.family();
+        if (slice.metric.temporality() != Temporality.CUMULATIVE) {
+            return family;
+        }
+        MetricFamily.Builder gains = new MetricFamily.Builder();
+        MetricCursor point = family.cursor();
+        for (int i = 0; point.nextMetric(); i++) {
+            try {
+                gains.add(point, senders.gain(slice.metric.streams().get(slice.positions.get(i)), point.value()));
+            } catch (NotAddableException e) {
+                throw e.about(family.name() + Label.format(point.labels()));
+            }
+        }
+        return gains.build(family.metadata());
+    }
+
+    /** A level is sent again with each export, so the rule cannot make it add up. */
+    private Increment increment(MetricFamily family, Slice slice) {
+        GaugeMode byRule = Increments.modeOf(family, aggregation, totals::spend);
+        GaugeMode mode = slice.metric.temporality() == Temporality.DELTA
+                ? GaugeMode.SUM
+                : byRule == GaugeMode.SUM ? GaugeMode.LAST : byRule;
+        return Increments.relabelled(new Increment(family, mode, false), aggregation, totals::spend);
+    }
+
+    private Command.Push asPush(List<MetricFamily> families) {
+        return new Command.Push(
+                key,
+                families,
+                Command.Scope.NAMED_FAMILIES,
+                export.checked(),
+                export.limits(),
+                export.source(),
+                Optional.empty());
+    }
+}

@@ -1,0 +1,91 @@
+package dev.quorumgate.gateway.push;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.cluster.log.GroupsReader;
+import dev.quorumgate.gateway.request.Client;
+import dev.quorumgate.gateway.request.CommandAppender;
+import dev.quorumgate.metrics.format.NameRules;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.MetricCursor;
+import dev.quorumgate.metrics.parse.otlp.OtlpEncoding;
+import dev.quorumgate.state.apply.TestReplica;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.command.PushRules;
+import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.storage.codec.CommandCodec;
+import dev.quorumgate.storage.codec.OutcomeCodec;
+import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** A {@link PushService} in front of a {@link TestReplica}. Commands and outcomes pass through their encodings, as in a cluster. */
+public final class ExportReplica implements GroupsReader {
+    public final TestReplica replica = new TestReplica();
+    private final PushService service;
+
+    public ExportReplica(long senderBytesMax) {
+        service = new PushService(
+                new PushSettings(NameRules.LEGACY, PushRules.CHECKED, false, 8 << 20, senderBytesMax),
+                this,
+                new CommandAppender((command, isWanted) -> CompletableFuture.completedFuture(apply(command))),
+                new MemoryBudget(1L << 32));
+    }
+
+    private Outcome apply(Command command) {
+        try {
+            Command decoded = CommandCodec.decode(
+                            1, ByteBuffer.wrap(CommandCodec.encode(List.of(CommandCodec.encode(command)))))
+                    .commands()
+                    .get(0);
+            assertThat(decoded).isEqualTo(command);
+            return OutcomeCodec.decode(OutcomeCodec.encode(replica.entry(List.of(decoded))))
+                    .get(0);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    public ExportResult export(ExportMetricsServiceRequest request) {
+        return export(OtlpEncoding.PROTOBUF, request.toByteArray());
+    }
+
+    public ExportResult export(OtlpEncoding encoding, byte[] body) {
+        Client client = new Client(false, List.of(), "host:1", Optional.empty(), () -> false, Runnable::run);
+        return service.export(client, encoding, RawBody.of(ByteBuffer.wrap(body)))
+                .join();
+    }
+
+    /** Returns the value of the first series of a metric; an empty one if there is none. */
+    public dev.quorumgate.proto.client.Metric total(String job, String name) {
+        try {
+            MetricCursor series = latest().family(GroupingKey.ofJob(job), name)
+                    .map(held -> held.family().cursor())
+                    .orElseGet(MetricCursor::new);
+            return dev.quorumgate.proto.client.Metric.parseFrom(series.nextMetric() ? series.value() : new byte[0]);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public CompletableFuture<Groups> linearizable() {
+        return CompletableFuture.completedFuture(latest());
+    }
+
+    @Override
+    public Optional<Duration> sinceConfirmed() {
+        return Optional.empty();
+    }
+
+    @Override
+    public Groups latest() {
+        return replica.view();
+    }
+}

@@ -1,0 +1,180 @@
+package dev.quorumgate.http.otlp;
+
+import static dev.quorumgate.metrics.parse.otlp.TestExports.DELTA;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.counter;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.from;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.gauge;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.point;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.request;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.resource;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.quorumgate.cluster.log.StoreFullException;
+import dev.quorumgate.common.tls.PemFiles;
+import dev.quorumgate.common.tls.TestAuthority;
+import dev.quorumgate.http.Bytes;
+import dev.quorumgate.http.TestServer;
+import io.grpc.ChannelCredentials;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.TlsChannelCredentials;
+import io.grpc.stub.MetadataUtils;
+import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
+import io.opentelemetry.proto.collector.metrics.v1.MetricsServiceGrpc;
+import io.opentelemetry.proto.collector.trace.v1.ExportTraceServiceRequest;
+import io.opentelemetry.proto.collector.trace.v1.TraceServiceGrpc;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Base64;
+import java.util.Deque;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** OTLP over gRPC, with the passwords, the TLS and the limits of HTTP. */
+class OtlpGrpcTest {
+    /** The password is "secret". */
+    private static final String USERS =
+            "basic_auth_users: {alice: $2y$04$IEgWgBuj8E47NmgHNysSMO/PpUNZafWbgyH9SBB969vcEo2m29Fge}\n";
+
+    private static final ExportMetricsServiceRequest ROWS = from("a", counter("rows", DELTA, 2));
+
+    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+    private int port;
+
+    @TempDir
+    private Path folder;
+
+    @AfterEach
+    void close() throws Exception {
+        while (!opened.isEmpty()) {
+            opened.pop().close();
+        }
+    }
+
+    @Test
+    void anExportCountsOnceWithAndWithoutGzipAndABadPointIsAPartialSuccess() throws IOException {
+        TestServer server = start(TestServer.with());
+        var stub = stub(InsecureChannelCredentials.create());
+
+        assertThat(stub.export(ROWS).hasPartialSuccess()).isFalse();
+        assertThat(stub.withCompression("gzip").export(ROWS).hasPartialSuccess())
+                .isFalse();
+        assertThat(stub.export(from("b", counter("rows", DELTA, point(1, ""), point(-1, ""))))
+                        .getPartialSuccess()
+                        .getRejectedDataPoints())
+                .isOne();
+
+        assertThat(server.get("/metrics").text()).contains("rows_total{instance=\"\",job=\"etl\"} 3\n");
+        assertThat(server.refusals.entries())
+                .singleElement()
+                .matches(refused -> refused.request().startsWith("gRPC /opentelemetry"));
+    }
+
+    @Test
+    void onlyATemporaryFailureHasAStatusThatSdksRetry() throws IOException {
+        TestServer server = start(TestServer.with());
+        var stub = stub(InsecureChannelCredentials.create());
+        ExportMetricsServiceRequest large = from("x".repeat(TestServer.BODY_BYTES_MAX), gauge("g", 1));
+
+        for (int i = 0; i < 5; i++) {
+            assertThatThrownBy(() -> stub.export(large))
+                    .hasMessageStartingWith("INVALID_ARGUMENT: the body has more than");
+            assertThatThrownBy(() -> stub.withCompression("gzip").export(large))
+                    .hasMessageStartingWith("INVALID_ARGUMENT: the body has more than");
+        }
+        assertThatThrownBy(() -> TraceServiceGrpc.newBlockingStub(stub.getChannel())
+                        .export(ExportTraceServiceRequest.getDefaultInstance()))
+                .hasMessageStartingWith("UNIMPLEMENTED")
+                .hasMessageContaining("OTEL_TRACES_EXPORTER=none");
+        server.log.failAppends(new StoreFullException("the disk is full"));
+        assertThatThrownBy(() -> stub.export(ROWS)).hasMessage("UNAVAILABLE: not stored: the disk is full");
+    }
+
+    @Test
+    void aClientNeedsItsPasswordAndItsRight() throws IOException {
+        TestServer server = start(TestServer.with().webConfig(Files.writeString(folder.resolve("web.yml"), USERS)));
+        server.rules("access: [{user: alice, match: '{job=\"etl\"}', may: push}]");
+        var stub = stub(InsecureChannelCredentials.create());
+
+        assertThatThrownBy(() -> stub.export(ROWS)).hasMessageStartingWith("UNAUTHENTICATED");
+        assertThatThrownBy(() -> as("alice:wrong", stub).export(ROWS)).hasMessageStartingWith("UNAUTHENTICATED");
+        assertThatThrownBy(() ->
+                        as("alice:secret", stub).export(request(resource("service.name=other", gauge("g", 1)))))
+                .hasMessageStartingWith("PERMISSION_DENIED");
+        assertThat(server.log.latest().byKey().size()).isZero();
+        as("alice:secret", stub).export(ROWS);
+        assertThat(server.log.latest().byKey().size()).isOne();
+        assertThat(server.post("/v1/metrics", "{}", "Content-Type: application/json")
+                        .text())
+                .isEqualTo("{\"message\":\"Unauthorized\"}");
+    }
+
+    @Test
+    void aCertificateNamesItsClientAndNewCertificatesNeedNoRestart() throws IOException {
+        TestAuthority first = new TestAuthority(folder.resolve("first")).sign(1, "localhost", "alice");
+        TestAuthority second = new TestAuthority(folder.resolve("second")).sign(1, "localhost", "alice");
+        Path file = Files.writeString(folder.resolve("web.yml"), tls("first"));
+        TestServer server = start(TestServer.with().webConfig(file));
+        server.rules("access: [{user: alice, may: push}]");
+
+        assertThat(stub(credentials(first, "alice")).export(ROWS).hasPartialSuccess())
+                .isFalse();
+        assertThatThrownBy(() -> stub(credentials(first, "localhost")).export(ROWS))
+                .hasMessageStartingWith("PERMISSION_DENIED");
+        assertThatThrownBy(() -> stub(TlsChannelCredentials.newBuilder()
+                                .trustManager(first.authorities().toFile())
+                                .build())
+                        .export(ROWS))
+                .hasMessageStartingWith("UNAVAILABLE");
+
+        Files.writeString(file, tls("second"));
+        await().ignoreExceptions()
+                .until(() -> !stub(credentials(second, "alice")).export(ROWS).hasPartialSuccess());
+    }
+
+    private static String tls(String folder) {
+        return "tls_server_config: {cert_file: F/localhost.crt, key_file: F/localhost.key, client_ca_file: F/ca.crt, client_auth_type: RequireAndVerifyClientCert}"
+                .replace("F/", folder + "/");
+    }
+
+    private static ChannelCredentials credentials(TestAuthority authority, String name) throws IOException {
+        PemFiles files = authority.files(name);
+        return TlsChannelCredentials.newBuilder()
+                .trustManager(authority.authorities().toFile())
+                .keyManager(files.certificate().toFile(), files.key().toFile())
+                .build();
+    }
+
+    private TestServer start(TestServer.Setup setup) throws IOException {
+        TestServer server = setup.start();
+        opened.push(server);
+        OtlpGrpcServer grpc = server.serveOtlp();
+        opened.push(grpc);
+        port = grpc.port();
+        return server;
+    }
+
+    private MetricsServiceGrpc.MetricsServiceBlockingStub stub(ChannelCredentials credentials) {
+        ManagedChannel channel =
+                Grpc.newChannelBuilderForAddress("localhost", port, credentials).build();
+        opened.push(channel::shutdownNow);
+        return MetricsServiceGrpc.newBlockingStub(channel).withDeadlineAfter(1, TimeUnit.MINUTES);
+    }
+
+    private static MetricsServiceGrpc.MetricsServiceBlockingStub as(
+            String login, MetricsServiceGrpc.MetricsServiceBlockingStub stub) {
+        Metadata headers = new Metadata();
+        headers.put(
+                Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER),
+                "Basic " + Base64.getEncoder().encodeToString(Bytes.utf8(login)));
+        return stub.withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
+    }
+}

@@ -1,0 +1,324 @@
+package dev.quorumgate.http.otlp;
+
+import static dev.quorumgate.metrics.parse.otlp.TestExports.CUMULATIVE;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.DELTA;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.TIME;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.attributes;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.buckets;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.counter;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.from;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.gauge;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.histogram;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.point;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.request;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.resource;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.upDown;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.protobuf.util.JsonFormat;
+import com.google.rpc.Status;
+import dev.quorumgate.cluster.log.OutcomeUnknownException;
+import dev.quorumgate.cluster.log.StoreFullException;
+import dev.quorumgate.http.Bytes;
+import dev.quorumgate.http.JobScene;
+import dev.quorumgate.http.Reply;
+import dev.quorumgate.http.TestServer;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Outcome;
+import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsPartialSuccess;
+import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
+import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceResponse;
+import io.opentelemetry.proto.metrics.v1.Metric;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** OTLP over HTTP, together with the rules, the jobs and the trash. */
+class OtlpHttpTest {
+    private static final String PROTOBUF = "Content-Type: application/x-protobuf";
+    private static final String JSON = "Content-Type: application/json";
+    private static final String ROWS = "rows_total{instance=\"\",job=\"etl\"} ";
+
+    private final JobScene scene = new JobScene(TestServer.with());
+    private final TestServer server = scene.server;
+
+    OtlpHttpTest() throws IOException {}
+
+    @AfterEach
+    void stop() {
+        scene.close();
+    }
+
+    @Test
+    void bothPathsTakeBothEncodingsWithAndWithoutGzip() throws IOException {
+        int processes = 0;
+        for (String path : List.of("/v1/metrics", "/api/v1/otlp/v1/metrics")) {
+            Reply binary = server.ask(
+                    "POST",
+                    path,
+                    Bytes.gzip(rows("p" + ++processes, 1).toByteArray()),
+                    PROTOBUF,
+                    "Content-Encoding: gzip");
+            Reply json =
+                    server.post(path, JsonFormat.printer().print(rows("p" + ++processes, 1)), JSON + "; charset=utf-8");
+
+            assertThat(List.of(binary.status(), binary.header("Content-Type"), binary.text()))
+                    .containsExactly(200, "application/x-protobuf", "");
+            assertThat(List.of(json.status(), json.header("Content-Type"), json.text()))
+                    .containsExactly(200, "application/json", "{}");
+        }
+
+        assertThat(scene.samples("rows")).containsExactly(ROWS + 4);
+        assertThat(scene.samples("push_time_seconds")).hasSize(1);
+        assertThat(scene.samples("quorumgate_otlp_points_total{result=\"accepted"))
+                .singleElement()
+                .asString()
+                .endsWith(" 4");
+    }
+
+    @Test
+    void anEmptyExportSucceedsAndStoresNothing() throws IOException {
+        assertThat(server.post("/v1/metrics", "{}", JSON).status()).isEqualTo(200);
+        assertThat(export(from("a")).getErrorMessage()).isEmpty();
+        assertThat(server.log.commands()).isEmpty();
+    }
+
+    @Test
+    void levelsTakeTheLastValueEvenIfARuleAddsGaugesUp() throws IOException {
+        server.rules("rules: [{match: '{}', aggregate: true, gauges: {peak: max, '*': sum}}]");
+        for (int value : List.of(5, 3)) {
+            export(from(
+                    "p" + value,
+                    gauge("g", value),
+                    gauge("peak", value),
+                    upDown("u", CUMULATIVE, value),
+                    upDown("w", DELTA, -value)));
+        }
+
+        assertThat(Stream.of("g{", "peak{", "u{", "w{").map(this::valueOf)).containsExactly("3", "5", "3", "-8");
+    }
+
+    @Test
+    void aRepeatedDeltaCountsOnceWhereverItCanBeRecognized() throws IOException {
+        ExportMetricsServiceRequest named = from("a", counter("named", DELTA, 1));
+        ExportMetricsServiceRequest fine =
+                request(resource("", counter("fine", DELTA, point(1, "").setTimeUnixNano(TIME + 1000))));
+        ExportMetricsServiceRequest ambiguous = request(resource("", counter("ambiguous", DELTA, 1)));
+        for (String key : List.of("1", "1", "2", "", "")) {
+            assertThat(export(named, "Idempotency-Key: " + key).getErrorMessage())
+                    .isEmpty();
+            assertThat(export(fine, "Idempotency-Key: " + key).getErrorMessage())
+                    .isEmpty();
+            assertThat(export(ambiguous, "Idempotency-Key: " + key).getErrorMessage())
+                    .contains("service.instance.id");
+        }
+        server.log
+                .append(server.log.commands().get(server.log.commands().size() - 1))
+                .join(); // as a node does after an election
+
+        assertThat(Stream.of("named", "fine", "ambiguous").map(this::valueOf)).containsExactly("1", "1", "4");
+    }
+
+    @Test
+    void badMetricsAreAPartialSuccessThatMakesTheJobFailUntilAGoodExport() throws IOException {
+        server.put("/metrics/job/other", "# TYPE taken counter\ntaken 1\n");
+        export(from(
+                "a", histogram("h", DELTA, buckets(List.of(1.0), List.of(1)).addAllAttributes(attributes("k=old")))));
+
+        ExportMetricsPartialSuccess partial = export(from(
+                "b",
+                gauge("taken", 1),
+                counter("rows", CUMULATIVE, point(2, ""), point(-1, "k=v")),
+                histogram(
+                        "h",
+                        DELTA,
+                        buckets(List.of(2.0), List.of(1)).addAllAttributes(attributes("k=old")),
+                        buckets(List.of(2.0), List.of(1)).addAllAttributes(attributes("k=new")))));
+
+        assertThat(partial.getRejectedDataPoints()).isEqualTo(3);
+        assertThat(partial.getErrorMessage())
+                .contains("\"rows\" is a counter", "taken", "it is pushed with the buckets [2.0]");
+        assertThat(scene.samples("rows")).containsExactly(ROWS + 2);
+        assertThat(scene.samples("h_count")).hasSize(2).allMatch(line -> line.endsWith(" 1"));
+        assertThat(server.refusals.entries())
+                .singleElement()
+                .matches(refused ->
+                        refused.job().equals("etl") && refused.reason().startsWith("3 points"));
+        assertThat(scene.states().get(0)).startsWith("etl failing, refused: 3 points were not stored");
+
+        export(rows("c", 1));
+        assertThat(scene.states()).contains("etl new");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            push.time.seconds | a=b   | the gateway sets the metric push_time_seconds itself
+            quorumgate.x      | a=b   | is reserved
+            h                 | le=1  | must not have an explicit "le" label
+            h                 | __a=b | invalid name: __a
+            """)
+    void aJobWhosePointsAreAllRefusedIsFailingWithoutAGroup(String name, String labels, String reason)
+            throws IOException {
+        Metric.Builder metric =
+                histogram(name, DELTA, buckets(List.of(), List.of(1)).addAllAttributes(attributes(labels)));
+
+        assertThat(export(from("a", metric)).getErrorMessage()).contains(reason);
+        assertThat(scene.states())
+                .singleElement()
+                .asString()
+                .startsWith("etl failing")
+                .contains(reason);
+        assertThat(scene.samples("push_time_seconds")).isEmpty();
+    }
+
+    @Test
+    void aLimitRefusesOnlyNewSeriesAndTheNextExportMakesUpForThem() throws IOException {
+        server.rules("rules: [{match: '{}', max_series: 1}]");
+        export(rows("a", 1));
+        ExportMetricsServiceRequest two = from("a", counter("rows", CUMULATIVE, point(3, ""), point(4, "k=v")));
+
+        assertThat(export(two).getRejectedDataPoints()).isOne();
+        assertThat(scene.samples("rows")).containsExactly(ROWS + 3);
+
+        server.rules("rules: []");
+        assertThat(export(two).getRejectedDataPoints()).isZero();
+        assertThat(scene.samples("rows")).containsExactly(ROWS + 3, "rows_total{instance=\"\",job=\"etl\",k=\"v\"} 4");
+    }
+
+    @Test
+    void rulesAddGroupingLabelsAndDropOthersWithoutCountingAnythingTwice() throws IOException {
+        String process = "service.name=etl service.instance.id=a deployment.environment.name=prod";
+        export(request(resource(process, counter("rows", CUMULATIVE, point(1, "session.id=1")))));
+        Command stale = server.log.commands().get(0);
+        server.rules(
+                "rules: [{match: '{job=\"etl\"}', resource_labels: [deployment.environment.name, absent], aggregate: true, drop_labels: session_id}]");
+
+        export(request(
+                resource(process, counter("rows", CUMULATIVE, point(3, "session.id=1"), point(4, "session.id=2")))));
+
+        assertThat(scene.samples("rows"))
+                .containsExactlyInAnyOrder(
+                        "rows_total{instance=\"\",job=\"etl\",session_id=\"1\"} 1",
+                        "rows_total{deployment_environment_name=\"prod\",instance=\"\",job=\"etl\"} 6");
+        assertThat(server.log.append(stale).join()).isInstanceOf(Outcome.Outdated.class);
+    }
+
+    @Test
+    void afterADeletionOnlyNewGainsCountAndAnUndoAddsTheOldOnes() throws IOException {
+        export(rows("a", 5));
+        JsonNode deleted = new ObjectMapper()
+                .readTree(
+                        server.delete("/api/v2/series/job/etl?match=rows_total").text());
+        export(rows("a", 7));
+        assertThat(scene.samples("rows")).containsExactly(ROWS + 2);
+
+        assertThat(server.post(
+                                "/api/v2/trash/restore?deletion="
+                                        + deleted.get("deletion").asText(),
+                                "")
+                        .status())
+                .isEqualTo(200);
+        assertThat(scene.samples("rows")).containsExactly(ROWS + 7);
+
+        server.delete("/metrics/job/etl");
+        export(rows("a", 8));
+        assertThat(scene.samples("rows")).containsExactly(ROWS + 1);
+    }
+
+    @Test
+    void aConditionJudgesTheValuesOfAProcessAndNotTheTotal() throws IOException {
+        server.rules("rules: [{match: '{}', failed_when: 'rows_total > 3'}]");
+        export(rows("a", 5));
+        export(rows("a", 5));
+        assertThat(scene.states().get(0)).startsWith("etl failing, condition");
+
+        export(rows("b", 1));
+        assertThat(scene.states()).containsExactly("etl new");
+    }
+
+    @Test
+    void eachResourceNeedsTheRightToPush() throws IOException {
+        server.rules("access: [{user: '*', match: '{job=\"etl\"}', may: push}, {user: '*', may: scrape}]");
+        var foreign = resource("service.name=other", gauge("g", 1));
+
+        assertThat(export(request(rows("a", 1).getResourceMetrics(0), foreign)).getRejectedDataPoints())
+                .isOne();
+        assertThat(send(request(foreign)).status()).isEqualTo(403);
+        assertThat(scene.states()).containsExactly("etl new");
+    }
+
+    @Test
+    void aTemporaryFailureHasAStatusThatSdksRetry() throws IOException {
+        server.log.failAppends(new StoreFullException("the disk is full"));
+        Reply full = send(rows("a", 1));
+        server.log.failAppends(new OutcomeUnknownException("the leader is gone"));
+
+        assertThat(full.status()).isEqualTo(503);
+        assertThat(full.header("Retry-After")).isEqualTo("1");
+        assertThat(Status.parseFrom(full.body()).getMessage()).contains("the disk is full");
+        assertThat(send(rows("a", 1)).status()).isEqualTo(504);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            /v1/metrics                 | application/json | 400 | {"message":"the body: expected an object"}
+            /v1/metrics                 | text/plain       | 415 | /metrics/job/JOB
+            /v1/traces                  | application/json | 404 | {"message":"this gateway takes only metrics; set OTEL_TRACES_EXPORTER=none
+            /api/v1/otlp/v1/logs        | application/json | 404 | OTEL_LOGS_EXPORTER=none
+            /metrics/job/etl/v1/metrics | application/json | 400 | OTEL_EXPORTER_OTLP_ENDPOINT
+            /v1/metrics/v1/metrics      | application/json | 404 | an OTLP export is a POST to /v1/metrics
+            """)
+    void aMistakeIsExplained(String path, String type, int status, String text) throws IOException {
+        Reply reply = server.post(path, "1", "Content-Type: " + type);
+
+        assertThat(reply.status()).isEqualTo(status);
+        assertThat(reply.text()).contains(text);
+        assertThat(server.refusals.entries()).hasSize(status == 404 ? 0 : 1);
+    }
+
+    @Test
+    void aBodyIsLimitedAfterItsDecompression() throws IOException {
+        assertThat(server.ask(
+                                "POST",
+                                "/v1/metrics",
+                                Bytes.gzip(new byte[TestServer.BODY_BYTES_MAX + 1]),
+                                PROTOBUF,
+                                "Content-Encoding: gzip")
+                        .status())
+                .isEqualTo(413);
+    }
+
+    private static ExportMetricsServiceRequest rows(String instance, int value) {
+        return from(instance, counter("rows", CUMULATIVE, value));
+    }
+
+    private String valueOf(String prefix) {
+        try {
+            return scene.samples(prefix).get(0).replaceFirst(".* ", "");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private Reply send(ExportMetricsServiceRequest request, String... headers) throws IOException {
+        return server.ask(
+                "POST",
+                "/v1/metrics",
+                request.toByteArray(),
+                Stream.concat(Stream.of(PROTOBUF), Stream.of(headers)).toArray(String[]::new));
+    }
+
+    private ExportMetricsPartialSuccess export(ExportMetricsServiceRequest request, String... headers)
+            throws IOException {
+        Reply reply = send(request, headers);
+        assertThat(reply.status()).as(reply.toString()).isEqualTo(200);
+        return ExportMetricsServiceResponse.parseFrom(reply.body()).getPartialSuccess();
+    }
+}

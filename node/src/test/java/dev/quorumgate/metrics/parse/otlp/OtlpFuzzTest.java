@@ -1,0 +1,46 @@
+package dev.quorumgate.metrics.parse.otlp;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.code_intelligence.jazzer.junit.FuzzTest;
+import dev.quorumgate.gateway.push.ExportReplica;
+import dev.quorumgate.gateway.push.ExportResult;
+import dev.quorumgate.gateway.request.RequestException;
+import dev.quorumgate.gateway.scrape.GroupText;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.view.Group;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.concurrent.CompletionException;
+
+/**
+ * Goal: whatever bytes come as an export, they are refused in a short text, or become totals that a scrape can show. Method: coverage-guided
+ * fuzzing with {@code JAZZER_FUZZ=1}; otherwise the seeds in {@code OtlpFuzzTestInputs} alone, which the SDKs for Node and Java have sent.
+ */
+class OtlpFuzzTest {
+    @FuzzTest(maxDuration = "5m")
+    void json(byte[] body) throws IOException {
+        assertHarmless(OtlpEncoding.JSON, body);
+    }
+
+    @FuzzTest(maxDuration = "5m")
+    void protobuf(byte[] body) throws IOException {
+        assertHarmless(OtlpEncoding.PROTOBUF, body);
+    }
+
+    private static void assertHarmless(OtlpEncoding encoding, byte[] body) throws IOException {
+        ExportReplica node = new ExportReplica(1 << 20);
+        try {
+            for (int attempt = 0; attempt < 2; attempt++) {
+                ExportResult result = node.export(encoding, body);
+                assertThat(result.refused().count()).isBetween(0L, result.points());
+            }
+        } catch (CompletionException e) {
+            assertThat(e.getCause()).isInstanceOf(RequestException.class);
+            assertThat(e.getCause().getMessage()).isNotEmpty().hasSizeLessThan(1000);
+        }
+        for (Group group : node.latest().byKey().valuesFrom(GroupingKey.ofJob("\0"), any -> true)) {
+            GroupText.write(group, OutputStream.nullOutputStream());
+        }
+    }
+}

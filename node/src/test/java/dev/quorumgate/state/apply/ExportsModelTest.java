@@ -1,0 +1,192 @@
+package dev.quorumgate.state.apply;
+
+import static dev.quorumgate.metrics.parse.otlp.TestExports.CUMULATIVE;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.DELTA;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.attributes;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.buckets;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.counter;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.exponential;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.exponentialBuckets;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.from;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.gauge;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.histogram;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.point;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.request;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.resource;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.Seeds;
+import dev.quorumgate.gateway.push.ExportReplica;
+import dev.quorumgate.gateway.push.ExportResult;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.RefusedPoints;
+import dev.quorumgate.proto.client.Histogram;
+import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.Views;
+import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
+import io.opentelemetry.proto.metrics.v1.HistogramDataPoint;
+import io.opentelemetry.proto.metrics.v1.NumberDataPoint;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Goal: each observation of each process is in the totals once, or its loss is reported. */
+class ExportsModelTest {
+    private static final long SECOND = 1_000_000_000;
+
+    private final ExportReplica node = new ExportReplica(20_000);
+    private int processes;
+
+    static IntStream seeds() {
+        return IntStream.range(0, Seeds.count(4, 100));
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void theTotalsAreThoseOfANaiveModel(int seed) {
+        boolean isTight = seed % 2 == 1;
+        RandomExports exports = new RandomExports(seed, isTight);
+        for (int i = 0; i < 300; i++) {
+            exports.step();
+            exports.assertTotals();
+        }
+
+        assertThat(exports.forgottenPoints > 0).isEqualTo(isTight);
+        Groups replayed = Groups.EMPTY;
+        for (Batch batch : exports.node.replica.log()) {
+            replayed = CommandExecutor.apply(replayed, batch).next();
+        }
+        assertThat(Views.dump(replayed)).isEqualTo(Views.dump(exports.node.latest()));
+    }
+
+    @Test
+    void aFloodOfOneJobStaysWithinTheRoomAndDisplacesOnlyItsOwnSenders() {
+        long start = now();
+        node.export(export("quiet", "q", start, now(), 5));
+        node.export(export("busy", "b", start, now(), 5));
+
+        flood("busy");
+
+        assertThat(node.latest().history().senders().bytes()).isBetween(19_000L, 20_000L);
+        assertThat(node.export(export("quiet", "q", start, now(), 7)).forgotten())
+                .isZero();
+        assertThat(total("quiet")).isEqualTo(7);
+        assertThat(node.export(export("busy", "b", start, now(), 7)).forgotten())
+                .isOne();
+        node.export(export("busy", "b", start, now(), 10));
+        assertThat(total("busy")).isEqualTo(5 + processes + 3);
+    }
+
+    @Test
+    void aSenderThatWasSilentForAnHourMakesRoomFirst() {
+        long start = now();
+        node.export(export("quiet", "q", start, now(), 5));
+        node.replica.pass(Duration.ofMinutes(61));
+
+        flood("busy");
+
+        assertThat(node.export(export("quiet", "q", start, now(), 7)).refused().text())
+                .contains("--otlp.sender-memory");
+        assertThat(total("quiet")).isEqualTo(5);
+    }
+
+    @Test
+    void aClockThatIsAheadNeitherCountsTwiceNorStopsOtherSenders() {
+        long ahead = Duration.ofDays(400).toNanos();
+        long start = now();
+        node.export(export("a", "fast", start + ahead, now() + ahead, 5));
+
+        flood("a");
+        node.export(export("a", "fast", start + ahead, now() + ahead, 6));
+
+        assertThat(total("a")).isEqualTo(5 + processes);
+    }
+
+    @Test
+    void aLargeExportIsStoredInEntriesOfBoundedWorkAndItsRetryAddsNothing() {
+        ExportReplica roomy = new ExportReplica(16 << 20);
+        List<Double> bounds = IntStream.range(0, 15).mapToObj(i -> (double) i).toList();
+        ExportMetricsServiceRequest large = from(
+                "a",
+                counter(
+                        "c",
+                        CUMULATIVE,
+                        IntStream.range(0, 12_000)
+                                .mapToObj(i -> point(1, "i=" + i))
+                                .toArray(NumberDataPoint.Builder[]::new)),
+                histogram(
+                        "h",
+                        DELTA,
+                        IntStream.range(0, 2000)
+                                .mapToObj(i -> buckets(bounds, List.of(3)).addAllAttributes(attributes("i=" + i)))
+                                .toArray(HistogramDataPoint.Builder[]::new)));
+
+        assertThat(roomy.export(large).refused()).isEqualTo(RefusedPoints.NONE);
+        assertThat(roomy.export(large).refused()).isEqualTo(RefusedPoints.NONE);
+
+        assertThat(roomy.latest().seriesCount()).isEqualTo(14_002);
+        assertThat(roomy.total("etl", "c_total").getCounter().getValue()).isOne();
+        assertThat(roomy.total("etl", "h").getHistogram().getSampleCount()).isOne();
+    }
+
+    @Test
+    void manyRefusedMetricsLeaveEnoughWorkForAGoodOne() {
+        node.replica.run(TestRules.put(
+                GroupingKey.ofJob("other"),
+                IntStream.range(0, 990)
+                        .mapToObj(i -> "# TYPE m" + i + " counter\nm" + i + " 1\n")
+                        .collect(Collectors.joining())));
+        var metrics = Stream.concat(
+                IntStream.range(0, 990).mapToObj(i -> gauge("m" + i, 1)), Stream.of(counter("c", DELTA, 4)));
+
+        ExportResult result =
+                node.export(from("a", metrics.toArray(io.opentelemetry.proto.metrics.v1.Metric.Builder[]::new)));
+
+        assertThat(result.refused().count()).isEqualTo(990);
+        assertThat(total("etl")).isEqualTo(4);
+    }
+
+    @Test
+    void theTotalOfManyFineHistogramsLowersItsResolution() {
+        for (int i = 1; i <= 600; i++) {
+            node.export(from("p" + i, exponential("e", DELTA, exponentialBuckets(List.of(i * i)))));
+        }
+
+        Histogram total = node.total("etl", "e").getHistogram();
+        assertThat(total.getSampleCount()).isEqualTo(600);
+        assertThat(total.getPositiveDeltaCount()).isBetween(160, 320);
+    }
+
+    private void flood(String job) {
+        for (; processes < 300; processes++) {
+            node.replica.pass(Duration.ofSeconds(2));
+            assertThat(node.export(export(job, "p" + processes, now() - SECOND, now(), 1))
+                            .forgotten())
+                    .isZero();
+        }
+    }
+
+    private long now() {
+        node.replica.entry(List.of());
+        return node.latest().position().timeNanos();
+    }
+
+    private double total(String job) {
+        return node.total(job, "c_total").getCounter().getValue();
+    }
+
+    private static ExportMetricsServiceRequest export(String job, String instance, long start, long time, int value) {
+        return request(resource(
+                "service.name=" + job + " service.instance.id=" + instance,
+                counter(
+                        "c",
+                        CUMULATIVE,
+                        point(value, "").setStartTimeUnixNano(start).setTimeUnixNano(time))));
+    }
+}

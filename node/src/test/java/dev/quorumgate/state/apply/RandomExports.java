@@ -1,0 +1,205 @@
+package dev.quorumgate.state.apply;
+
+import static dev.quorumgate.metrics.parse.otlp.TestExports.CUMULATIVE;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.DELTA;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.buckets;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.counter;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.exponential;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.exponentialBuckets;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.from;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.histogram;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.point;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.request;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.resource;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.gateway.push.ExportReplica;
+import dev.quorumgate.gateway.push.ExportResult;
+import dev.quorumgate.metrics.parse.otlp.TestExports;
+import dev.quorumgate.proto.client.BucketSpan;
+import dev.quorumgate.proto.client.Histogram;
+import dev.quorumgate.state.command.Batch;
+import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
+import io.opentelemetry.proto.metrics.v1.AggregationTemporality;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Processes that export a counter and two histograms, over a network that loses, delays and repeats requests. A naive model lists the observations
+ * that must be in the totals, each once.
+ */
+public final class RandomExports {
+    private static final List<Double> BOUNDS = List.of(0.0, 10.0, 1000.0);
+    private static final List<String> JOBS = List.of("a", "b");
+
+    private final Random random;
+    private final boolean isTight;
+    final ExportReplica node;
+    private final List<Program> programs = new ArrayList<>();
+    private final List<Sent> network = new ArrayList<>();
+    private final Map<String, List<Integer>> counted = Map.of("a", new ArrayList<>(), "b", new ArrayList<>());
+    private int started;
+    long forgottenPoints;
+
+    private final class Program {
+        final String job = pick(JOBS);
+        final boolean isDelta = random.nextInt(3) == 0;
+        final String resource = "service.name=" + job + (random.nextBoolean() ? " service.instance.id=" + started : "");
+        final long start = now() - ++started;
+        final List<Integer> observations = new ArrayList<>();
+
+        /** The number of observations that were exported, if it sends deltas. Otherwise those that have arrived. */
+        int done;
+
+        long lastTime = start;
+    }
+
+    private record Sent(
+            Program program, int from, int to, ExportMetricsServiceRequest request, AtomicBoolean hasArrived) {}
+
+    /** @param isTight whether the cluster has room for only a few senders */
+    public RandomExports(long seed, boolean isTight) {
+        this.random = new Random(new SplittableRandom(seed).nextLong());
+        this.isTight = isTight;
+        this.node = new ExportReplica(isTight ? 2500 : 1 << 30);
+        node.replica.entry(List.of());
+    }
+
+    public List<Batch> batches(int steps) {
+        IntStream.range(0, steps).forEach(any -> step());
+        return node.replica.log();
+    }
+
+    private long now() {
+        return node.latest().position().timeNanos();
+    }
+
+    void step() {
+        node.replica.pass(Duration.ofSeconds(pick(List.of(1, 1, 5, 60, 2000))));
+        node.replica.entry(List.of());
+        switch (random.nextInt(10)) {
+            case 0, 1 -> programs.add(new Program());
+            case 2 -> node.replica.restart();
+            case 3, 4 -> {
+                // The cluster recognizes a repeated delta only while it remembers it.
+                Stream.ofNullable(network.isEmpty() ? null : pick(network))
+                        .filter(late -> !(isTight && late.program.isDelta && late.hasArrived.get()))
+                        .forEach(this::deliver);
+            }
+            default ->
+                Stream.ofNullable(programs.isEmpty() ? null : pick(programs)).forEach(this::export);
+        }
+    }
+
+    private void export(Program program) {
+        for (int i = random.nextInt(3) + (program.observations.isEmpty() || program.isDelta ? 1 : 0); i > 0; i--) {
+            program.observations.add(pick(List.of(0, -3, 7, 7, 1 + random.nextInt(20), random.nextInt(1_000_000))));
+        }
+        int from = program.isDelta ? program.done : 0;
+        List<Integer> values = List.copyOf(program.observations.subList(from, program.observations.size()));
+        AggregationTemporality temporality = program.isDelta ? DELTA : CUMULATIVE;
+        long start = program.isDelta ? program.lastTime : program.start;
+        long time = now() - 1;
+        Sent sent = new Sent(
+                program,
+                from,
+                program.observations.size(),
+                request(resource(
+                        program.resource,
+                        counter(
+                                "c",
+                                temporality,
+                                point(values.size(), "")
+                                        .setStartTimeUnixNano(start)
+                                        .setTimeUnixNano(time)),
+                        histogram(
+                                "h",
+                                temporality,
+                                buckets(BOUNDS, values)
+                                        .setStartTimeUnixNano(start)
+                                        .setTimeUnixNano(time)),
+                        exponential(
+                                "e",
+                                temporality,
+                                exponentialBuckets(values)
+                                        .setStartTimeUnixNano(start)
+                                        .setTimeUnixNano(time)))),
+                new AtomicBoolean());
+        program.done = program.isDelta ? sent.to : program.done;
+        program.lastTime = time;
+        network.add(sent);
+        for (int attempts = pick(List.of(0, 1, 1, 1, 2)); attempts > 0; attempts--) {
+            deliver(sent);
+        }
+    }
+
+    private void deliver(Sent sent) {
+        Program program = sent.program;
+        ExportResult result = node.export(sent.request);
+        assertThat(result.refused().count()).as(result.refused().text()).isEqualTo(result.forgotten());
+        forgottenPoints += result.forgotten();
+        int from = program.isDelta ? sent.from : Math.min(program.done, sent.to);
+        if (!sent.hasArrived.getAndSet(true) && result.forgotten() == 0) {
+            counted.getOrDefault(program.job, List.of()).addAll(program.observations.subList(from, sent.to));
+        }
+        program.done = Math.max(program.done, sent.to);
+    }
+
+    void assertTotals() {
+        counted.forEach((job, values) -> {
+            assertThat(node.total(job, "c_total").getCounter().getValue()).isEqualTo(values.size());
+            Histogram classic = node.total(job, "h").getHistogram();
+            Histogram sparse = node.total(job, "e").getHistogram();
+            for (Histogram each : List.of(classic, sparse)) {
+                assertThat(each.getSampleCount()).isEqualTo(values.size());
+                assertThat(each.getSampleSum())
+                        .isEqualTo(values.stream().mapToDouble(value -> value).sum());
+            }
+            classic.getBucketList()
+                    .forEach(bucket -> assertThat(bucket.getCumulativeCount())
+                            .isEqualTo(values.stream()
+                                    .filter(value -> value <= bucket.getUpperBound())
+                                    .count()));
+            assertThat(sparse.getZeroCount()).isEqualTo(Collections.frequency(values, 0));
+            assertThat(byIndex(sparse.getPositiveSpanList(), sparse.getPositiveDeltaList()))
+                    .isEqualTo(byIndex(values, 1, sparse.getSchema()));
+            assertThat(byIndex(sparse.getNegativeSpanList(), sparse.getNegativeDeltaList()))
+                    .isEqualTo(byIndex(values, -1, sparse.getSchema()));
+        });
+    }
+
+    private static Map<Integer, Long> byIndex(List<Integer> values, int sign, int schema) {
+        return values.stream()
+                .filter(value -> Integer.signum(value) == sign)
+                .collect(Collectors.groupingBy(
+                        value -> TestExports.indexOf(Math.abs(value), schema) + 1, Collectors.counting()));
+    }
+
+    private static Map<Integer, Long> byIndex(List<BucketSpan> spans, List<Long> deltas) {
+        Map<Integer, Long> counts = new HashMap<>();
+        int index = 0;
+        long count = 0;
+        for (BucketSpan span : spans) {
+            index += span.getOffset();
+            for (int i = 0; i < span.getLength(); i++) {
+                count += deltas.get(counts.size());
+                counts.put(index++, count);
+            }
+        }
+        return counts;
+    }
+
+    private <T> T pick(List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+}
