@@ -75,7 +75,7 @@ final class AggregationBench {
     }
 
     /** The first column is the one that the others are compared with. */
-    private static Table compare(Plan plan, Map<String, Subject> columns) throws Exception {
+    static Table compare(Plan plan, Map<String, Subject> columns) throws Exception {
         for (Subject subject : columns.values()) {
             plan.saturate(subject, NodeBench.WARM_UP_SECONDS / 3);
         }

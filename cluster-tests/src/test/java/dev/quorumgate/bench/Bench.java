@@ -11,7 +11,7 @@ public final class Bench {
 
     private Bench() {}
 
-    /** Arguments: {@code --quick}, {@code --growth}, {@code --aggregation} and {@code --against=FOLDER}, all optional. */
+    /** Arguments: {@code --quick}, {@code --growth}, {@code --aggregation}, {@code --otlp} and {@code --against=FOLDER}, all optional. */
     public static void main(String[] arguments) throws Exception {
         Plan plan = List.of(arguments).contains("--quick") ? Plan.QUICK : Plan.FULL;
         double stolenBefore = ProcessFigures.stolenSeconds();
@@ -23,6 +23,8 @@ public final class Bench {
             System.out.println(new NodeBench(plan).against(other.get()));
         } else if (List.of(arguments).contains("--aggregation")) {
             System.out.println(AggregationBench.run(plan));
+        } else if (List.of(arguments).contains("--otlp")) {
+            System.out.println(OtlpBench.run(plan));
         } else if (List.of(arguments).contains("--growth")) {
             System.out.println(GrowthBench.run(plan));
         } else {

@@ -74,9 +74,10 @@ final class RawHttp implements Closeable {
                 .getBytes(StandardCharsets.US_ASCII);
     }
 
-    static byte[] withBody(String method, String path, byte[] body) {
+    static byte[] withBody(String method, String path, byte[] body, String... headers) {
         int length = body.length;
-        byte[] head = (method + " " + path + " HTTP/1.1\r\nHost: bench\r\nContent-Length: " + length + "\r\n\r\n")
+        byte[] head = (method + " " + path + " HTTP/1.1\r\nHost: bench\r\nContent-Length: " + length + "\r\n"
+                        + lines(headers) + "\r\n")
                 .getBytes(StandardCharsets.US_ASCII);
         byte[] request = new byte[head.length + length];
         System.arraycopy(head, 0, request, 0, head.length);

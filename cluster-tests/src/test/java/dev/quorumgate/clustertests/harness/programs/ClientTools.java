@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.Shell;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -81,6 +82,29 @@ public final class ClientTools {
                         Arrays.stream(arguments))
                 .toList();
         return Shell.run(command, access.environment(), "");
+    }
+
+    /**
+     * Returns the command for the program that exports with the SDK of OpenTelemetry, without its argument.
+     *
+     * @param language {@code java}, {@code node} or {@code python}
+     */
+    public static List<String> exporter(String language) throws IOException, InterruptedException {
+        String sdk = fetch("otel-" + language);
+        if (language.equals("java")) {
+            Path folder = Files.createDirectories(Build.target().resolve("clients/otel"));
+            String classPath = folder + ":" + sdk + "/*";
+            compile("Export", classPath, folder);
+            return List.of(tool("java"), "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", classPath, "Export");
+        }
+        return language.equals("node")
+                ? List.of(
+                        "env",
+                        "NODE_PATH=" + sdk,
+                        "node",
+                        CLIENTS.resolve("node/export.js").toString())
+                : List.of(
+                        sdk + "/bin/python", CLIENTS.resolve("python/export.py").toString());
     }
 
     /** Once for each run of the tests, because compiling takes longer than pushing. */

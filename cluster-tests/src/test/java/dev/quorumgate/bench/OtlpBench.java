@@ -1,0 +1,125 @@
+package dev.quorumgate.bench;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.clustertests.harness.Exposition;
+import dev.quorumgate.clustertests.harness.TestRun;
+import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
+import io.opentelemetry.proto.common.v1.AnyValue;
+import io.opentelemetry.proto.common.v1.KeyValue;
+import io.opentelemetry.proto.metrics.v1.AggregationTemporality;
+import io.opentelemetry.proto.metrics.v1.ResourceMetrics;
+import io.opentelemetry.proto.metrics.v1.ScopeMetrics;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+
+/** Compares exports of ten points with pushes of ten samples, and follows the memory of a node while each export comes from a new process. */
+final class OtlpBench {
+    private static final double FLOOD_SECONDS = 20;
+    private static final int FLOOD_ROUNDS = 5;
+    private static final int POINTS = 10;
+    private static final int JOBS = 10;
+    private static final double MIB = 1 << 20;
+
+    private static final AtomicLong EXPORTS = new AtomicLong();
+
+    private OtlpBench() {}
+
+    /** The same server with exports in place of pushes. */
+    private record Exporters(Subject server, AggregationTemporality temporality, boolean areNew) implements Subject {
+        private static final long LONG_AGO = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
+
+        @Override
+        public List<InetSocketAddress> addresses() {
+            return server.addresses();
+        }
+
+        @Override
+        public List<Long> pids() {
+            return server.pids();
+        }
+
+        @Override
+        public byte[] push(int process, byte[] unused) {
+            long number = EXPORTS.incrementAndGet();
+            long now = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
+            ExportMetricsServiceRequest.Builder request = ExportMetricsServiceRequest.newBuilder();
+            ResourceMetrics.Builder resource = request.addResourceMetricsBuilder();
+            resource.getResourceBuilder()
+                    .addAttributes(attribute("service.name", (areNew ? "short-" : "long-") + process % JOBS))
+                    .addAttributes(attribute("service.instance.id", Long.toString(areNew ? number : process)))
+                    .addAttributes(attribute("telemetry.sdk.language", "java"));
+            ScopeMetrics.Builder scope = resource.addScopeMetricsBuilder();
+            for (int i = 0; i < POINTS; i++) {
+                scope.addMetricsBuilder()
+                        .setName("batch.records." + i)
+                        .setDescription("Records that were read.")
+                        .getSumBuilder()
+                        .setIsMonotonic(true)
+                        .setAggregationTemporality(temporality)
+                        .addDataPointsBuilder()
+                        .setStartTimeUnixNano(areNew ? now : LONG_AGO)
+                        .setTimeUnixNano(now)
+                        .setAsInt(number);
+            }
+            return RawHttp.withBody(
+                    "POST", "/v1/metrics", request.build().toByteArray(), "Content-Type: application/x-protobuf");
+        }
+
+        private static KeyValue attribute(String key, String value) {
+            return KeyValue.newBuilder()
+                    .setKey(key)
+                    .setValue(AnyValue.newBuilder().setStringValue(value))
+                    .build();
+        }
+    }
+
+    static String run(Plan plan) throws Exception {
+        try (TestRun run = new TestRun(Path.of("bench/otlp"))) {
+            QuorumgateSubject node = QuorumgateSubject.start(run, 1, List.of());
+            Subject flood = new Exporters(node, AggregationTemporality.AGGREGATION_TEMPORALITY_CUMULATIVE, true);
+            Table memory = memory(plan, node, flood);
+            Map<String, Subject> kinds = new LinkedHashMap<>();
+            kinds.put("pushes", node);
+            kinds.put(
+                    "cumulative, running processes",
+                    new Exporters(node, AggregationTemporality.AGGREGATION_TEMPORALITY_CUMULATIVE, false));
+            kinds.put("cumulative, each from a new process", flood);
+            kinds.put("deltas", new Exporters(node, AggregationTemporality.AGGREGATION_TEMPORALITY_DELTA, true));
+            Table rates = AggregationBench.compare(plan, kinds);
+            Exposition metrics = node.cluster().leader().gateway().nodeMetrics();
+            assertThat(metrics.samples())
+                    .allSatisfy((series, value) -> assertThat(
+                                    series.matches("quorumgate_otlp_points_total.*refused.*") ? value : 0)
+                            .isZero());
+            return rates + "\n" + memory;
+        }
+    }
+
+    private static Table memory(Plan plan, QuorumgateSubject node, Subject flood) throws Exception {
+        String[] columns = IntStream.rangeClosed(1, FLOOD_ROUNDS)
+                .mapToObj(round -> "after %.0f s".formatted(plan.seconds(round * FLOOD_SECONDS)))
+                .toArray(String[]::new);
+        Table table = new Table("", columns);
+        for (String column : columns) {
+            plan.saturate(flood, FLOOD_SECONDS);
+            table.add("processes so far", column, (double) EXPORTS.get());
+            table.add(
+                    "memory for senders, MiB",
+                    column,
+                    node.cluster().leader().gateway().nodeMetrics().valueOf("quorumgate_otlp_sender_memory_bytes")
+                            / MIB);
+            table.add(
+                    "resident memory, MiB",
+                    column,
+                    ProcessFigures.residentMib(node.pids().get(0)));
+        }
+        return table;
+    }
+}

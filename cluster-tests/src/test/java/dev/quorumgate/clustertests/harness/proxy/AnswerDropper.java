@@ -1,0 +1,131 @@
+package dev.quorumgate.clustertests.harness.proxy;
+
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Passes connections on to nodes, and loses some answers to OTLP exports after the node has stored them. Over HTTP, it closes the connection or
+ * answers 504 in turn, so that both the balancer and the SDK have to repeat exports.
+ */
+public final class AnswerDropper implements AutoCloseable {
+    private static final int FRAME_HEAD_BYTES = 9;
+    private static final int HEADERS_FRAME = 1;
+    private static final byte[] TIMEOUT =
+            "HTTP/1.1 504 Gateway Timeout\r\nContent-Length: 0\r\nConnection: close\r\n\r\n"
+                    .getBytes(StandardCharsets.US_ASCII);
+
+    private final int every;
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final List<ServerSocket> listeners = new ArrayList<>();
+    private final AtomicInteger answers = new AtomicInteger();
+
+    private interface Passing {
+        void pass(InputStream from, OutputStream to) throws IOException;
+    }
+
+    /** @param every one of this number of answers is lost */
+    public AnswerDropper(int every) {
+        this.every = every;
+    }
+
+    /** Returns the address in front of an HTTP port. */
+    public String http(int port) throws IOException {
+        return listen(port, this::passHttp);
+    }
+
+    /** Returns the address in front of a gRPC port. */
+    public String grpc(int port) throws IOException {
+        return listen(port, this::passFrames);
+    }
+
+    public int dropped() {
+        return answers.get() / every;
+    }
+
+    private String listen(int port, Passing ofAnswers) throws IOException {
+        ServerSocket listener = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
+        listeners.add(listener);
+        threads.execute(() -> {
+            try {
+                while (true) {
+                    Socket client = listener.accept();
+                    threads.execute(() -> connect(client, port, ofAnswers));
+                }
+            } catch (IOException | RejectedExecutionException e) {
+                // the test has ended
+            }
+        });
+        return "127.0.0.1:" + listener.getLocalPort();
+    }
+
+    private void connect(Socket client, int port, Passing ofAnswers) {
+        try (client;
+                Socket node = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            threads.execute(() -> pass(client, node, InputStream::transferTo));
+            pass(node, client, ofAnswers);
+        } catch (IOException e) {
+            // the node is down
+        }
+    }
+
+    private static void pass(Socket from, Socket to, Passing passing) {
+        try (from;
+                to) {
+            to.setTcpNoDelay(true);
+            passing.pass(from.getInputStream(), to.getOutputStream());
+        } catch (IOException e) {
+            // one side has closed the connection
+        }
+    }
+
+    private void passHttp(InputStream node, OutputStream client) throws IOException {
+        byte[] bytes = new byte[8192];
+        for (int length = node.read(bytes); length >= 0; length = node.read(bytes)) {
+            String text = new String(bytes, 0, length, StandardCharsets.ISO_8859_1);
+            if (text.matches("(?s)HTTP/1.1 200.*Content-Type: application/(x-protobuf|json)\r\n.*") && isLost()) {
+                client.write(TIMEOUT, 0, dropped() % 2 == 0 ? TIMEOUT.length : 0);
+                return;
+            }
+            client.write(bytes, 0, length);
+        }
+    }
+
+    /** Headers that do not end their stream begin a successful answer. */
+    private void passFrames(InputStream node, OutputStream client) throws IOException {
+        DataInputStream frames = new DataInputStream(node);
+        byte[] head = new byte[FRAME_HEAD_BYTES];
+        while (true) {
+            frames.readFully(head);
+            if (head[3] == HEADERS_FRAME && (head[4] & 1) == 0 && isLost()) {
+                return;
+            }
+            client.write(head);
+            client.write(frames.readNBytes(ByteBuffer.wrap(head).getInt() >>> 8));
+        }
+    }
+
+    private boolean isLost() {
+        return answers.incrementAndGet() % every == 0;
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (ServerSocket listener : listeners) {
+            listener.close();
+        }
+        threads.shutdownNow();
+    }
+}
