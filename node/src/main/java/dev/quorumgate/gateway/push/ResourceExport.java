@@ -58,6 +58,7 @@ final class ResourceExport {
                     labels,
                     part,
                     hasDeltas ? Hash64.mix(id, commands.size()) : 0,
+                    !commands.isEmpty(),
                     refused,
                     settings.rules().checked(),
                     settings.rules().store(),

@@ -51,7 +51,7 @@ public final class Admission implements AutoCloseable {
         }
     }
 
-    /** @param userNames the user of the password, or else the names in a verified client certificate */
+    /** A denial, or else the user of the password or the names in a verified client certificate. */
     public record Decision(Optional<Denial> denial, List<String> userNames) {
         private static Decision deny(Denial denial) {
             return new Decision(Optional.of(denial), List.of());

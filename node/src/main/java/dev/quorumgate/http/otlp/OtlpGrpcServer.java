@@ -128,7 +128,8 @@ public final class OtlpGrpcServer implements Closeable {
         // A message is held as it was sent, and then once more decompressed.
         MemoryBudget arriving = new MemoryBudget(
                 Math.max(Runtime.getRuntime().maxMemory() / ServerLimits.ARRIVING_PART, bodyBytesMax * 9L / 8));
-        builder.maxInboundMessageSize(Integer.MAX_VALUE) // ArrivingMessage has the limit, and a better error
+        builder.maxInboundMessageSize(
+                        2 * bodyBytesMax) // ArrivingMessage has the real limit, with a status that is not retried
                 .addStreamTracerFactory(new ServerStreamTracer.Factory() {
                     @Override
                     public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
@@ -189,6 +190,6 @@ public final class OtlpGrpcServer implements Closeable {
             Thread.currentThread().interrupt();
         }
         server.shutdownNow();
-        network.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+        network.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(2, TimeUnit.SECONDS);
     }
 }

@@ -15,6 +15,7 @@ import dev.quorumgate.metrics.sum.NotAddableException;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.series.SeriesTree;
+import dev.quorumgate.state.view.EntryWork;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.Refusal;
@@ -29,11 +30,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Adds the points of an export to their totals. If they are refused together, it splits them until it has stored all that it can. For one use. */
 final class ExportExecutor {
-    /** How often the points of single metrics are halved in search of a bad one. This belongs to the format of the log. */
-    private static final int HALVINGS_MAX = 32;
+    /** After this much work, the points of a metric are no longer halved in search of a bad one. This belongs to the format of the log. */
+    private static final long SEARCH_STEPS_MAX = EntryWork.COMMAND_STEPS / 2;
 
     private static final String FORGOTTEN =
-            "their process started before one that the cluster has forgotten, so they may have counted already; its later gains count."
+            "their process started before one that the cluster has forgotten, so they may have counted already."
                     + " Raise --otlp.sender-memory, send deltas, or check the clock of the sender";
 
     private final GroupsDelta delta;
@@ -49,26 +50,33 @@ final class ExportExecutor {
     private RefusedPoints refused = RefusedPoints.NONE;
     private Outcome.Cause cause = Outcome.Cause.INCONSISTENT;
     private boolean hasStored;
-    private int halvings;
 
     /**
      * Some points of one metric.
      *
+     * @param starts where each point of that metric begins
      * @param positions in that metric, in ascending order
      */
-    private record Slice(Command.Points metric, List<Integer> positions) {
+    private record Slice(Command.Points metric, List<Integer> starts, List<Integer> positions) {
+        static Slice of(Command.Points metric) {
+            List<Integer> starts = new ArrayList<>();
+            for (MetricCursor point = metric.family().cursor(); point.nextMetric(); ) {
+                starts.add(point.metricStart());
+            }
+            return new Slice(
+                    metric, starts, IntStream.range(0, starts.size()).boxed().toList());
+        }
+
         /** Returns the points with their values as they were sent. */
         MetricFamily family() {
-            if (positions.size() == metric.family().metricCount()) {
+            if (positions.size() == starts.size()) {
                 return metric.family();
             }
             MetricFamily.Builder some = new MetricFamily.Builder();
             MetricCursor point = metric.family().cursor();
-            for (int at = 0, next = 0; next < positions.size() && point.nextMetric(); at++) {
-                if (at == positions.get(next)) {
-                    some.add(point);
-                    next++;
-                }
+            for (int position : positions) {
+                point.moveTo(starts.get(position));
+                some.add(point);
             }
             return some.build(metric.family().metadata());
         }
@@ -107,13 +115,7 @@ final class ExportExecutor {
 
     private Outcome apply() {
         export.metrics().forEach(metric -> delta.work().allowFor(metric.family(), true));
-        store(export.metrics().stream()
-                .map(metric -> new Slice(
-                        metric,
-                        IntStream.range(0, metric.family().metricCount())
-                                .boxed()
-                                .toList()))
-                .toList());
+        store(export.metrics().stream().map(Slice::of).toList());
         cause = refused.isEmpty() ? Outcome.Cause.LIMIT : cause;
         refused = refused.plus(senders.forgotten(), FORGOTTEN);
         RefusedPoints all = export.refused().plus(refused);
@@ -122,16 +124,17 @@ final class ExportExecutor {
         }
         if (hasStored) {
             senders.finish(export);
-            delta.markExported(Objects.requireNonNull(delta.group(key)));
+            Group group = Objects.requireNonNull(delta.group(key));
+            delta.markExported(group);
             RunRecorder runs = new RunRecorder(delta, history, timeNanos);
-            if (all.isEmpty()) {
+            if (!all.isEmpty()) {
+                runs.partlyRefused(key, export.source());
+            } else if (!export.isContinuation() || group.runs().problem().isEmpty()) {
                 runs.pushed(
                         asPush(export.metrics().stream()
                                 .map(Command.Points::family)
                                 .toList()),
                         key);
-            } else {
-                runs.partlyRefused(key, export.source());
             }
         }
         return refused.isEmpty() ? Outcome.ACCEPTED : new Outcome.Exported(refused, cause, senders.forgotten());
@@ -156,14 +159,14 @@ final class ExportExecutor {
         List<List<Integer>> parts = List.of();
         if (refusal.cause() == Outcome.Cause.LIMIT || refusal.cause() == Outcome.Cause.RULE_LIMIT) {
             parts = existingAndNew(slice);
-        } else if (all.size() > 1 && ++halvings <= HALVINGS_MAX) {
+        } else if (all.size() > 1 && !delta.work().hasUsed(SEARCH_STEPS_MAX)) {
             parts = List.of(all.subList(0, all.size() / 2), all.subList(all.size() / 2, all.size()));
         }
         if (parts.isEmpty() || parts.contains(List.of())) {
             cause = refused.isEmpty() ? refusal.cause() : cause;
             refused = refused.plus(all.size(), refusal.reason());
         } else {
-            parts.forEach(part -> store(List.of(new Slice(slice.metric, part))));
+            parts.forEach(part -> store(List.of(new Slice(slice.metric, slice.starts, part))));
         }
     }
 
@@ -199,7 +202,7 @@ final class ExportExecutor {
     }
 
     private MetricFamily gains(Slice slice) throws NotAddableException {
-        totals.spend(slice.metric.family().metricCount());
+        totals.spend(slice.positions.size());
         MetricFamily family = slice.family();
         if (slice.metric.temporality() != Temporality.CUMULATIVE) {
             return family;

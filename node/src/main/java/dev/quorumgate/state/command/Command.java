@@ -244,6 +244,7 @@ public sealed interface Command {
      *
      * @param resourceLabels the names that the proposer has taken from the rules for {@code key}
      * @param id the same for its retries; 0 if it has no deltas, so that a retry does no harm
+     * @param isContinuation whether it is a later part of a large export, which must not end a problem that an earlier part has shown
      * @param refused the points that the proposer has left out
      * @param senderBytesMax the room for all that the cluster remembers about senders
      */
@@ -252,6 +253,7 @@ public sealed interface Command {
             List<String> resourceLabels,
             List<Points> metrics,
             long id,
+            boolean isContinuation,
             RefusedPoints refused,
             boolean checked,
             StoreLimits limits,

@@ -17,7 +17,7 @@ public record Sender(long id, int share, long startNanos, long seenNanos, boolea
             Comparator.comparingLong(Sender::seenNanos).thenComparingLong(Sender::id);
 
     /** Its objects, and its places in two trees. */
-    private static final int OWN_BYTES = 160;
+    private static final long OWN_BYTES = 160;
 
     /** Estimates the size in memory. That decides who is forgotten, so the estimate belongs to the format of the log. */
     public long bytes() {

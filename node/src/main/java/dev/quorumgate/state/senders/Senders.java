@@ -17,7 +17,7 @@ public final class Senders {
             new Senders(SortedTree.empty(Comparator.naturalOrder()), SortedTree.empty(Comparator.naturalOrder()), 0, 0);
 
     /** Jobs are spread over a fixed number of shares, because a share can never be dropped. */
-    private static final int SHARES = 256;
+    private static final int SHARES = 1024;
 
     /** A sender that was silent for longer is forgotten first, whatever its share is. */
     private static final long SILENT_NANOS = Duration.ofHours(1).toNanos();

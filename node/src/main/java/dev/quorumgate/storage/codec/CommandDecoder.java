@@ -165,6 +165,7 @@ final class CommandDecoder {
                 List.copyOf(export.getResourceLabelsList()),
                 metrics,
                 export.getId(),
+                export.getContinuation(),
                 PointsCodec.decode(export.getRefused()),
                 export.getChecked(),
                 decode(export.getLimits()),

@@ -84,6 +84,7 @@ final class CommandEncoder implements Command.Cases<dev.quorumgate.proto.log.Com
                 .setKey(encode(export.key()))
                 .addAllResourceLabels(export.resourceLabels())
                 .setId(export.id())
+                .setContinuation(export.isContinuation())
                 .setRefused(PointsCodec.encode(export.refused()))
                 .setChecked(export.checked())
                 .setLimits(encode(export.limits()))

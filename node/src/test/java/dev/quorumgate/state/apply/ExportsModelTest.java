@@ -16,6 +16,7 @@ import static dev.quorumgate.metrics.parse.otlp.TestExports.resource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.Seeds;
+import dev.quorumgate.gateway.jobs.JobProblems;
 import dev.quorumgate.gateway.push.ExportReplica;
 import dev.quorumgate.gateway.push.ExportResult;
 import dev.quorumgate.metrics.model.GroupingKey;
@@ -28,7 +29,9 @@ import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
 import io.opentelemetry.proto.metrics.v1.HistogramDataPoint;
 import io.opentelemetry.proto.metrics.v1.NumberDataPoint;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -150,6 +153,56 @@ class ExportsModelTest {
 
         assertThat(result.refused().count()).isEqualTo(990);
         assertThat(total("etl")).isEqualTo(4);
+    }
+
+    @Test
+    void aFewBadSeriesAmongManyAreFoundOneByOne() {
+        IntFunction<HistogramDataPoint.Builder> series =
+                i -> buckets(List.of(i < 0 ? 1.0 : 2.0), List.of(1)).addAllAttributes(attributes("i=" + Math.abs(i)));
+        node.export(from(
+                "a",
+                histogram(
+                        "h",
+                        DELTA,
+                        IntStream.rangeClosed(1, 20)
+                                .mapToObj(i -> series.apply(-49 * i))
+                                .toArray(HistogramDataPoint.Builder[]::new))));
+
+        ExportResult result = node.export(from(
+                "b",
+                histogram(
+                        "h",
+                        DELTA,
+                        IntStream.range(0, 1000).mapToObj(series).toArray(HistogramDataPoint.Builder[]::new))));
+
+        assertThat(result.refused().count()).isEqualTo(20);
+    }
+
+    @Test
+    void instrumentsThatDifferOnlyInTheirDescriptionsAddUp() {
+        node.export(from(
+                "a",
+                counter("c", CUMULATIVE, 5).setDescription("one"),
+                counter("c", CUMULATIVE, 3).setDescription("two")));
+
+        assertThat(total("etl")).isEqualTo(8);
+    }
+
+    @Test
+    void aLaterPartOfAnExportDoesNotEndItsFailure() {
+        node.replica.run(TestRules.set("rules: [{match: '{}', failed_when: 'errors_total > 0'}]"));
+
+        node.export(from(
+                "a",
+                counter("errors", DELTA, 1),
+                counter(
+                        "c",
+                        DELTA,
+                        IntStream.range(0, 1500)
+                                .mapToObj(i -> point(1, "i=" + i))
+                                .toArray(NumberDataPoint.Builder[]::new))));
+
+        assertThat(JobProblems.of(node.latest(), Instant.EPOCH).failing()).hasSize(1);
     }
 
     @Test

@@ -115,11 +115,18 @@ final class OtlpJson {
         };
     }
 
+    /** JavaScript writes half of a surrogate pair for a text that was cut there. That must not cost the whole export. */
     private String string() throws MalformedPushException {
-        if (json.currentToken() != JsonToken.VALUE_STRING || !Utf16.isWellFormed(json.getString())) {
-            throw expected("a string of valid Unicode");
+        if (json.currentToken() != JsonToken.VALUE_STRING) {
+            throw expected("a string");
         }
-        return json.getString();
+        return wellFormed(json.getString());
+    }
+
+    private static String wellFormed(String text) {
+        return Utf16.isWellFormed(text)
+                ? text
+                : new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
     }
 
     private ByteString bytes(boolean isId) throws MalformedPushException {
@@ -186,9 +193,8 @@ final class OtlpJson {
         return new MalformedPushException((place.isEmpty() ? "the body" : shown(place)) + ": expected " + what);
     }
 
-    /** The text may quote half of a surrogate pair from the body. */
     private static String shown(String text) {
-        return new String(Utf16.cut(text, 300).getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
+        return wellFormed(Utf16.cut(text, 300));
     }
 
     /** Writes an answer, which has only messages, texts and whole numbers. */

@@ -31,6 +31,18 @@ final class ResourceReader {
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final List<String> HOSTS = List.of("host.name", "host.id", "container.id", "k8s.pod.uid");
 
+    /** Each part of a large export repeats these texts. */
+    private static final int NAME_LENGTH_MAX = 500;
+
+    private static final int HELP_LENGTH_MAX = 4000;
+
+    /** About 5,000 classic buckets. */
+    private static final int VALUE_BYTES_MAX = 64 << 10;
+
+    /** The name that SDKs use in the same case. */
+    private static final String NO_SERVICE = "unknown_service";
+
+    private final String job;
     private final long resourceHash;
     private final boolean isNamed;
     private final List<ExportedFamily> families = new ArrayList<>();
@@ -46,8 +58,11 @@ final class ResourceReader {
     }
 
     private ResourceReader(List<KeyValue> attributes) {
-        Predicate<String> has =
-                key -> ExportedResource.attribute(attributes, key).isPresent();
+        Predicate<String> has = key -> attribute(attributes, key).isPresent();
+        this.job = attribute(attributes, "service.namespace")
+                        .map(namespace -> namespace + "/")
+                        .orElse("")
+                + attribute(attributes, "service.name").orElse(NO_SERVICE);
         this.resourceHash = Attributes.hash(attributes);
         this.fingerprint = resourceHash;
         this.isNamed = has.test(OtlpNames.INSTANCE_ID)
@@ -55,52 +70,74 @@ final class ResourceReader {
                 || (has.test("process.pid") && HOSTS.stream().anyMatch(has));
     }
 
+    private static Optional<String> attribute(List<KeyValue> attributes, String key) {
+        return attributes.stream()
+                .filter(attribute -> attribute.getKey().equals(key))
+                .map(attribute -> Attributes.text(attribute.getValue()))
+                .filter(value -> !value.isEmpty())
+                .findFirst();
+    }
+
     static ExportedResource read(ResourceMetrics sent) {
         List<KeyValue> attributes = sent.getResource().getAttributesList();
         ResourceReader reader = new ResourceReader(attributes);
         for (ScopeMetrics scope : sent.getScopeMetricsList()) {
-            long ofScope = Hash64.mix(
-                    Hash64.mix(
-                            Hash64.of(scope.getScope().getName()),
-                            Hash64.of(scope.getScope().getVersion())),
-                    Attributes.hash(scope.getScope().getAttributesList()));
+            long ofScope = Hash64.mix(Hash64.of(scope.getScope().toByteArray()), Hash64.of(scope.getSchemaUrl()));
             scope.getMetricsList().forEach(metric -> reader.read(metric, ofScope));
         }
         return new ExportedResource(
-                attributes, reader.families, reader.refused, reader.fingerprint, reader.isNamed || reader.hasFineTimes);
+                Utf16.cut(reader.job, NAME_LENGTH_MAX),
+                attributes,
+                reader.families,
+                reader.refused,
+                reader.fingerprint,
+                reader.isNamed || reader.hasFineTimes);
     }
 
+    /** Two instruments can differ only in their descriptions, so those are part of a stream. */
     private void read(Metric metric, long ofScope) {
-        List<Point> points = pointsOf(metric)
-                .filter(point -> (point.flags & DataPointFlags.DATA_POINT_FLAGS_NO_RECORDED_VALUE_MASK_VALUE) == 0)
-                .toList();
+        Stream<Point> points = pointsOf(metric)
+                .filter(point -> (point.flags & DataPointFlags.DATA_POINT_FLAGS_NO_RECORDED_VALUE_MASK_VALUE) == 0);
         FamilyMetadata metadata = metadataOf(metric);
         Optional<Temporality> temporality = temporalityOf(metric);
-        if (metadata.name().isEmpty() || temporality.isEmpty()) {
-            refuse(
-                    metric,
-                    points.size(),
-                    temporality.isEmpty()
-                            ? "needs the aggregationTemporality 1 for delta, or 2 for cumulative"
-                            : "needs a name with a letter or a digit");
+        Optional<String> mistake = mistakeIn(metadata.name(), temporality);
+        if (mistake.isPresent()) {
+            refuse(metric, points.count(), mistake.get());
             return;
         }
-        long ofMetric = Hash64.mix(Hash64.mix(ofScope, Hash64.of(metric.getName())), Hash64.of(metric.getUnit()));
-        ofMetric = Hash64.mix(ofMetric, metric.getDataCase().getNumber());
+        long ofMetric = Stream.of(
+                        metric.getName(),
+                        metric.getUnit(),
+                        metric.getDescription(),
+                        metric.getDataCase().name())
+                .mapToLong(Hash64::of)
+                .reduce(ofScope, Hash64::mix);
         List<ExportedFamily.Point> valid = new ArrayList<>();
-        for (Point point : points) {
+        points.forEachOrdered(point -> {
             try {
-                valid.add(read(point, ofMetric, temporality.get()));
+                valid.add(read(point, ofMetric, temporality.orElseThrow()));
             } catch (InvalidPointException e) {
                 refuse(metric, 1, String.valueOf(e.getMessage()));
             }
-        }
+        });
         if (!valid.isEmpty()) {
-            families.add(new ExportedFamily(metadata, temporality.get(), valid));
+            families.add(new ExportedFamily(metadata, temporality.orElseThrow(), valid));
         }
     }
 
-    private void refuse(Metric metric, int points, String reason) {
+    private Optional<String> mistakeIn(String name, Optional<Temporality> temporality) {
+        if (job.length() > NAME_LENGTH_MAX) {
+            return Optional.of("belongs to a service whose name has more than " + NAME_LENGTH_MAX + " characters");
+        }
+        if (name.isEmpty() || name.length() > NAME_LENGTH_MAX) {
+            return Optional.of("needs a name with a letter or a digit, and at most " + NAME_LENGTH_MAX + " characters");
+        }
+        return temporality.isEmpty()
+                ? Optional.of("needs the aggregationTemporality 1 for delta, or 2 for cumulative")
+                : Optional.empty();
+    }
+
+    private void refuse(Metric metric, long points, String reason) {
         refused = refused.plus(points, "the metric \"" + Utf16.cut(metric.getName(), 100) + "\" " + reason);
     }
 
@@ -118,6 +155,10 @@ final class ResourceReader {
             throw new InvalidPointException("has an attribute without a key");
         }
         byte[] value = point.value.read().toByteArray();
+        if (value.length > VALUE_BYTES_MAX) {
+            throw new InvalidPointException(
+                    "has a point of more than " + VALUE_BYTES_MAX + " bytes; use fewer buckets");
+        }
         long id = Hash64.mix(Hash64.mix(ofMetric, Attributes.hash(point.attributes)), point.startNanos);
         long start = isNamed ? Math.max(1, point.startNanos >> SAME_START_BITS << SAME_START_BITS) : point.startNanos;
         fingerprint = Hash64.mix(Hash64.mix(Hash64.mix(fingerprint, id), point.timeNanos), Hash64.of(value));
@@ -141,7 +182,7 @@ final class ResourceReader {
                         metric.getUnit(),
                         type == MetricType.COUNTER ? "total" : isRatio ? "ratio" : ""),
                 type,
-                Optional.of(metric.getDescription()).filter(help -> !help.isEmpty()),
+                Optional.of(Utf16.cut(metric.getDescription(), HELP_LENGTH_MAX)).filter(help -> !help.isEmpty()),
                 Optional.empty());
     }
 

@@ -69,12 +69,20 @@ class OtlpJsonTest {
             "asDouble": true                      | /asDouble: expected a number
             "attributes": {}                      | /attributes: expected an array
             "attributes": [null]                  | /attributes/0: expected an object
-            "attributes": [{"key": "\\ud800"}]    | /attributes/0/key: expected a string of valid Unicode
+            "attributes": [{"key": 1}]            | /attributes/0/key: expected a string
             "exemplars": [{"traceId": "W47/9w=="}] | /exemplars/0/traceId: expected hexadecimal digits
             """)
     void aMistakeIsNamedWithItsPlace(String fields, String message) {
         assertThatThrownBy(() -> read(withPoint(fields)))
                 .hasMessage("/resourceMetrics/0/scopeMetrics/0/metrics/0/gauge/dataPoints/0" + message);
+    }
+
+    @Test
+    void halfOfASurrogatePairIsReplaced() throws MalformedPushException {
+        assertThat(read("{\"resourceMetrics\": [{\"schemaUrl\": \"a\\ud83d\"}]}")
+                        .getResourceMetrics(0)
+                        .getSchemaUrl())
+                .isEqualTo("a?");
     }
 
     @Test

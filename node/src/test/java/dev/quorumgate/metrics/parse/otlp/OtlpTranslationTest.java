@@ -33,6 +33,7 @@ import io.opentelemetry.proto.metrics.v1.Metric;
 import io.opentelemetry.proto.metrics.v1.NumberDataPoint;
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -188,6 +189,17 @@ class OtlpTranslationTest {
         far.getPositiveBuilder().setOffset(Integer.MAX_VALUE);
         return Stream.of(
                 arguments(gauge("…", 1), "a name with a letter or a digit"),
+                arguments(gauge("m".repeat(501), 1), "at most 500 characters"),
+                arguments(
+                        histogram(
+                                "m",
+                                DELTA,
+                                buckets(
+                                        IntStream.range(0, 6000)
+                                                .mapToObj(i -> (double) i)
+                                                .toList(),
+                                        one)),
+                        "fewer buckets"),
                 arguments(withoutTemporality, "aggregationTemporality"),
                 arguments(counter("m", DELTA, -1), "not negative"),
                 arguments(counter("m", DELTA, Double.NaN), "finite"),
@@ -203,6 +215,21 @@ class OtlpTranslationTest {
                 arguments(exponential("m", DELTA, exponentialBuckets(one).setScale(-5)), "the scale -5"),
                 arguments(exponential("m", DELTA, exponentialBuckets(one).setCount(3)), "the count 3, but 1"),
                 arguments(exponential("m", DELTA, far), "no number reaches"));
+    }
+
+    @Test
+    void textsThatAreRepeatedOrKeptAreShort() throws MalformedPushException {
+        ExportedResource ofLongService = read(request(resource("service.name=" + "s".repeat(10_000), gauge("g", 1))));
+
+        assertThat(ofLongService.job()).hasSize(500);
+        assertThat(ofLongService.refused().text()).contains("a service whose name has more than 500 characters");
+        assertThat(read(gauge("g", 1).setDescription("d".repeat(10_000)))
+                        .families()
+                        .get(0)
+                        .metadata()
+                        .help()
+                        .orElseThrow())
+                .hasSize(4000);
     }
 
     @Test
