@@ -179,8 +179,8 @@ public final class NodeApi {
         OtlpRoutes otlp = new OtlpRoutes(new OtlpReceiver(node.pushes(), monitor), limits.bodies());
         for (String base : OtlpAnswer.BASES) {
             routes.post(base + "metrics", otlp::metrics, Counted.as("otlp"), SAME_SITE, CORS);
-            routes.post(base + "traces", otlp::traces, Counted.as("otlp/traces"));
-            routes.post(base + "logs", otlp::logs, Counted.as("otlp/logs"));
+            routes.post(base + "traces", OtlpRoutes.refusing("traces"), Counted.as("otlp/traces"));
+            routes.post(base + "logs", OtlpRoutes.refusing("logs"), Counted.as("otlp/logs"));
         }
     }
 

@@ -5,10 +5,12 @@ import dev.quorumgate.gateway.request.Reason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.http.push.PushMonitor;
 import dev.quorumgate.http.server.OtlpAnswer;
+import dev.quorumgate.http.server.Refusals;
 import dev.quorumgate.http.server.RequestBodies;
 import dev.quorumgate.http.server.Requests;
 import dev.quorumgate.metrics.parse.otlp.OtlpEncoding;
 import io.javalin.http.Context;
+import io.javalin.http.Handler;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
@@ -34,12 +36,8 @@ public record OtlpRoutes(OtlpReceiver receiver, RequestBodies bodies) {
                 .thenAccept(response -> OtlpAnswer.send(ctx, 200, response)));
     }
 
-    /** These are no refused pushes, because their metrics arrive. */
-    public void traces(Context ctx) {
-        throw new RequestException(Reason.NOT_FOUND, OtlpReceiver.onlyMetrics("traces"));
-    }
-
-    public void logs(Context ctx) {
-        throw new RequestException(Reason.NOT_FOUND, OtlpReceiver.onlyMetrics("logs"));
+    /** Returns the handler for {@code traces} or {@code logs}. These are no refused pushes, because the metrics of their sender arrive. */
+    public static Handler refusing(String signal) {
+        return ctx -> Refusals.send(new RequestException(Reason.NOT_FOUND, OtlpReceiver.onlyMetrics(signal)), ctx);
     }
 }

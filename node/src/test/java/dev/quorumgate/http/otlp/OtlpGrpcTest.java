@@ -2,8 +2,8 @@ package dev.quorumgate.http.otlp;
 
 import static dev.quorumgate.metrics.parse.otlp.TestExports.DELTA;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.counter;
-import static dev.quorumgate.metrics.parse.otlp.TestExports.from;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.gauge;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.ofProcess;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.point;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.request;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.resource;
@@ -44,7 +44,7 @@ class OtlpGrpcTest {
     private static final String USERS =
             "basic_auth_users: {alice: $2y$04$IEgWgBuj8E47NmgHNysSMO/PpUNZafWbgyH9SBB969vcEo2m29Fge}\n";
 
-    private static final ExportMetricsServiceRequest ROWS = from("a", counter("rows", DELTA, 2));
+    private static final ExportMetricsServiceRequest ROWS = ofProcess("a", counter("rows", DELTA, 2));
 
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
     private int port;
@@ -67,7 +67,7 @@ class OtlpGrpcTest {
         assertThat(stub.export(ROWS).hasPartialSuccess()).isFalse();
         assertThat(stub.withCompression("gzip").export(ROWS).hasPartialSuccess())
                 .isFalse();
-        assertThat(stub.export(from("b", counter("rows", DELTA, point(1, ""), point(-1, ""))))
+        assertThat(stub.export(ofProcess("b", counter("rows", DELTA, point(1, ""), point(-1, ""))))
                         .getPartialSuccess()
                         .getRejectedDataPoints())
                 .isOne();
@@ -82,7 +82,7 @@ class OtlpGrpcTest {
     void onlyATemporaryFailureHasAStatusThatSdksRetry() throws IOException {
         TestServer server = start(TestServer.with());
         var stub = stub(InsecureChannelCredentials.create());
-        ExportMetricsServiceRequest large = from("x".repeat(TestServer.BODY_BYTES_MAX), gauge("g", 1));
+        ExportMetricsServiceRequest large = ofProcess("x".repeat(TestServer.BODY_BYTES_MAX), gauge("g", 1));
 
         for (int i = 0; i < 5; i++) {
             assertThatThrownBy(() -> stub.export(large))

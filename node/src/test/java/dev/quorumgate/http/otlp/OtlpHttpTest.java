@@ -6,9 +6,9 @@ import static dev.quorumgate.metrics.parse.otlp.TestExports.TIME;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.attributes;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.buckets;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.counter;
-import static dev.quorumgate.metrics.parse.otlp.TestExports.from;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.gauge;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.histogram;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.ofProcess;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.point;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.request;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.resource;
@@ -86,7 +86,7 @@ class OtlpHttpTest {
     @Test
     void anEmptyExportSucceedsAndStoresNothing() throws IOException {
         assertThat(server.post("/v1/metrics", "{}", JSON).status()).isEqualTo(200);
-        assertThat(export(from("a")).getErrorMessage()).isEmpty();
+        assertThat(export(ofProcess("a")).getErrorMessage()).isEmpty();
         assertThat(server.log.commands()).isEmpty();
     }
 
@@ -94,7 +94,7 @@ class OtlpHttpTest {
     void levelsTakeTheLastValueEvenIfARuleAddsGaugesUp() throws IOException {
         server.rules("rules: [{match: '{}', aggregate: true, gauges: {peak: max, '*': sum}}]");
         for (int value : List.of(5, 3)) {
-            export(from(
+            export(ofProcess(
                     "p" + value,
                     gauge("g", value),
                     gauge("peak", value),
@@ -107,7 +107,7 @@ class OtlpHttpTest {
 
     @Test
     void aRepeatedDeltaCountsOnceWhereverItCanBeRecognized() throws IOException {
-        ExportMetricsServiceRequest named = from("a", counter("named", DELTA, 1));
+        ExportMetricsServiceRequest named = ofProcess("a", counter("named", DELTA, 1));
         ExportMetricsServiceRequest fine =
                 request(resource("", counter("fine", DELTA, point(1, "").setTimeUnixNano(TIME + 1000))));
         ExportMetricsServiceRequest ambiguous = request(resource("", counter("ambiguous", DELTA, 1)));
@@ -129,10 +129,10 @@ class OtlpHttpTest {
     @Test
     void badMetricsAreAPartialSuccessThatMakesTheJobFailUntilAGoodExport() throws IOException {
         server.put("/metrics/job/other", "# TYPE taken counter\ntaken 1\n");
-        export(from(
+        export(ofProcess(
                 "a", histogram("h", DELTA, buckets(List.of(1.0), List.of(1)).addAllAttributes(attributes("k=old")))));
 
-        ExportMetricsPartialSuccess partial = export(from(
+        ExportMetricsPartialSuccess partial = export(ofProcess(
                 "b",
                 gauge("taken", 1),
                 counter("rows", CUMULATIVE, point(2, ""), point(-1, "k=v")),
@@ -169,7 +169,7 @@ class OtlpHttpTest {
         Metric.Builder metric =
                 histogram(name, DELTA, buckets(List.of(), List.of(1)).addAllAttributes(attributes(labels)));
 
-        assertThat(export(from("a", metric)).getErrorMessage()).contains(reason);
+        assertThat(export(ofProcess("a", metric)).getErrorMessage()).contains(reason);
         assertThat(scene.states())
                 .singleElement()
                 .asString()
@@ -182,7 +182,7 @@ class OtlpHttpTest {
     void aLimitRefusesOnlyNewSeriesAndTheNextExportMakesUpForThem() throws IOException {
         server.rules("rules: [{match: '{}', max_series: 1}]");
         export(rows("a", 1));
-        ExportMetricsServiceRequest two = from("a", counter("rows", CUMULATIVE, point(3, ""), point(4, "k=v")));
+        ExportMetricsServiceRequest two = ofProcess("a", counter("rows", CUMULATIVE, point(3, ""), point(4, "k=v")));
 
         assertThat(export(two).getRejectedDataPoints()).isOne();
         assertThat(scene.samples("rows")).containsExactly(ROWS + 3);
@@ -296,7 +296,7 @@ class OtlpHttpTest {
     }
 
     private static ExportMetricsServiceRequest rows(String instance, int value) {
-        return from(instance, counter("rows", CUMULATIVE, value));
+        return ofProcess(instance, counter("rows", CUMULATIVE, value));
     }
 
     private String valueOf(String prefix) {

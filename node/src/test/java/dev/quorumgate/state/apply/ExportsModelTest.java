@@ -7,9 +7,9 @@ import static dev.quorumgate.metrics.parse.otlp.TestExports.buckets;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.counter;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.exponential;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.exponentialBuckets;
-import static dev.quorumgate.metrics.parse.otlp.TestExports.from;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.gauge;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.histogram;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.ofProcess;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.point;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.request;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.resource;
@@ -115,7 +115,7 @@ class ExportsModelTest {
     void aLargeExportIsStoredInEntriesOfBoundedWorkAndItsRetryAddsNothing() {
         ExportReplica roomy = new ExportReplica(16 << 20);
         List<Double> bounds = IntStream.range(0, 15).mapToObj(i -> (double) i).toList();
-        ExportMetricsServiceRequest large = from(
+        ExportMetricsServiceRequest large = ofProcess(
                 "a",
                 counter(
                         "c",
@@ -149,7 +149,7 @@ class ExportsModelTest {
                 IntStream.range(0, 990).mapToObj(i -> gauge("m" + i, 1)), Stream.of(counter("c", DELTA, 4)));
 
         ExportResult result =
-                node.export(from("a", metrics.toArray(io.opentelemetry.proto.metrics.v1.Metric.Builder[]::new)));
+                node.export(ofProcess("a", metrics.toArray(io.opentelemetry.proto.metrics.v1.Metric.Builder[]::new)));
 
         assertThat(result.refused().count()).isEqualTo(990);
         assertThat(total("etl")).isEqualTo(4);
@@ -159,7 +159,7 @@ class ExportsModelTest {
     void aFewBadSeriesAmongManyAreFoundOneByOne() {
         IntFunction<HistogramDataPoint.Builder> series =
                 i -> buckets(List.of(i < 0 ? 1.0 : 2.0), List.of(1)).addAllAttributes(attributes("i=" + Math.abs(i)));
-        node.export(from(
+        node.export(ofProcess(
                 "a",
                 histogram(
                         "h",
@@ -168,7 +168,7 @@ class ExportsModelTest {
                                 .mapToObj(i -> series.apply(-49 * i))
                                 .toArray(HistogramDataPoint.Builder[]::new))));
 
-        ExportResult result = node.export(from(
+        ExportResult result = node.export(ofProcess(
                 "b",
                 histogram(
                         "h",
@@ -180,7 +180,7 @@ class ExportsModelTest {
 
     @Test
     void instrumentsThatDifferOnlyInTheirDescriptionsAddUp() {
-        node.export(from(
+        node.export(ofProcess(
                 "a",
                 counter("c", CUMULATIVE, 5).setDescription("one"),
                 counter("c", CUMULATIVE, 3).setDescription("two")));
@@ -192,7 +192,7 @@ class ExportsModelTest {
     void aLaterPartOfAnExportDoesNotEndItsFailure() {
         node.replica.run(TestRules.set("rules: [{match: '{}', failed_when: 'errors_total > 0'}]"));
 
-        node.export(from(
+        node.export(ofProcess(
                 "a",
                 counter("errors", DELTA, 1),
                 counter(
@@ -208,7 +208,7 @@ class ExportsModelTest {
     @Test
     void theTotalOfManyFineHistogramsLowersItsResolution() {
         for (int i = 1; i <= 600; i++) {
-            node.export(from("p" + i, exponential("e", DELTA, exponentialBuckets(List.of(i * i)))));
+            node.export(ofProcess("p" + i, exponential("e", DELTA, exponentialBuckets(List.of(i * i)))));
         }
 
         Histogram total = node.total("etl", "e").getHistogram();

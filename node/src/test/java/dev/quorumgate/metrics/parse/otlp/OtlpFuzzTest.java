@@ -37,7 +37,7 @@ class OtlpFuzzTest {
             }
         } catch (CompletionException e) {
             assertThat(e.getCause()).isInstanceOf(RequestException.class);
-            assertThat(e.getCause().getMessage()).isNotEmpty().hasSizeLessThan(1000);
+            assertThat(e.getMessage()).isNotEmpty().hasSizeLessThan(1000);
         }
         for (Group group : node.latest().byKey().valuesFrom(GroupingKey.ofJob("\0"), any -> true)) {
             GroupText.write(group, OutputStream.nullOutputStream());

@@ -6,8 +6,8 @@ import static dev.quorumgate.metrics.parse.otlp.TestExports.buckets;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.counter;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.exponential;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.exponentialBuckets;
-import static dev.quorumgate.metrics.parse.otlp.TestExports.from;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.histogram;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.ofProcess;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.point;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.request;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class OtlpJsonTest {
     @Test
     void readsWhatProtobufItselfWrites() throws Exception {
-        ExportMetricsServiceRequest request = from(
+        ExportMetricsServiceRequest request = ofProcess(
                 "größe",
                 counter(
                         "c",

@@ -8,9 +8,9 @@ import static dev.quorumgate.metrics.parse.otlp.TestExports.buckets;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.counter;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.exponential;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.exponentialBuckets;
-import static dev.quorumgate.metrics.parse.otlp.TestExports.from;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.gauge;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.histogram;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.ofProcess;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.point;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.request;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.resource;
@@ -254,7 +254,7 @@ class OtlpTranslationTest {
     }
 
     private static ExportedResource read(Metric.Builder... metrics) throws MalformedPushException {
-        return read(from("a", metrics));
+        return read(ofProcess("a", metrics));
     }
 
     private static ExportedResource read(ExportMetricsServiceRequest request) throws MalformedPushException {

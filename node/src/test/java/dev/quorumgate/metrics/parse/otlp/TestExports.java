@@ -33,7 +33,7 @@ public final class TestExports {
     }
 
     /** Returns the export of a process of the service {@code etl}. */
-    public static ExportMetricsServiceRequest from(String instance, Metric.Builder... metrics) {
+    public static ExportMetricsServiceRequest ofProcess(String instance, Metric.Builder... metrics) {
         return request(resource("service.name=etl service.instance.id=" + instance, metrics));
     }
 
