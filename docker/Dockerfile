@@ -4,6 +4,7 @@
 #   docker run -p 9091:9091 -v quorumgate:/data quorumgate
 #   docker run quorumgate --web.listen-address=:9091 --push.timeout=30s      a node with flags
 #   docker run quorumgate status --endpoints=host1:9192                      any command
+#   docker run -p 9091:9091 -p 4317:4317 quorumgate --otlp.grpc-listen-address=:4317      also OTLP over gRPC
 #
 # For three nodes behind a load balancer, see compose.yaml. docker/verify builds and runs this file without Docker.
 ARG BASE=docker.io/library/debian:bookworm-slim
@@ -42,6 +43,7 @@ USER 65534:65534
 ENV QUORUMGATE_DEFAULT_STORAGE_PATH=/data
 VOLUME /data
 WORKDIR /data
+# Without 4317, which is closed by default. A proxy that chooses the lowest exposed port must still find HTTP.
 EXPOSE 9091 9191 9192
 # A stopping node finishes its requests first. Allow more time than the default of "docker stop": --stop-timeout 60.
 STOPSIGNAL SIGTERM

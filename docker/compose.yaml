@@ -2,6 +2,7 @@
 #
 #   docker compose -f docker/compose.yaml up --build --wait
 #   echo "some_metric 3.14" | curl --data-binary @- http://localhost:9091/metrics/job/some_job
+#   OTEL_EXPORTER_OTLP_ENDPOINT=http://localhost:9091 ./my-job     # OpenTelemetry, over HTTP or gRPC
 #   docker compose -f docker/compose.yaml exec quorumgate-1 quorumgate status
 #   docker compose -f docker/compose.yaml kill quorumgate-2        # pushes and scrapes go on
 #
@@ -19,6 +20,7 @@ x-node: &node
     QUORUMGATE_CLUSTER_INITIAL_MEMBERS: n1=quorumgate-1:9191:9192,n2=quorumgate-2:9191:9192,n3=quorumgate-3:9191:9192
     # For commands in these containers.
     QUORUMGATE_ENDPOINTS: quorumgate-1:9192,quorumgate-2:9192,quorumgate-3:9192
+    QUORUMGATE_OTLP_GRPC_LISTEN_ADDRESS: ":4317"
     # Only the balancer, because clients on the host come from another address in its network.
     QUORUMGATE_WEB_TRUSTED_PROXIES: &balancer-address 10.91.91.2
   networks: [gateway]
@@ -61,13 +63,24 @@ services:
       FOLLOW_DNS: "yes"
       # For the other services. This port is not published.
       BALANCER_METRICS: ":8405"
+      QUORUMGATE_GRPC_1: quorumgate-1:4317
+      QUORUMGATE_GRPC_2: quorumgate-2:4317
+      QUORUMGATE_GRPC_3: quorumgate-3:4317
     volumes: ["./haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg:ro"]
+    # Without an endpoint, OpenTelemetry SDKs export to localhost:4317 or localhost:4318. Add "4317:9091" and "4318:9091" for them,
+    # unless a collector on the host uses those ports.
     ports: ["9091:9091"]
     networks:
       gateway: {ipv4_address: *balancer-address}
 
   prometheus:
     image: prom/prometheus:v3.13.3
+    command:
+      # These two are the defaults of the image, which a command replaces.
+      - --config.file=/etc/prometheus/prometheus.yml
+      - --storage.tsdb.path=/prometheus
+      # Stores a 0 at the time when a counter was created, so that rate() and increase() see its first increment.
+      - --enable-feature=created-timestamp-zero-ingestion
     restart: unless-stopped
     mem_limit: 1g
     healthcheck:

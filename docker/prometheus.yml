@@ -15,6 +15,10 @@ scrape_configs:
     honor_labels: true
     params:
       collect[]: [pushed]
+    # Enable both lines for the buckets of native histograms, which include the exponential ones of OpenTelemetry. The second line
+    # keeps classic buckets. Prometheus before 3.8 refuses the first line, and needs --enable-feature=native-histograms instead.
+    # scrape_native_histograms: true
+    # always_scrape_classic_histograms: true
     static_configs:
       - targets: [balancer:9091]
 

@@ -28,6 +28,12 @@ spec:
     - ports:
         - {port: http}
     - ports:
+        - {port: grpc}
+      from:
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/name: quorumgate-balancer
+    - ports:
         - {port: raft}
         - {port: admin}
       from:
@@ -60,6 +66,8 @@ data:
     # nodes and of HAProxy in the environment, each as HOST:PORT. For five nodes also set QUORUMGATE_4 and QUORUMGATE_5. For a single
     # node set QUORUMGATE_2 and QUORUMGATE_3 to nothing. With BALANCER_CERTIFICATE, a file tls.crt with tls.key beside it, clients use
     # TLS. If the nodes have a --web.route-prefix, set ROUTE_PREFIX to it, as in /gateway.
+    # For OTLP over gRPC, set QUORUMGATE_GRPC_1 and so on to the --otlp.grpc-listen-address of each node. Clients use the same address
+    # of HAProxy for gRPC as for HTTP.
     global
       presetenv QUORUMGATE_1 quorumgate-1:9091
       presetenv QUORUMGATE_2 quorumgate-2:9091
@@ -122,8 +130,11 @@ data:
 
     # There are no redirects: every node accepts every request, and forwards it to the leader if necessary.
     frontend gateway from main
-    .if defined(BALANCER_CERTIFICATE)
-      # Without the default, HAProxy 3.2 warns of an empty argument even when it skips this line.
+      # Without the default "none", HAProxy 3.2 warns of an empty argument even when it skips the line.
+    .if defined(BALANCER_CERTIFICATE) && defined(QUORUMGATE_GRPC_1)
+      # gRPC needs HTTP/2, which HAProxy offers by default only from version 2.8 on.
+      bind "${BALANCER}" ssl crt "${BALANCER_CERTIFICATE-none}" alpn h2,http/1.1
+    .elif defined(BALANCER_CERTIFICATE)
       bind "${BALANCER}" ssl crt "${BALANCER_CERTIFICATE-none}"
     .else
       bind "${BALANCER}"
@@ -132,6 +143,11 @@ data:
       option forwardfor
       # With this key, a push that HAProxy repeats is added only once to an aggregated group.
       http-request set-header Idempotency-Key %[uuid()] unless { req.fhdr(Idempotency-Key) -m len gt 0 }
+    .if defined(QUORUMGATE_GRPC_1)
+      acl grpc req.hdr(Content-Type) -m beg application/grpc
+      use_backend ready-grpc if grpc { nbsrv(ready-grpc) gt 0 }
+      use_backend alive-grpc if grpc
+    .endif
       use_backend ready if { nbsrv(ready) gt 0 }
       # During an election, no node is ready for a second or two. Nodes hold requests during that time, and HAProxy cannot. So it also
       # sends requests to nodes that are not ready, if none is.
@@ -148,6 +164,7 @@ data:
     #   Repeating such a push only changes the time of the push, and repeating such a delete changes nothing. The drawback: if two
     #   clients write to the same group at the same time, the retried push may win.
     # - Pings are retried like pushes, whatever their method, because a lost ping makes its job overdue.
+    # - OTLP exports are retried too. The nodes recognize them, and count them once.
     # - Other requests (wipe, /-/quit, deletes by matchers) are never repeated. A second wipe would delete newer pushes, and a second
     #   /-/quit would stop a second node.
     # If HAProxy cannot connect to a node, every request goes to another one, because the first node has received nothing.
@@ -157,7 +174,7 @@ data:
 
     backend ready from tried-again
       acl may-come-twice method GET HEAD OPTIONS
-      acl may-come-twice path_reg "^${ROUTE_PREFIX}/+(metrics|ping)/"
+      acl may-come-twice path_reg "^${ROUTE_PREFIX}/+((metrics|ping)/|(api/v1/otlp/)?v1/metrics\$)"
       http-request disable-l7-retry unless may-come-twice
       option httpchk
       http-check send meth GET uri "${ROUTE_PREFIX}/-/ready" ver HTTP/1.1 hdr Host quorumgate
@@ -177,7 +194,7 @@ data:
 
     backend alive from tried-again
       acl may-come-twice method GET HEAD OPTIONS
-      acl may-come-twice path_reg "^${ROUTE_PREFIX}/+(metrics|ping)/"
+      acl may-come-twice path_reg "^${ROUTE_PREFIX}/+((metrics|ping)/|(api/v1/otlp/)?v1/metrics\$)"
       http-request disable-l7-retry unless may-come-twice
       option httpchk
       http-check send meth GET uri "${ROUTE_PREFIX}/-/healthy?scope=process" ver HTTP/1.1 hdr Host quorumgate
@@ -193,6 +210,39 @@ data:
     .endif
     .if defined(QUORUMGATE_5)
       server n5 "${QUORUMGATE_5}" check
+    .endif
+
+    .if defined(QUORUMGATE_GRPC_1)
+    # These follow the checks of the two backends above.
+    backend ready-grpc from tried-again
+      server n1 "${QUORUMGATE_GRPC_1}" proto h2 no-check track ready/n1
+    .if defined(QUORUMGATE_GRPC_2)
+      server n2 "${QUORUMGATE_GRPC_2}" proto h2 no-check track ready/n2
+    .endif
+    .if defined(QUORUMGATE_GRPC_3)
+      server n3 "${QUORUMGATE_GRPC_3}" proto h2 no-check track ready/n3
+    .endif
+    .if defined(QUORUMGATE_GRPC_4)
+      server n4 "${QUORUMGATE_GRPC_4}" proto h2 no-check track ready/n4
+    .endif
+    .if defined(QUORUMGATE_GRPC_5)
+      server n5 "${QUORUMGATE_GRPC_5}" proto h2 no-check track ready/n5
+    .endif
+
+    backend alive-grpc from tried-again
+      server n1 "${QUORUMGATE_GRPC_1}" proto h2 no-check track alive/n1
+    .if defined(QUORUMGATE_GRPC_2)
+      server n2 "${QUORUMGATE_GRPC_2}" proto h2 no-check track alive/n2
+    .endif
+    .if defined(QUORUMGATE_GRPC_3)
+      server n3 "${QUORUMGATE_GRPC_3}" proto h2 no-check track alive/n3
+    .endif
+    .if defined(QUORUMGATE_GRPC_4)
+      server n4 "${QUORUMGATE_GRPC_4}" proto h2 no-check track alive/n4
+    .endif
+    .if defined(QUORUMGATE_GRPC_5)
+      server n5 "${QUORUMGATE_GRPC_5}" proto h2 no-check track alive/n5
+    .endif
     .endif
 ---
 # The members. They are not part of the pods, so that a change restarts none of them. A node that cannot start reads them at its
@@ -262,6 +312,7 @@ spec:
     statefulset.kubernetes.io/pod-name: quorumgate-0
   ports:
     - {name: http, port: 9091, targetPort: http}
+    - {name: grpc, port: 9193, targetPort: grpc}
 ---
 apiVersion: v1
 kind: Service
@@ -277,6 +328,7 @@ spec:
     statefulset.kubernetes.io/pod-name: quorumgate-1
   ports:
     - {name: http, port: 9091, targetPort: http}
+    - {name: grpc, port: 9193, targetPort: grpc}
 ---
 apiVersion: v1
 kind: Service
@@ -292,6 +344,7 @@ spec:
     statefulset.kubernetes.io/pod-name: quorumgate-2
   ports:
     - {name: http, port: 9091, targetPort: http}
+    - {name: grpc, port: 9193, targetPort: grpc}
 ---
 # Sends a request to another node if its node fails, and detects within two seconds that a node is down.
 apiVersion: apps/v1
@@ -312,7 +365,7 @@ spec:
         app.kubernetes.io/name: quorumgate-balancer
       annotations:
         # HAProxy reads this file only when it starts.
-        checksum/config: 33f08e7aa0c925ab31e100188e1e3973ecc51a262d114ad64ca0a154e36e81bd
+        checksum/config: 168540ac9ebd5e4eee0952ce888d99b9cedd393c3cad29ab88c7d1ea7488c7a5
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
@@ -340,6 +393,12 @@ spec:
               value: "quorumgate-1.$(NAMESPACE).svc.cluster.local:9091"
             - name: QUORUMGATE_3
               value: "quorumgate-2.$(NAMESPACE).svc.cluster.local:9091"
+            - name: QUORUMGATE_GRPC_1
+              value: "quorumgate-0.$(NAMESPACE).svc.cluster.local:9193"
+            - name: QUORUMGATE_GRPC_2
+              value: "quorumgate-1.$(NAMESPACE).svc.cluster.local:9193"
+            - name: QUORUMGATE_GRPC_3
+              value: "quorumgate-2.$(NAMESPACE).svc.cluster.local:9193"
             # For the case that the name server starts later than HAProxy.
             - {name: FOLLOW_DNS, value: "yes"}
             # For a Prometheus in another pod.
@@ -439,6 +498,8 @@ spec:
             # On all addresses, because the name of the pod may not be known yet when it starts.
             - {name: QUORUMGATE_CLUSTER_LISTEN_ADDRESS, value: ":9191"}
             - {name: QUORUMGATE_ADMIN_LISTEN_ADDRESS, value: ":9192"}
+            # Only HAProxy connects to it. The usual port, 4317, may belong to a collector in the same pod.
+            - {name: QUORUMGATE_OTLP_GRPC_LISTEN_ADDRESS, value: ":9193"}
             # Longer than HAProxy needs to detect that the node is not ready.
             - {name: QUORUMGATE_SHUTDOWN_DELAY, value: 5s}
             - {name: QUORUMGATE_STORAGE_PATH, value: /data}
@@ -446,6 +507,7 @@ spec:
             - {name: http, containerPort: 9091}
             - {name: raft, containerPort: 9191}
             - {name: admin, containerPort: 9192}
+            - {name: grpc, containerPort: 9193}
           resources:
             limits:
               memory: 2Gi

@@ -50,7 +50,7 @@ balancer:
   tolerations: []
   affinity: {}
 
-# The service for clients, which leads to HAProxy.
+# The service for clients, which leads to HAProxy. Its port also accepts OTLP, over HTTP and gRPC.
 service:
   type: ClusterIP
   port: 9091

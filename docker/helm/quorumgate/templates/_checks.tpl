@@ -82,6 +82,9 @@ networkPolicy.enabled: 'write networkPolicy.allowAll or networkPolicy.customSele
 {{- if and (hasKey $flags "web.listen-address") (not (has (get $flags "web.listen-address") (list ":9091" "0.0.0.0:9091" "[::]:9091"))) }}
   extraArgs: --web.listen-address cannot be changed; remove it, and set service.port to the port for clients
 {{- end }}
+{{- if include "quorumgate.flag" (list . "otlp.grpc-listen-address") }}
+  the chart sets --otlp.grpc-listen-address; remove it from extraArgs or extraVars. Clients use service.port for gRPC as for HTTP
+{{- end }}
 {{- if not (regexMatch "^[A-Za-z0-9._~/-]*$" (include "quorumgate.routePrefix" .)) }}
   extraArgs: HAProxy needs the route prefix for its checks; write --web.route-prefix with letters, digits and ._~/- only
 {{- end }}

@@ -95,6 +95,10 @@ spec:
             - name: QUORUMGATE_{{ add1 $i }}
               value: "{{ if lt $i (int $.Values.replicaCount) }}{{ $name }}-{{ $i }}.$(NAMESPACE).svc.{{ $.Values.clusterDomain }}:9091{{ end }}"
             {{- end }}
+            {{- range $i := until (int .Values.replicaCount) }}
+            - name: QUORUMGATE_GRPC_{{ add1 $i }}
+              value: "{{ $name }}-{{ $i }}.$(NAMESPACE).svc.{{ $.Values.clusterDomain }}:9193"
+            {{- end }}
             # For the case that the name server starts later than HAProxy.
             - {name: FOLLOW_DNS, value: "yes"}
             # For a Prometheus in another pod.

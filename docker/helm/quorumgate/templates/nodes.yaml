@@ -121,6 +121,8 @@ spec:
             # On all addresses, because the name of the pod may not be known yet when it starts.
             - {name: QUORUMGATE_CLUSTER_LISTEN_ADDRESS, value: ":9191"}
             - {name: QUORUMGATE_ADMIN_LISTEN_ADDRESS, value: ":9192"}
+            # Only HAProxy connects to it. The usual port, 4317, may belong to a collector in the same pod.
+            - {name: QUORUMGATE_OTLP_GRPC_LISTEN_ADDRESS, value: ":9193"}
             # Longer than HAProxy needs to detect that the node is not ready.
             - {name: QUORUMGATE_SHUTDOWN_DELAY, value: 5s}
             {{- if not (contains `"QUORUMGATE_STORAGE_PATH"` (toJson .Values.extraVars)) }}
@@ -148,6 +150,7 @@ spec:
             - {name: http, containerPort: 9091}
             - {name: raft, containerPort: 9191}
             - {name: admin, containerPort: 9192}
+            - {name: grpc, containerPort: 9193}
           resources:
             {{- include "quorumgate.resources" (list "resources" .Values.resources) | nindent 12 }}
           {{- if .Values.liveness.enabled }}

@@ -22,6 +22,12 @@ spec:
         {{- toYaml . | nindent 8 }}
       {{- end }}
     - ports:
+        - {port: grpc}
+      from:
+        - podSelector:
+            matchLabels:
+              {{- include "quorumgate.balancerLabels" $ | nindent 14 }}
+    - ports:
         - {port: raft}
         - {port: admin}
       from:

@@ -92,4 +92,5 @@ spec:
     statefulset.kubernetes.io/pod-name: {{ $name }}-{{ $i }}
   ports:
     - {name: http, port: 9091, targetPort: http}
+    - {name: grpc, port: 9193, targetPort: grpc}
 {{- end }}

@@ -82,6 +82,8 @@ class BalancerTest {
         String text = Files.readString(Build.root().resolve("docker/nginx.conf"))
                 .replace("worker_processes auto", "worker_processes 1")
                 .replace("listen 9091", "listen " + address)
+                .replace("listen 4317", "listen 127.0.0.1:" + FreePorts.take())
+                .replaceAll("quorumgate-\\d:4317", "127.0.0.1:" + FreePorts.take())
                 .replace("http {", "http {" + temporary);
         for (int i = 0; i < nodes.size(); i++) {
             text = text.replace("quorumgate-" + (i + 1) + ":9091", nodes.get(i).address());
@@ -159,6 +161,25 @@ class BalancerTest {
     }
 
     @Test
+    void bothRetryAnExportWithTheSameKey(TestRun run) throws Exception {
+        List<StubNode> nodes = nodes(run, StubNode.DIES, 503, 200);
+
+        for (Gateway balancer : List.of(haProxy(run, nodes), nginx(run, nodes))) {
+            for (String path : List.of("/v1/metrics", "/api/v1/otlp/v1/metrics")) {
+                for (int i = 0; i < OF_EACH; i++) {
+                    assertThat(balancer.post(path, "application/json", "{}").status())
+                            .as(path)
+                            .isEqualTo(200);
+                }
+            }
+        }
+        assertThat(nodes.get(2).idempotencyKeys())
+                .hasSize(2 * 2 * OF_EACH)
+                .doesNotHaveDuplicates()
+                .containsAll(nodes.get(0).idempotencyKeys());
+    }
+
+    @Test
     void retriesNothingElse(TestRun run) throws Exception {
         List<StubNode> nodes = nodes(run, StubNode.DIES, 503, 200);
         Gateway balancer = haProxy(run, nodes);
@@ -190,6 +211,9 @@ class BalancerTest {
 
         for (int i = 0; i < OF_EACH; i++) {
             assertThat(balancer.gateway().push("/job/x", "m 1\n").status()).isEqualTo(200);
+        }
+        for (int i = 0; i < OF_EACH; i++) {
+            assertThat(balancer.gateway().send("POST", "/v1/metrics", "{}").status()).isEqualTo(200);
         }
         Waiting.untilAsserted(
                 "the first check of each backend has passed",

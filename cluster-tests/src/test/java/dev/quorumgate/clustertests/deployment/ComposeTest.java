@@ -13,7 +13,18 @@ import dev.quorumgate.clustertests.harness.programs.Prometheus.Series;
 import dev.quorumgate.clustertests.harness.shipped.ComposedCluster;
 import dev.quorumgate.clustertests.history.PushLoad;
 import dev.quorumgate.clustertests.history.Scenario;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
+import io.opentelemetry.proto.collector.metrics.v1.MetricsServiceGrpc;
+import io.opentelemetry.proto.metrics.v1.AggregationTemporality;
+import io.opentelemetry.proto.metrics.v1.ResourceMetrics;
+import java.net.URI;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -29,6 +40,8 @@ class ComposeTest {
     private static final int PUSHES_EACH_PHASE = 80;
     private static final int SCRAPES_EACH_PHASE = 4;
     private static final String PUSHED = "load_value";
+    private static final int EXPORTS_EACH_PHASE = 6;
+    private static final String EXPORTED = "runs_total";
 
     @Tag("long")
     @Test
@@ -42,8 +55,11 @@ class ComposeTest {
         Prometheus prometheus = compose.startPrometheus();
         prometheus.awaitScrapes(SCRAPES_EACH_PHASE);
 
-        killAndRestart(cluster.followers().get(0), load);
-        killAndRestart(cluster.leader(), load);
+        String grpc = URI.create(balancer.url()).getAuthority();
+        exportOverGrpc(grpc);
+
+        killAndRestart(cluster.followers().get(0), load, grpc);
+        killAndRestart(cluster.leader(), load, grpc);
         drainStopAndRestart(cluster, cluster.leader(), load);
         prometheus.awaitScrapes(SCRAPES_EACH_PHASE);
 
@@ -53,6 +69,11 @@ class ComposeTest {
                 .extracting(series -> series.labels().get("instance"))
                 .containsExactlyInAnyOrder("n1", "n2", "n3");
         assertNoGapAndNoReset(run, prometheus);
+        assertThat(prometheus.history(EXPORTED).get(0).samples())
+                .extracting(Sample::value)
+                .as("a zero before the first increment, and each export once")
+                .startsWith(0.0)
+                .endsWith(3.0 * EXPORTS_EACH_PHASE);
         // Nodes that know no majority for a moment were asked by others than their balancer and Prometheus, too.
         assertThat(prometheus.firedSince(0))
                 .allSatisfy(alert -> assertThat(alert).startsWith("QuorumgateScrapesFail{"));
@@ -70,6 +91,9 @@ class ComposeTest {
 
         ClusterNode killed = cluster.leader();
         killed.kill();
+        exportOverGrpc(URI.create(balancer.url()).getHost() + ":4317");
+        assertThat(balancer.scrapePushed().text())
+                .containsPattern("(?m)^" + EXPORTED + "\\{.*} " + EXPORTS_EACH_PHASE + "$");
         load.awaitMore(PUSHES_EACH_PHASE);
         for (int i = 0; i < 2 * cluster.all().size(); i++) {
             assertThat(balancer.get("/api/v1/metrics").status()).isEqualTo(200);
@@ -80,8 +104,45 @@ class ComposeTest {
         scenario.endAndCheck();
     }
 
-    private static void killAndRestart(ClusterNode node, PushLoad load) throws Exception {
+    /** Adds 1 to a counter with each export, and never retries. The balancer asks each node in its turn. */
+    private static void exportOverGrpc(String address) {
+        ManagedChannel channel = Grpc.newChannelBuilder(address, InsecureChannelCredentials.create())
+                .disableRetry()
+                .build();
+        try {
+            for (int i = 0; i < EXPORTS_EACH_PHASE; i++) {
+                assertThat(MetricsServiceGrpc.newBlockingStub(channel)
+                                .withDeadlineAfter(1, TimeUnit.MINUTES)
+                                .export(oneRun())
+                                .hasPartialSuccess())
+                        .isFalse();
+            }
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    private static ExportMetricsServiceRequest oneRun() {
+        long now = ChronoUnit.NANOS.between(Instant.EPOCH, Instant.now());
+        ExportMetricsServiceRequest.Builder request = ExportMetricsServiceRequest.newBuilder();
+        ResourceMetrics.Builder resource = request.addResourceMetricsBuilder();
+        resource.getResourceBuilder().addAttributesBuilder().setKey("service.name").getValueBuilder().setStringValue("short");
+        resource.addScopeMetricsBuilder()
+                .addMetricsBuilder()
+                .setName("runs")
+                .getSumBuilder()
+                .setIsMonotonic(true)
+                .setAggregationTemporality(AggregationTemporality.AGGREGATION_TEMPORALITY_DELTA)
+                .addDataPointsBuilder()
+                .setStartTimeUnixNano(now - 1)
+                .setTimeUnixNano(now)
+                .setAsInt(1);
+        return request.build();
+    }
+
+    private static void killAndRestart(ClusterNode node, PushLoad load, String grpc) throws Exception {
         node.kill();
+        exportOverGrpc(grpc);
         load.awaitMore(PUSHES_EACH_PHASE);
         startAndAwait(node, load);
     }

@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.Certificates;
 import dev.quorumgate.clustertests.harness.Shell;
@@ -124,6 +125,7 @@ class KubernetesFilesTest {
                 "persistentVolume.enabled=no | persistentVolume.enabled must be true",
                 "strategy.type=Recreate      | would stop all nodes at once",
                 "lifecycle.preStop=x         | lifecycle cannot be changed",
+                "extraArgs={--otlp.grpc-listen-address=:4317} | the chart sets --otlp.grpc-listen-address",
             })
     void theChartRefusesWhatItCannotDo(String value, String message) throws Exception {
         Shell.Result rendered = Chart.template(List.of("--set=" + value.replace("=no", "=false")));
@@ -138,6 +140,7 @@ class KubernetesFilesTest {
         requireThatSelectorsFindPods(manifest);
         requireThatNodesFindEachOther(manifest);
         requireThatTheBalancerFindsNodes(manifest);
+        requireThatGrpcReachesEachNode(manifest);
         requireThatHaProxyUnderstands(manifest, folder);
         for (JsonObject monitor : manifest.of("ServiceMonitor")) {
             assertThat(manifest.of("Service"))
@@ -233,6 +236,33 @@ class KubernetesFilesTest {
                             .anyMatch(each -> name(each).equals(service)))
                     .isEqualTo(i < replicas);
         }
+    }
+
+    private static void requireThatGrpcReachesEachNode(Manifest manifest) {
+        JsonObject set = manifest.workload("quorumgate");
+        int replicas = at(set, "spec").get("replicas").getAsInt();
+        String port = environment(set).getOrDefault("QUORUMGATE_OTLP_GRPC_LISTEN_ADDRESS", "").replace(":", "");
+        JsonObject balancer = manifest.workload("quorumgate-balancer");
+
+        assertThat(port).as("a collector in the pod may use the usual port").isNotEqualTo("4317");
+        assertThat(list(container(set), "ports"))
+                .contains(json("{name: grpc, containerPort: %s}".formatted(port)));
+        for (int i = 0; i < 5; i++) {
+            assertThat(environment(balancer).get("QUORUMGATE_GRPC_" + (i + 1)))
+                    .isEqualTo(i < replicas ? "quorumgate-" + i + ".$(NAMESPACE).svc.cluster.local:" + port : null);
+        }
+        assertThat(manifest.of("Service"))
+                .filteredOn(service -> name(service).matches("quorumgate-\\d"))
+                .hasSize(replicas)
+                .allSatisfy(service -> assertThat(list(at(service, "spec"), "ports"))
+                        .contains(json("{name: grpc, port: %s, targetPort: grpc}".formatted(port))));
+        assertThat(list(at(manifest.of("NetworkPolicy").get(0), "spec"), "ingress"))
+                .contains(json("{ports: [{port: grpc}], from: [{podSelector: %s}]}"
+                        .formatted(at(balancer, "spec", "selector"))));
+    }
+
+    private static JsonObject json(String text) {
+        return JsonParser.parseString(text).getAsJsonObject();
     }
 
     private static void requireThatHaProxyUnderstands(Manifest manifest, Path folder) throws Exception {

@@ -268,11 +268,8 @@ public final class ComposedCluster {
     /** The same, with another time for "every few seconds", and with alerts that are perhaps faster, too. */
     public Prometheus startPrometheus(String interval, AlertRules alerts) throws IOException, InterruptedException {
         Path etc = run.folder("prometheus");
-        List<String> volumes = services.values().stream()
-                .filter(service -> service.name().equals("prometheus"))
-                .flatMap(service -> service.volumes().stream())
-                .toList();
-        for (String volume : volumes) {
+        ComposeFile.Service service = Objects.requireNonNull(services.get("prometheus"));
+        for (String volume : service.volumes()) {
             String[] parts = volume.split(":", 3);
             if (parts[0].startsWith("./") && parts[1].startsWith(ETC_PROMETHEUS)) {
                 Path to = etc.resolve(parts[1].substring(ETC_PROMETHEUS.length()));
@@ -291,6 +288,8 @@ public final class ComposedCluster {
                 network.commandPrefix("prometheus"),
                 configuration,
                 network.address("prometheus").host() + ":9090",
-                List.of());
+                service.command().stream()
+                        .filter(flag -> flag.startsWith("--enable-feature="))
+                        .toList());
     }
 }
