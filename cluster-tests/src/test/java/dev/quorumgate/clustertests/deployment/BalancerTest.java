@@ -213,7 +213,8 @@ class BalancerTest {
             assertThat(balancer.gateway().push("/job/x", "m 1\n").status()).isEqualTo(200);
         }
         for (int i = 0; i < OF_EACH; i++) {
-            assertThat(balancer.gateway().send("POST", "/v1/metrics", "{}").status()).isEqualTo(200);
+            assertThat(balancer.gateway().send("POST", "/v1/metrics", "{}").status())
+                    .isEqualTo(200);
         }
         Waiting.untilAsserted(
                 "the first check of each backend has passed",

@@ -126,7 +126,11 @@ class ComposeTest {
         long now = ChronoUnit.NANOS.between(Instant.EPOCH, Instant.now());
         ExportMetricsServiceRequest.Builder request = ExportMetricsServiceRequest.newBuilder();
         ResourceMetrics.Builder resource = request.addResourceMetricsBuilder();
-        resource.getResourceBuilder().addAttributesBuilder().setKey("service.name").getValueBuilder().setStringValue("short");
+        resource.getResourceBuilder()
+                .addAttributesBuilder()
+                .setKey("service.name")
+                .getValueBuilder()
+                .setStringValue("short");
         resource.addScopeMetricsBuilder()
                 .addMetricsBuilder()
                 .setName("runs")

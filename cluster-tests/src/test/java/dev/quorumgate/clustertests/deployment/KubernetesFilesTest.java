@@ -241,12 +241,13 @@ class KubernetesFilesTest {
     private static void requireThatGrpcReachesEachNode(Manifest manifest) {
         JsonObject set = manifest.workload("quorumgate");
         int replicas = at(set, "spec").get("replicas").getAsInt();
-        String port = environment(set).getOrDefault("QUORUMGATE_OTLP_GRPC_LISTEN_ADDRESS", "").replace(":", "");
+        String port = environment(set)
+                .getOrDefault("QUORUMGATE_OTLP_GRPC_LISTEN_ADDRESS", "")
+                .replace(":", "");
         JsonObject balancer = manifest.workload("quorumgate-balancer");
 
         assertThat(port).as("a collector in the pod may use the usual port").isNotEqualTo("4317");
-        assertThat(list(container(set), "ports"))
-                .contains(json("{name: grpc, containerPort: %s}".formatted(port)));
+        assertThat(list(container(set), "ports")).contains(json("{name: grpc, containerPort: %s}".formatted(port)));
         for (int i = 0; i < 5; i++) {
             assertThat(environment(balancer).get("QUORUMGATE_GRPC_" + (i + 1)))
                     .isEqualTo(i < replicas ? "quorumgate-" + i + ".$(NAMESPACE).svc.cluster.local:" + port : null);
