@@ -54,9 +54,10 @@ class DeploymentFilesTest {
         Build.publishNodeJar();
         String help = Shell.require(
                 List.of(DOCKER.resolveSibling("scripts/quorumgate").toString(), "serve", "--help"));
-        // Those that are no flags: where verbs ask and with what certificate, and options of the JVM.
+        // These are no flags. They are for commands, for HAProxy or for the JVM.
         Set<String> others = Set.of(
                 "QUORUMGATE_ENDPOINTS",
+                "QUORUMGATE_GRPC_",
                 "QUORUMGATE_TLS_CA_FILE",
                 "QUORUMGATE_TLS_CERT_FILE",
                 "QUORUMGATE_TLS_KEY_FILE",
