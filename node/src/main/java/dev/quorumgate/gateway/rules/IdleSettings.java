@@ -1,7 +1,9 @@
 package dev.quorumgate.gateway.rules;
 
 import dev.quorumgate.gateway.jobs.Schedule;
+import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.parse.otlp.OtlpNames;
 import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.metrics.sum.GaugeMode;
 import dev.quorumgate.state.command.ReservedFamilies;
@@ -61,6 +63,10 @@ public final class IdleSettings {
                 .orElse(List.of())
                 .forEach(condition -> checkCondition(condition.metric(), "'" + condition.text() + "'" + ofRule));
         rule.aggregation().ifPresent(aggregation -> {
+            aggregation.droppedLabels().stream()
+                    .filter(name -> !NameRules.LEGACY.allowsLabel(name))
+                    .forEach(name -> warnings.add("'" + name + "' in drop_labels" + ofRule
+                            + "has no effect on OTLP exports, whose label is " + OtlpNames.label(name)));
             aggregation.gauges().keySet().forEach(key -> checkGauge(key, "'" + key + "' in gauges" + ofRule));
             rule.selector().matchers().stream()
                     .filter(matcher -> aggregation.droppedLabels().contains(matcher.name()) && !matcher.matches(""))

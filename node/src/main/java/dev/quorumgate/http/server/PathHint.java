@@ -1,12 +1,10 @@
 package dev.quorumgate.http.server;
 
 import dev.quorumgate.metrics.model.GroupingKey;
-import dev.quorumgate.metrics.parse.otlp.OtlpEncoding;
 import io.javalin.http.Context;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 
 /** Suggests the path that the client probably meant, as a second line of the error. */
@@ -33,8 +31,8 @@ final class PathHint {
             return "";
         }
         String method = Requests.method(ctx);
-        if (Requests.rawPath(ctx).endsWith("/v1/metrics")
-                || (components.size() <= 1 && OtlpAnswer.encodingOf(ctx).equals(Optional.of(OtlpEncoding.PROTOBUF)))) {
+        if ((String.join("/", components).endsWith("v1/metrics") && !components.contains("api"))
+                || (components.size() <= 1 && OtlpAnswer.encodingOf(ctx).isPresent())) {
             return "\nan OTLP export is a POST to " + prefix + "/v1/metrics";
         }
         int job = components.indexOf(GroupingKey.JOB);

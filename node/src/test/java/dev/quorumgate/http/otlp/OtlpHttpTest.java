@@ -21,12 +21,16 @@ import com.google.protobuf.util.JsonFormat;
 import com.google.rpc.Status;
 import dev.quorumgate.cluster.log.OutcomeUnknownException;
 import dev.quorumgate.cluster.log.StoreFullException;
+import dev.quorumgate.gateway.rules.IdleSettings;
 import dev.quorumgate.http.Bytes;
 import dev.quorumgate.http.JobScene;
 import dev.quorumgate.http.Reply;
 import dev.quorumgate.http.TestServer;
+import dev.quorumgate.state.apply.TestRules;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.view.Groups;
 import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsPartialSuccess;
 import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
 import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceResponse;
@@ -211,6 +215,17 @@ class OtlpHttpTest {
     }
 
     @Test
+    void aRuleThatCannotApplyToExportsGetsAWarning() {
+        Rules rules = TestRules.set(
+                        "rules: [{match: 'env=\"a\"', resource_labels: env, aggregate: true, drop_labels: session.id}]")
+                .rules();
+
+        assertThat(IdleSettings.of(rules, Groups.EMPTY))
+                .anyMatch(warning -> warning.contains("match only the job"))
+                .anyMatch(warning -> warning.contains("session_id"));
+    }
+
+    @Test
     void afterADeletionOnlyNewGainsCountAndAnUndoAddsTheOldOnes() throws IOException {
         export(rows("a", 5));
         JsonNode deleted = new ObjectMapper()
@@ -273,6 +288,7 @@ class OtlpHttpTest {
             /v1/traces                  | application/json | 404 | {"message":"this gateway takes only metrics; set OTEL_TRACES_EXPORTER=none
             /api/v1/otlp/v1/logs        | application/json | 404 | OTEL_LOGS_EXPORTER=none
             /metrics/job/etl/v1/metrics | application/json | 400 | OTEL_EXPORTER_OTLP_ENDPOINT
+            /v1/metrics/                | application/json | 404 | an OTLP export is a POST to /v1/metrics
             /v1/metrics/v1/metrics      | application/json | 404 | an OTLP export is a POST to /v1/metrics
             """)
     void aMistakeIsExplained(String path, String type, int status, String text) throws IOException {

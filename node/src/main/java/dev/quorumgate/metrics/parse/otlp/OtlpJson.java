@@ -53,17 +53,16 @@ final class OtlpJson {
         ExportMetricsServiceRequest.Builder request = ExportMetricsServiceRequest.newBuilder();
         try (JsonParser json = FACTORY.createParser(ObjectReadContext.empty(), body)) {
             OtlpJson reader = new OtlpJson(json);
-            if (json.nextToken() != null) {
-                reader.message(request);
-            }
+            json.nextToken();
+            reader.message(request);
             if (json.nextToken() != null) {
                 throw reader.expected("one object in the body; send each in a request of its own");
             }
         } catch (JacksonException e) {
             String line =
                     e.getLocation() == null ? "" : " in line " + e.getLocation().getLineNr();
-            throw new MalformedPushException(
-                    "the body is not valid JSON" + line + ": " + shown(e.getOriginalMessage()));
+            throw new MalformedPushException("the body is not valid JSON" + line + ": "
+                    + shown(e.getOriginalMessage().replaceFirst("(?s)(: enable `| \\(not recognized as one).*", "")));
         }
         return request.build();
     }

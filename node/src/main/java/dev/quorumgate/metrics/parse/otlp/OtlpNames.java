@@ -79,7 +79,7 @@ public final class OtlpNames {
     }
 
     /** Returns the label for an attribute of a point; an empty text for an empty key. */
-    static String label(String key) {
+    public static String label(String key) {
         StringBuilder written = new StringBuilder(key.length());
         key.codePoints().forEach(c -> written.append(NameRules.isContinuation(c, false) ? (char) c : '_'));
         String name = written.toString();

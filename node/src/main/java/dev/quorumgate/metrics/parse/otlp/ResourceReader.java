@@ -130,7 +130,8 @@ final class ResourceReader {
             return Optional.of("belongs to a service whose name has more than " + NAME_LENGTH_MAX + " characters");
         }
         if (name.isEmpty() || name.length() > NAME_LENGTH_MAX) {
-            return Optional.of("needs a name with a letter or a digit, and at most " + NAME_LENGTH_MAX + " characters");
+            return Optional.of(
+                    "needs a name with an ASCII letter or a digit, and at most " + NAME_LENGTH_MAX + " characters");
         }
         return temporality.isEmpty()
                 ? Optional.of("needs the aggregationTemporality 1 for delta, or 2 for cumulative")

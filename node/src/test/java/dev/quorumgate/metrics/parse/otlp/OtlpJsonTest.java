@@ -88,6 +88,8 @@ class OtlpJsonTest {
     @Test
     void aBodyIsOneObjectOfLimitedDepth() {
         assertThatThrownBy(() -> read("{}\n{}")).hasMessageContaining("expected one object");
+        assertThatThrownBy(() -> read("")).hasMessage("the body: expected an object");
+        assertThatThrownBy(() -> read("{\"a\": NaN}")).hasMessageEndingWith("'NaN'");
         assertThatThrownBy(() -> read("[]")).hasMessage("the body: expected an object");
         assertThatThrownBy(() -> read("{\n\"resourceMetrics\": ["))
                 .hasMessageStartingWith("the body is not valid JSON in line 2");

@@ -188,7 +188,7 @@ class OtlpTranslationTest {
         ExponentialHistogramDataPoint.Builder far = exponentialBuckets(one).setScale(0);
         far.getPositiveBuilder().setOffset(Integer.MAX_VALUE);
         return Stream.of(
-                arguments(gauge("…", 1), "a name with a letter or a digit"),
+                arguments(gauge("…", 1), "a name with an ASCII letter or a digit"),
                 arguments(gauge("m".repeat(501), 1), "at most 500 characters"),
                 arguments(
                         histogram(
