@@ -22,6 +22,7 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] all) {
+        useSmallNetworkBuffers();
         // empty arguments come from unset variables in start scripts, before the flags of a node
         List<String> arguments =
                 CommandWords.first(Arrays.stream(all).dropWhile(String::isEmpty).toList());
@@ -54,6 +55,13 @@ public final class Main {
                 }
                 System.exit(Cli.run(arguments, writer(System.out), writer(System.err)));
             }
+        }
+    }
+
+    /** gRPC and Ratis each have a copy of Netty, which otherwise takes 2 to 4 MiB for each core that it uses. This makes it 512 KiB. */
+    private static void useSmallNetworkBuffers() {
+        for (String copy : List.of("io.grpc.netty.shaded", "org.apache.ratis.thirdparty")) {
+            System.getProperties().putIfAbsent(copy + ".io.netty.allocator.maxOrder", "6");
         }
     }
 

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
+import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -32,6 +33,8 @@ public final class GroupStore implements Closeable {
 
     /** The view that the records correspond to; null until they were read. */
     private @Nullable Groups written;
+
+    private long memtableBytes;
 
     private GroupStore(Path folder, String clusterId, Options options, RocksDB database) {
         this.folder = folder;
@@ -103,8 +106,23 @@ public final class GroupStore implements Closeable {
         if (written == null) {
             throw new IllegalStateException("the store in '" + folder + "' was not loaded");
         }
+        sizeMemtable(RocksSettings.memtableBytes(groups.seriesCount()));
         new ViewWriter(database, unlogged, batch).write(written, groups);
         written = groups;
+    }
+
+    private void sizeMemtable(long bytes) throws IOException {
+        try {
+            if (bytes != memtableBytes) {
+                database.setOptions(MutableColumnFamilyOptions.builder()
+                        .setWriteBufferSize(bytes)
+                        .setArenaBlockSize(bytes / 8)
+                        .build());
+                memtableBytes = bytes;
+            }
+        } catch (RocksDBException e) {
+            throw new IOException("cannot write to the store in '" + folder + "': " + e.getMessage(), e);
+        }
     }
 
     /**

@@ -8,9 +8,11 @@ import org.rocksdb.Options;
 
 /** Options of the database, including important defaults. One thread at a time writes the database, and it is read only at a start. */
 final class RocksSettings {
-    private static final long MEMTABLE_BYTES = 16L << 20;
+    private static final long MEMTABLE_BYTES_MIN = 1L << 20;
+    private static final long MEMTABLE_BYTES_MAX = 16L << 20;
+    private static final long MEMTABLE_BYTES_PER_SERIES = 32;
     private static final int MEMTABLES = 2;
-    private static final long BLOCK_CACHE_BYTES = 4L << 20;
+    private static final long BLOCK_CACHE_BYTES = 1L << 20;
 
     /** Eight times the default: the database is only read in order, and larger blocks compress better. */
     private static final long BLOCK_BYTES = 32L << 10;
@@ -19,6 +21,12 @@ final class RocksSettings {
     private static final int FILES_PER_COMPACTION = 8;
 
     private RocksSettings() {}
+
+    /** Each compaction rewrites the whole database, so only a large one gains from a large memtable. */
+    static long memtableBytes(long series) {
+        return Long.highestOneBit(
+                Math.max(MEMTABLE_BYTES_MIN, Math.min(MEMTABLE_BYTES_MAX, MEMTABLE_BYTES_PER_SERIES * series)));
+    }
 
     static Options options() {
         // The options keep the cache itself. This closes only the handle.
@@ -30,7 +38,7 @@ final class RocksSettings {
     private static Options options(LRUCache cache) {
         return new Options()
                 .setCreateIfMissing(true)
-                .setWriteBufferSize(MEMTABLE_BYTES)
+                .setWriteBufferSize(MEMTABLE_BYTES_MAX)
                 .setMaxWriteBufferNumber(MEMTABLES)
                 .setMaxBackgroundJobs(2)
                 .setAllowConcurrentMemtableWrite(false)

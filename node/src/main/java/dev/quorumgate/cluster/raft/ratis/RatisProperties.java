@@ -89,15 +89,16 @@ public final class RatisProperties {
 
     private static void setLog(RaftProperties properties, RaftSettings settings, int entryBytesMax) {
         // Small segments, and few of them in memory: the log is deleted by segments, and closed ones stay on the heap.
-        long segmentBytes = Math.min(8L * MEBIBYTE, settings.snapshotLogBytes() / 8);
+        long segmentBytes = Math.min(2L * MEBIBYTE, settings.snapshotLogBytes() / 8);
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(segmentBytes));
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);
-        RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf(24L * MEBIBYTE));
+        RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf(6L * MEBIBYTE));
         RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf(Math.min(MEBIBYTE, segmentBytes)));
         // an entry above this limit makes the leader step down, so nothing larger may reach Ratis
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf(entryBytesMax));
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf(entryBytesMax + 8L));
-        RaftServerConfigKeys.Log.Appender.setBufferElementLimit(properties, 256);
+        // a follower that catches up has eight such requests on its heap, and an entry has the pushes of many clients
+        RaftServerConfigKeys.Log.Appender.setBufferElementLimit(properties, 16);
         RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
         // The pause after errors, such as each attempt to reach a member that is down. By default, it grows to 7 s,
         // during which the member may return, and is zero after a thousand errors.

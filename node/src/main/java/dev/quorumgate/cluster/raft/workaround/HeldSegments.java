@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 public final class HeldSegments {
     private static final Logger logger = LoggerFactory.getLogger(HeldSegments.class);
 
-    /** A snapshot usually makes eight files obsolete. The log may have many more if snapshots have failed. */
-    private static final int FILES_MAX = 32;
+    /** A snapshot usually makes up to 32 files obsolete. The log may have many more if snapshots have failed. */
+    private static final int FILES_MAX = 64;
 
     private final List<FileChannel> held;
 
