@@ -9,6 +9,7 @@ import dev.quorumgate.app.bootstrap.Takeover;
 import dev.quorumgate.app.bootstrap.TakeoverGate;
 import dev.quorumgate.app.lifecycle.Closer;
 import dev.quorumgate.app.lifecycle.GracefulDrain;
+import dev.quorumgate.app.lifecycle.HeapTrimmer;
 import dev.quorumgate.app.lifecycle.ServiceManager;
 import dev.quorumgate.app.lifecycle.ShutdownHook;
 import dev.quorumgate.app.lifecycle.StartupBanner;
@@ -56,6 +57,7 @@ import dev.quorumgate.gateway.telemetry.RuleMetrics;
 import dev.quorumgate.http.NodeApi;
 import dev.quorumgate.http.NodeServices;
 import dev.quorumgate.http.otlp.OtlpGrpcServer;
+import dev.quorumgate.http.scrape.FirstScrape;
 import dev.quorumgate.http.server.HttpServer;
 import dev.quorumgate.http.server.ServerLimits;
 import dev.quorumgate.http.webconfig.WebConfigFile;
@@ -217,6 +219,8 @@ final class NodeAssembly implements Closeable {
         MissingUsers.warn(identity.node(), node.latest(), webConfig);
         parts.opened("expiry", LeaderTasks.startExpiry(node, commands, ruleMetrics));
         parts.opened("backlog", LeaderTasks.startBacklogWatch(node, commands));
+        parts.opened("first scrape", FirstScrape.start(node.latest(), alarms.readMemory()));
+        parts.opened("heap trimmer", HeapTrimmer.start());
         if (!config.scrape().maxStaleness().isZero()) {
             parts.opened("freshness", keepConfirming(node, config.scrape().maxStaleness()));
         }
