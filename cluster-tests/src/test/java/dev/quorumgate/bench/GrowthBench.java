@@ -14,7 +14,7 @@ record GrowthBench(Plan plan, Table table, QuorumgateSubject node, int groups) {
     private static final double ROUND_SECONDS = 4;
 
     /** An idle node returns unused heap within this time. */
-    private static final double SHRINK_SECONDS = 130;
+    private static final double SHRINK_SECONDS = 30;
 
     static Table run(Plan plan) throws IOException, InterruptedException {
         List<Integer> sizes = List.of(plan.groups(1_000), plan.groups(10_000), plan.groups(100_000));
@@ -87,6 +87,7 @@ record GrowthBench(Plan plan, Table table, QuorumgateSubject node, int groups) {
         only.start();
         TestCluster.awaitReady(only);
         add("start until ready, s", (System.nanoTime() - begun) / 1e9);
+        add("gzip scrape right after that, ms", scrapes.gzip() * 1e3);
     }
 
     private void add(String row, double value) {

@@ -1,0 +1,59 @@
+package dev.quorumgate.bench;
+
+import dev.quorumgate.clustertests.harness.TestRun;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** Compares the resident memory of one node with that of a Pushgateway, in the course of their lives. */
+record MemoryBench(Plan plan, Pair pair, Subject subject) {
+    private static final double SETTLE_SECONDS = 10;
+    private static final double STEADY_SECONDS = 60;
+    private static final double STEADY_PER_SECOND = 50;
+    private static final double BURST_SECONDS = 15;
+    private static final double SHRINK_SECONDS = 30;
+
+    static Table run(Plan plan) throws Exception {
+        Table table = new Table("Pushgateway", "1 node", "Pushgateway");
+        try (TestRun run = new TestRun(Path.of("bench/memory"))) {
+            Pair pair =
+                    new Pair(plan, table, QuorumgateSubject.start(run, 1, List.of()), PushgatewaySubject.start(run));
+            for (Subject subject : pair.both()) {
+                new MemoryBench(plan, pair, subject).measure();
+            }
+        }
+        return table;
+    }
+
+    private void measure() throws Exception {
+        pause(SETTLE_SECONDS);
+        add("empty");
+        PushLoad few = new PushLoad(subject, plan.groups(1_000));
+        ScrapeLoad scrapes = new ScrapeLoad(subject);
+        few.fill(1);
+        scrapes.eachSecondDuring(() -> few.runAt(STEADY_PER_SECOND, 1, plan.seconds(STEADY_SECONDS)));
+        add("%,d groups, 50 pushes and a scrape each second".formatted(plan.groups(1_000)));
+        new PushLoad(subject, plan.groups(10_000)).fill(1);
+        for (int round = 0; round < plan.rounds(); round++) {
+            scrapes.identity();
+            scrapes.gzip();
+        }
+        add("%,d groups, after plain and gzip scrapes".formatted(plan.groups(10_000)));
+        plan.saturate(subject, BURST_SECONDS);
+        add("then after pushes at full speed");
+        pause(SHRINK_SECONDS);
+        add("%.0f s later".formatted(plan.seconds(SHRINK_SECONDS)));
+    }
+
+    private void pause(double fullSeconds) throws InterruptedException {
+        TimeUnit.MILLISECONDS.sleep((long) (plan.seconds(fullSeconds) * 1e3));
+    }
+
+    private void add(String when) throws IOException {
+        pair.add(
+                "resident MiB, " + when,
+                subject,
+                ProcessFigures.residentMib(subject.pids().get(0)));
+    }
+}
