@@ -34,7 +34,7 @@ LABEL org.opencontainers.image.title="Quorumgate" \
       org.opencontainers.image.licenses="Apache-2.0"
 COPY --from=build /opt/quorumgate /opt/quorumgate
 COPY docker/entrypoint docker/healthy /usr/local/bin/
-# Created here, because the archives depend on the times of the files, and the user below cannot write there.
+# Created here, because the archive of classes depends on the times of the files, and the user below cannot write there.
 RUN /opt/quorumgate/bin/quorumgate prepare \
  && ln -s /opt/quorumgate/bin/quorumgate /usr/local/bin/quorumgate \
  && mkdir /data && chown 65534:65534 /data

@@ -14,8 +14,8 @@ x-node: &node
   restart: unless-stopped
   # --shutdown.delay, and for the requests in progress then.
   stop_grace_period: 60s
-  # A quarter of it is for the heap, which is enough for 50,000 groups. QUORUMGATE_JAVA_OPTS=-Xmx… changes that.
-  mem_limit: 1g
+  # The size of the heap follows this limit, which is enough for 50,000 groups. 256m is enough for 1,000.
+  mem_limit: 512m
   environment:
     QUORUMGATE_CLUSTER_INITIAL_MEMBERS: n1=quorumgate-1:9191:9192,n2=quorumgate-2:9191:9192,n3=quorumgate-3:9191:9192
     # For commands in these containers.

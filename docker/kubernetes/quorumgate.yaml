@@ -510,10 +510,10 @@ spec:
             - {name: grpc, containerPort: 9193}
           resources:
             limits:
-              memory: 2Gi
+              memory: 1024Mi
             requests:
               cpu: 250m
-              memory: 1Gi
+              memory: 256Mi
           # Replaying a long log takes time.
           startupProbe:
             httpGet: {path: "/-/healthy?scope=process", port: http}

@@ -81,11 +81,12 @@ trustedProxies: []
 clusterTls:
   secretName: ""
 
-# Java uses a quarter of the memory limit for its heap, unless extraVars sets QUORUMGATE_JAVA_OPTS. The chart refuses a memory
-# limit that is too low for a node. A default request is lowered to your limit, and a default limit is raised to your request.
+# The size of the heap follows the memory limit, and the chart refuses a limit below 256Mi. The request is enough for 1,000 groups;
+# raise it as they grow. A default request is lowered to your limit, and a default limit is raised to your request. If extraVars
+# sets the size of the heap, the default limit is 2Gi.
 resources:
-  requests: {cpu: 250m, memory: 1Gi}
-  limits: {memory: 2Gi}
+  requests: {cpu: 250m, memory: 256Mi}
+  limits: {memory: 1024Mi}
 
 persistentVolume:
   enabled: true

@@ -1,9 +1,9 @@
-{{/* The lowest memory limit that the chart accepts. A node needs 270 MiB outside its heap, and the heap takes a quarter of the limit. */}}
-{{- define "quorumgate.memoryFloor" -}}384Mi{{- end -}}
+{{/* The lowest memory limit that the chart accepts. It leaves 51 MiB for the heap. */}}
+{{- define "quorumgate.memoryFloor" -}}256Mi{{- end -}}
 
 {{/* The defaults in values.yaml. Helm merges them into the values, so a template can recognize them only by comparing. */}}
 {{- define "quorumgate.defaultResources" -}}
-resources: {requests: {cpu: 250m, memory: 1Gi}, limits: {memory: 2Gi}}
+resources: {requests: {cpu: 250m, memory: 256Mi}, limits: {memory: 1024Mi}}
 balancer.resources: {requests: {cpu: 50m, memory: 64Mi}, limits: {memory: 512Mi}}
 {{- end -}}
 
@@ -48,4 +48,18 @@ given limit, and a default limit is raised to the given request.
   {{- end -}}
 {{- end -}}
 {{- toYaml $resources -}}
+{{- end -}}
+
+{{/* The resources of a node. Values that choose a heap but no limit get 2Gi, because they may have been written for that default. */}}
+{{- define "quorumgate.nodeResources" -}}
+{{- $resources := deepCopy (.Values.resources | default dict) -}}
+{{- $default := (include "quorumgate.defaultResources" . | fromYaml).resources.limits.memory -}}
+{{- $chosen := regexMatch "-Xm[sx]|HeapSize|RAMPercentage" (toJson .Values.extraVars) -}}
+{{- if and $chosen (eq (toString ($resources.limits).memory) $default) -}}
+  {{- $requested := include "quorumgate.number" (list "resources.requests.memory" (($resources.requests).memory | default 0)) | float64 -}}
+  {{- if le $requested 2147483648.0 -}}
+    {{- $_ := set $resources.limits "memory" "2Gi" -}}
+  {{- end -}}
+{{- end -}}
+{{- include "quorumgate.resources" (list "resources" $resources) -}}
 {{- end -}}

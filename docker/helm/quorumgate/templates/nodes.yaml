@@ -152,7 +152,7 @@ spec:
             - {name: admin, containerPort: 9192}
             - {name: grpc, containerPort: 9193}
           resources:
-            {{- include "quorumgate.resources" (list "resources" .Values.resources) | nindent 12 }}
+            {{- include "quorumgate.nodeResources" . | nindent 12 }}
           {{- if .Values.liveness.enabled }}
           # Replaying a long log takes time.
           startupProbe:

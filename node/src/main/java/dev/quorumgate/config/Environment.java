@@ -13,6 +13,7 @@ final class Environment {
     /** The variables of the scripts and of the commands for operators. */
     private static final Set<String> NOT_FLAGS = Set.of(
             "QUORUMGATE_JAVA_OPTS",
+            "QUORUMGATE_CLASS_ARCHIVE",
             DefaultStorage.VARIABLE,
             "QUORUMGATE_CLUSTER",
             "QUORUMGATE_ENDPOINTS",

@@ -80,7 +80,7 @@ class LauncherTest {
 
     @Test
     void theHeapGrowsLessOnLargeMachines() throws Exception {
-        assertThat(options(24, "max", "")).contains("-XX:GCTimeRatio=3 -XX:MinHeapSize=192m");
+        assertThat(options(24, "max", "")).contains("-XX:GCTimeRatio=3 ");
         assertThat(options(512, "max", "")).contains("-XX:GCTimeRatio=1 ");
         assertThat(options(512, Long.toString(16L << 30), "")).contains("-XX:GCTimeRatio=5 ");
 
@@ -91,14 +91,27 @@ class LauncherTest {
                         options(24, "max", "-XX:+UseZGC")))
                 .allSatisfy(options -> assertThat(options)
                         .contains("-XX:+ExitOnOutOfMemoryError")
-                        .doesNotContain("GCTimeRatio", "MinHeapSize"));
+                        .doesNotContain("GCTimeRatio"));
     }
 
     @Test
-    void zgcIsNotAskedForHugePages() throws Exception {
-        assertThat(run(List.of("PRINT_OPTIONS=yes", "QUORUMGATE_JAVA_OPTS=-XX:+UseZGC"), parent, "serve"))
-                .contains("UseZGC")
-                .doesNotContain("HugePages");
+    void theHeapFitsIntoALimitAndLeavesRoomForACommand() throws Exception {
+        assertThat(options(24, Long.toString(256L << 20), ""))
+                .contains("-Xmx51m", "UseSerialGC", "TieredStopAtLevel=1");
+        assertThat(options(24, Long.toString(512L << 20), ""))
+                .contains("-Xmx205m", "UseG1GC")
+                .doesNotContain("TieredStop");
+        assertThat(options(512, Long.toString(128L << 30), "")).contains("-Xmx31744m");
+        assertThat(options(24, "max", "")).contains("-Xms24m").doesNotContain("-Xmx");
+        assertThat(options(24, Long.toString(256L << 20), "-XX:MaxRAMPercentage=20"))
+                .doesNotContain("-Xmx");
+        assertThat(options(24, "max", "-Xms1g")).doesNotContain("-Xms24m");
+    }
+
+    @Test
+    void aNodeHasAnArchiveOnlyOnRequest() throws Exception {
+        assertThat(optionsOnJava25("QUORUMGATE_CLASS_ARCHIVE=", "serve")).doesNotContain("AOTCache");
+        assertThat(optionsOnJava25("QUORUMGATE_CLASS_ARCHIVE=true", "serve")).contains("-XX:AOTCache=");
     }
 
     @Test
@@ -137,11 +150,15 @@ class LauncherTest {
     }
 
     private String optionsOnJava25(String variable) throws Exception {
+        return optionsOnJava25(variable, "status");
+    }
+
+    private String optionsOnJava25(String variable, String verb) throws Exception {
         Files.writeString(parent.resolve("java/release"), "JAVA_VERSION=\"25\"\n");
         if (Files.notExists(home.resolve("quorumgate-node.jar"))) {
             Files.createFile(home.resolve("quorumgate-node.jar"));
         }
-        return run(List.of("PRINT_OPTIONS=yes", variable), parent, "status");
+        return run(List.of("PRINT_OPTIONS=yes", variable), parent, verb);
     }
 
     /** Returns the options of a node's JVM, in a namespace that has this much memory and this limit for its control group. */

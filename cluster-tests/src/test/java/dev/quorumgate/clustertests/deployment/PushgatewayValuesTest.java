@@ -58,7 +58,7 @@ class PushgatewayValuesTest {
     @Test
     void fitsTheDefaultResourcesToTheGivenOnes() throws Exception {
         Manifest limits = render("""
-                resources: {limits: {cpu: 0.2, memory: 0.5Gi}}
+                resources: {limits: {cpu: 0.2, memory: 0.25Gi}}
                 balancer: {resources: {limits: {cpu: 20m, memory: 60M}}}
                 """);
         Manifest requests = render("""
@@ -66,13 +66,21 @@ class PushgatewayValuesTest {
                 balancer: {resources: {requests: {memory: 1Gi}}}
                 """);
 
-        assertIs(at(node(limits), "resources", "requests"), "{cpu: 0.2, memory: 0.5Gi}");
+        assertIs(at(node(limits), "resources", "requests"), "{cpu: 0.2, memory: 256Mi}");
         assertIs(at(balancer(limits), "resources", "requests"), "{cpu: 20m, memory: 60M}");
         assertIs(
                 at(node(requests), "resources"), "{requests: {cpu: 250m, memory: 4Gi}, limits: {cpu: 1, memory: 4Gi}}");
         assertIs(at(balancer(requests), "resources", "limits"), "{memory: 1Gi}");
         assertThat(refusal("resources: {requests: {cpu: 2}, limits: {cpu: 500m}}"))
                 .contains("resources.requests.cpu (2) exceeds resources.limits.cpu (500m)");
+    }
+
+    @Test
+    void aChosenHeapGetsALargerDefaultLimit() throws Exception {
+        String heap = "extraVars: [{name: QUORUMGATE_JAVA_OPTS, value: -Xmx1g}]\n";
+
+        assertIs(at(node(render(heap)), "resources", "limits"), "{memory: 2Gi}");
+        assertIs(at(node(render(heap + "resources: {limits: {memory: 1Gi}}")), "resources", "limits"), "{memory: 1Gi}");
     }
 
     @Test

@@ -51,17 +51,17 @@ class ScriptsTest {
         Build.publishNodeJar();
     }
 
-    /** The run that makes the class archive takes half a minute, and the harness makes its own archive with the same run. */
-    @Test
-    void servesWithoutAnyFlagAndWithoutAClassArchive(TestRun run) throws Exception {
-        assertThat(serve(run, "QUORUMGATE_JAVA_OPTS=-Xshare:off"))
-                .noneMatch(line -> line.contains("preparing fast starts"));
-    }
-
-    @Tag("long")
     @Test
     void servesWithoutAnyFlag(TestRun run) throws Exception {
-        assertThat(serve(run, "QUORUMGATE_JAVA_OPTS=")).noneMatch(line -> line.contains("will take longer"));
+        assertThat(serve(run, "QUORUMGATE_JAVA_OPTS=")).noneMatch(line -> line.contains("preparing fast starts"));
+    }
+
+    /** The run that makes the archive takes half a minute. */
+    @Tag("long")
+    @Test
+    void servesWithAClassArchive(TestRun run) throws Exception {
+        assertThat(serve(run, "QUORUMGATE_CLASS_ARCHIVE=true"))
+                .noneMatch(line -> line.contains("will take longer") || line.contains("has no effect"));
     }
 
     /** Starts, uses and stops a node as the README does, and returns its log. */

@@ -1,0 +1,72 @@
+package dev.quorumgate.clustertests.harness.machine;
+
+import static org.junit.jupiter.api.Assumptions.abort;
+
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.Waiting;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** A control group with a memory limit and without swap, as a container has. It lies inside that of the tests, whose limits still apply. */
+public record MemoryLimit(Path group, boolean isVersion1) {
+    private static final Path ROOT = Path.of("/sys/fs/cgroup");
+
+    /** Creates one until {@code run} ends. Skips the test if the machine does not allow that. */
+    public static MemoryLimit of(TestRun run, String name, long mebibytes) {
+        try {
+            boolean isVersion1 = Files.isDirectory(ROOT.resolve("memory"));
+            String own = Files.readAllLines(Path.of("/proc/self/cgroup")).stream()
+                    .filter(line -> line.contains(isVersion1 ? ":memory:/" : "0::/"))
+                    .map(line -> line.substring(line.indexOf('/') + 1))
+                    .findFirst()
+                    .orElseThrow(() -> new IOException("this process is in no control group for memory"));
+            Path group = ROOT.resolve(isVersion1 ? "memory" : "")
+                    .resolve(own)
+                    .resolve("quorumgate-" + ProcessHandle.current().pid() + "-" + name);
+            MemoryLimit limit = new MemoryLimit(Files.createDirectory(group), isVersion1);
+            run.atEnd(limit::remove);
+            Files.writeString(group.resolve(isVersion1 ? "memory.limit_in_bytes" : "memory.max"), mebibytes + "M");
+            Files.writeString(group.resolve(isVersion1 ? "memory.swappiness" : "memory.swap.max"), "0");
+            return limit;
+        } catch (IOException e) {
+            return abort("skipped: no memory limit can be set here: " + e);
+        }
+    }
+
+    /** Returns the prefix for a command that is to run under the limit. */
+    public List<String> prefix() {
+        return List.of("sh", "-c", "echo $$ >\"$0\" && exec \"$@\"", processes().toString());
+    }
+
+    /** Returns how many processes the kernel has killed for lack of memory. */
+    public long kills() throws IOException {
+        return field(isVersion1 ? "memory.oom_control" : "memory.events", "oom_kill");
+    }
+
+    /** Returns the memory that the kernel cannot take back. */
+    public long anonymousMib() throws IOException {
+        return field("memory.stat", isVersion1 ? "rss" : "anon") >> 20;
+    }
+
+    private long field(String file, String name) throws IOException {
+        return Files.readAllLines(group.resolve(file)).stream()
+                .filter(line -> line.startsWith(name + " "))
+                .mapToLong(line -> Long.parseLong(line.substring(name.length() + 1)))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private Path processes() {
+        return group.resolve("cgroup.procs");
+    }
+
+    private void remove() throws IOException {
+        for (String pid : Files.readAllLines(processes())) {
+            ProcessHandle.of(Long.parseLong(pid)).ifPresent(ProcessHandle::destroyForcibly);
+        }
+        Waiting.until(group + " is empty", () -> Files.readAllLines(processes()).isEmpty());
+        Files.delete(group);
+    }
+}

@@ -1,0 +1,117 @@
+package dev.quorumgate.clustertests.limits;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Build;
+import dev.quorumgate.clustertests.harness.ClusterNode;
+import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.Shell;
+import dev.quorumgate.clustertests.harness.TestCluster;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.machine.MemoryLimit;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Goal: three members with 1,000 groups live in 256 MiB each, through snapshots, elections, backups and the command before a stop.
+ *
+ * <p>Method: each node runs through the launcher in a control group of its own, which its commands share, as they do in a container.
+ */
+@ClusterTest
+@Tag("long")
+class MemoryLimitTest {
+    private static final int LIMIT_MIB = 256;
+    private static final int GROUPS = 1000;
+    private static final int CLIENTS = 50;
+    private static final String LAUNCHER =
+            Build.root().resolve("scripts/quorumgate").toString();
+
+    private final Map<String, MemoryLimit> limits = new TreeMap<>();
+    private int rounds;
+
+    @Test
+    void threeMembersLiveIn256MibEach(TestRun run) throws Exception {
+        Shell.require(List.of(LAUNCHER, "prepare"));
+        TestCluster.Builder plan = run.cluster()
+                .nodes(3)
+                .program(temporary -> List.of(LAUNCHER, "serve"))
+                .flagsOfTheProduct()
+                .flags("--raft.snapshot-entries=1000");
+        for (String name : List.of("n1", "n2", "n3")) {
+            limits.put(name, MemoryLimit.of(run, name, LIMIT_MIB));
+            plan.prefixOf(name, limits.get(name).prefix());
+        }
+        TestCluster cluster = plan.start();
+        pushAndRead(cluster, 20);
+
+        ClusterNode killed = cluster.leader();
+        killed.kill();
+        pushAndRead(cluster, 20);
+        killed.start();
+        cluster.awaitAllReady();
+        pushAndRead(cluster, 10);
+
+        for (ClusterNode node : cluster.all()) {
+            String backup = Files.createDirectories(run.folder("backups"))
+                    .resolve(node.name() + ".qgb")
+                    .toString();
+            beside(node, "backup", "save", backup);
+            beside(node, "backup", "verify", backup);
+            run.note(node + " has " + limits.get(node.name()).anonymousMib() + " MiB apart from files");
+        }
+        for (ClusterNode node : cluster.all()) {
+            beside(node, "drain", node.name(), "--wait", "60s");
+            assertThat(node.process().stop()).isZero();
+            node.start();
+            cluster.awaitAllReady();
+            pushAndRead(cluster, 2);
+        }
+
+        assertThat(cluster.awaitEqualStates().text().lines().filter(line -> line.startsWith("rows_0{")))
+                .hasSize(GROUPS)
+                .allMatch(line -> line.endsWith(" " + rounds));
+        for (MemoryLimit limit : limits.values()) {
+            assertThat(limit.kills()).isZero();
+        }
+    }
+
+    /** Replaces all groups so many times. Each time, a node is scraped and shows its first page. */
+    private void pushAndRead(TestCluster cluster, int times) throws Exception {
+        List<ClusterNode> nodes = cluster.running();
+        for (int time = 0; time < times; time++) {
+            rounds++;
+            String body = IntStream.range(0, 10)
+                    .mapToObj(i ->
+                            "# HELP rows_%d Rows that the last run has read.\nrows_%d %d\n".formatted(i, i, rounds))
+                    .collect(Collectors.joining());
+            for (int first = 0; first < GROUPS; first += CLIENTS) {
+                List<CompletableFuture<Answer>> answers = IntStream.range(first, first + CLIENTS)
+                        .mapToObj(group -> nodes.get(group % nodes.size())
+                                .gateway()
+                                .pushAsync(ManyGroups.path("batch", group), body))
+                        .toList();
+                assertThat(answers.stream().map(CompletableFuture::join)).allMatch(answer -> answer.status() == 200);
+            }
+            for (String path : List.of("/metrics", "/")) {
+                assertThat(nodes.get(time % nodes.size()).gateway().get(path).status())
+                        .isEqualTo(200);
+            }
+        }
+    }
+
+    private void beside(ClusterNode node, String... arguments) throws Exception {
+        List<String> command = new ArrayList<>(limits.get(node.name()).prefix());
+        command.addAll(List.of("env", "QUORUMGATE_ENDPOINTS=" + node.address().admin(), LAUNCHER));
+        command.addAll(List.of(arguments));
+        Shell.require(command);
+    }
+}
