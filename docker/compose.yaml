@@ -15,7 +15,7 @@ x-node: &node
   # --shutdown.delay, and for the requests in progress then.
   stop_grace_period: 60s
   # The size of the heap follows this limit, which is enough for 50,000 groups. 256m is enough for 1,000.
-  mem_limit: 512m
+  mem_limit: 600m
   environment:
     QUORUMGATE_CLUSTER_INITIAL_MEMBERS: n1=quorumgate-1:9191:9192,n2=quorumgate-2:9191:9192,n3=quorumgate-3:9191:9192
     # For commands in these containers.

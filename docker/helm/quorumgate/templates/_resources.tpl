@@ -50,7 +50,7 @@ given limit, and a default limit is raised to the given request.
 {{- toYaml $resources -}}
 {{- end -}}
 
-{{/* The resources of a node. Values that choose a heap but no limit get 2Gi, because they may have been written for that default. */}}
+{{/* The resources of a node. A chosen heap may need more than the default limit, so it gets 2Gi. */}}
 {{- define "quorumgate.nodeResources" -}}
 {{- $resources := deepCopy (.Values.resources | default dict) -}}
 {{- $default := (include "quorumgate.defaultResources" . | fromYaml).resources.limits.memory -}}

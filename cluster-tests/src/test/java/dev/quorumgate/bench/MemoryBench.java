@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Compares the resident memory of one node with that of a Pushgateway, in the course of their lives. */
+/** Compares the resident memory of one node with that of a Pushgateway while groups and load grow. */
 record MemoryBench(Plan plan, Pair pair, Subject subject) {
     private static final double SETTLE_SECONDS = 10;
     private static final double STEADY_SECONDS = 60;

@@ -104,7 +104,11 @@ class LauncherTest {
         assertThat(options(512, Long.toString(128L << 30), "")).contains("-Xmx31744m");
         assertThat(options(24, "max", "")).contains("-Xms24m").doesNotContain("-Xmx");
         assertThat(options(24, Long.toString(256L << 20), "-XX:MaxRAMPercentage=20"))
+                .contains("UseSerialGC")
                 .doesNotContain("-Xmx");
+        assertThat(options(24, Long.toString(256L << 20), "-XX:+UseG1GC"))
+                .contains("-Xmx51m")
+                .doesNotContain("Serial");
         assertThat(options(24, "max", "-Xms1g")).doesNotContain("-Xms24m");
     }
 

@@ -83,6 +83,19 @@ class MemoryTest {
         assertThat(answers).allMatch(answer -> answer.status() == 200);
     }
 
+    @Tag("long")
+    @Test
+    void aNodeWithManySeriesRendersItsFirstScrapeUnasked(TestRun run) throws Exception {
+        ClusterNode node = run.cluster().nodes(1).start().node("n1");
+        ManyGroups.push(node.gateway(), "many", 10_000);
+        assertThat(node.log().says("rendered the first scrape")).isFalse();
+
+        node.kill();
+        node.start();
+
+        node.log().awaitSaying("rendered the first scrape");
+    }
+
     private static String series(int count) {
         return IntStream.range(0, count)
                 .mapToObj(i -> "requests_total{path=\"/p/" + i + "\",code=\"200\"} " + i + "\n")

@@ -20,19 +20,29 @@ public final class HeapTrimmer {
     private static final String FREE_MAX = "MaxHeapFreeRatio";
     private static final String FREE_MIN = "MinHeapFreeRatio";
 
-    /** Room for new objects that is worth no collection. */
+    /** Between two checks. Trimming itself causes up to this many. */
+    private static final int QUIET_COLLECTIONS_MAX = 3;
+
+    /** A smaller gain does not justify a collection. */
     private static final long SLACK_BYTES = 16L << 20;
 
-    private final HotSpotDiagnosticMXBean jvm;
-    private final String usualFreeMax;
-    private long collections;
+    /** Trimming pauses after this number of checks without a gain. */
+    private static final int ATTEMPTS_MAX = 3;
 
-    private HeapTrimmer(HotSpotDiagnosticMXBean jvm) {
-        this.jvm = jvm;
-        this.usualFreeMax = jvm.getVMOption(FREE_MAX).getValue();
+    /** Deleted groups count as kept until they are marked. So a large heap is trimmed every two minutes in any case. */
+    static final int CHECKS_PER_SURVEY = 24;
+
+    private final long initialBytes;
+    private long previousCollections;
+    private long previousBytes;
+    private int attempts;
+    private long checks;
+
+    HeapTrimmer(long initialBytes) {
+        this.initialBytes = initialBytes;
     }
 
-    /** Starts a thread for that. It does nothing with another collector, or if the operator has set one of these options. */
+    /** Starts the thread that checks the heap. It does nothing with another collector, or if the operator has set one of these options. */
     public static OwnerThread start() {
         OwnerThread thread = new OwnerThread("heap-trimmer");
         HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
@@ -41,36 +51,54 @@ public final class HeapTrimmer {
         if (isG1
                 && Stream.of(PERIOD, FREE_MAX, FREE_MIN)
                         .allMatch(name -> jvm.getVMOption(name).getOrigin() == VMOption.Origin.DEFAULT)) {
+            String usualFreeMax = jvm.getVMOption(FREE_MAX).getValue();
+            HeapTrimmer trimmer = new HeapTrimmer(heap().getInit());
             jvm.setVMOption(FREE_MIN, "10");
-            thread.every(CHECK_MILLIS, new HeapTrimmer(jvm)::check);
+            thread.every(CHECK_MILLIS, () -> {
+                boolean trims = trimmer.trims(collections(), keptBytes(), heap().getCommitted());
+                jvm.setVMOption(FREE_MAX, trims ? "20" : usualFreeMax);
+                jvm.setVMOption(PERIOD, trims ? "2000" : "0");
+            });
         }
         return thread;
     }
 
-    private void check() {
-        long before = collections;
-        collections = ManagementFactory.getGarbageCollectorMXBeans().stream()
+    /**
+     * Returns whether the heap should shrink until the next check.
+     *
+     * @param collections their number since the start
+     * @param keptBytes the objects that have survived a collection
+     */
+    boolean trims(long collections, long keptBytes, long committedBytes) {
+        boolean isQuiet = collections - previousCollections <= QUIET_COLLECTIONS_MAX;
+        if (!isQuiet || committedBytes < previousBytes) {
+            attempts = 0;
+        }
+        previousCollections = collections;
+        previousBytes = committedBytes;
+        boolean surveys = ++checks % CHECKS_PER_SURVEY == 0 && committedBytes > initialBytes + 2 * SLACK_BYTES;
+        boolean isLarge = committedBytes > Math.max(initialBytes, keptBytes * 4 / 3) + SLACK_BYTES;
+        boolean trims = isQuiet && (surveys || (isLarge && attempts < ATTEMPTS_MAX));
+        attempts += trims ? 1 : 0;
+        return trims;
+    }
+
+    private static long collections() {
+        return ManagementFactory.getGarbageCollectorMXBeans().stream()
                 .filter(collector -> collector.getName().contains("Young"))
                 .mapToLong(GarbageCollectorMXBean::getCollectionCount)
                 .sum();
-        long kept = ManagementFactory.getMemoryPoolMXBeans().stream()
+    }
+
+    private static long keptBytes() {
+        return ManagementFactory.getMemoryPoolMXBeans().stream()
                 .filter(pool ->
                         pool.getType() == MemoryType.HEAP && !pool.getName().contains("Eden"))
                 .mapToLong(pool -> pool.getUsage().getUsed())
                 .sum();
-        MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
-        boolean trims = trims(collections - before, kept, heap.getCommitted(), heap.getInit());
-        jvm.setVMOption(FREE_MAX, trims ? "20" : usualFreeMax);
-        jvm.setVMOption(PERIOD, trims ? "2000" : "0");
     }
 
-    /**
-     * Returns whether the heap should shrink.
-     *
-     * @param collections their number since the previous check, including those for trimming
-     * @param keptBytes the objects that have survived a collection
-     */
-    static boolean trims(long collections, long keptBytes, long committedBytes, long initialBytes) {
-        return collections <= 3 && committedBytes > Math.max(initialBytes, keptBytes * 4 / 3) + SLACK_BYTES;
+    private static MemoryUsage heap() {
+        return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
     }
 }

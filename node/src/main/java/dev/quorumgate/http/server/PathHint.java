@@ -31,9 +31,8 @@ final class PathHint {
             return "";
         }
         String method = Requests.method(ctx);
-        if ((String.join("/", components).endsWith("v1/metrics") && !components.contains("api"))
-                || (components.size() <= 1 && OtlpAnswer.encodingOf(ctx).isPresent())) {
-            return "\nan OTLP export is a POST to " + prefix + "/v1/metrics";
+        if (("/" + String.join("/", components)).endsWith("/v1/metrics") && !components.contains("api")) {
+            return otlp(prefix);
         }
         int job = components.indexOf(GroupingKey.JOB);
         if (job >= 0 && job + 1 < components.size() && Requests.rawPath(ctx).length() <= SHOWN_MAX) {
@@ -57,8 +56,9 @@ final class PathHint {
             return "\na push needs a job: " + prefix + "/" + METRICS + "/job/JOB/" + String.join("/", labels);
         }
         boolean isOther = !components.isEmpty() && OF_OTHER_PROTOCOLS.contains(components.get(components.size() - 1));
-        return (isOther ? "\nremote write is not supported; text" : "\na push") + " goes to " + prefix + "/" + METRICS
-                + "/job/JOB, then /NAME/VALUE for each further label";
+        String export = components.size() <= 1 && OtlpAnswer.encodingOf(ctx).isPresent() ? otlp(prefix) : "";
+        return export + (isOther ? "\nremote write is not supported; text" : "\na push") + " goes to " + prefix + "/"
+                + METRICS + "/job/JOB, then /NAME/VALUE for each further label";
     }
 
     /** The job first, then the other labels, those before it included. */
@@ -70,5 +70,9 @@ final class PathHint {
             group.addAll(before);
         }
         return String.join("/", group);
+    }
+
+    private static String otlp(String prefix) {
+        return "\nan OTLP export is a POST to " + prefix + "/v1/metrics";
     }
 }

@@ -70,7 +70,7 @@ class DiskSpacePolicyTest {
 
         assertThat(DiskSpacePolicy.refusal(voters))
                 .contains(
-                        "the memory of n2 is nearly full; delete groups or series, or give all members more (-Xmx in QUORUMGATE_JAVA_OPTS). Scrapes and"
+                        "the memory of n2 is nearly full; delete groups or series, or give all members more (the memory limit of the container, or else -Xmx in QUORUMGATE_JAVA_OPTS). Scrapes and"
                                 + " deletions go on");
     }
 }

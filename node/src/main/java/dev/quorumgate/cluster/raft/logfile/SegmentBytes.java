@@ -14,7 +14,7 @@ import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogFormat;
 
 /**
  * The bytes of a log segment. Ratis writes a header and then a frame for each entry: the length, the entry, and a checksum
- * of both. The rest of the file is zero. A segment has 8 MiB, or one large entry, so it is read as a whole. The next one is
+ * of both. The rest of the file is zero. A segment has a few MiB, or one large entry, so it is read as a whole. The next one is
  * read into the same memory, which is much faster.
  */
 final class SegmentBytes {
