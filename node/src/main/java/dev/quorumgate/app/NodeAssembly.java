@@ -9,7 +9,7 @@ import dev.quorumgate.app.bootstrap.Takeover;
 import dev.quorumgate.app.bootstrap.TakeoverGate;
 import dev.quorumgate.app.lifecycle.Closer;
 import dev.quorumgate.app.lifecycle.GracefulDrain;
-import dev.quorumgate.app.lifecycle.HeapTrimmer;
+import dev.quorumgate.app.lifecycle.HeapSizer;
 import dev.quorumgate.app.lifecycle.ServiceManager;
 import dev.quorumgate.app.lifecycle.ShutdownHook;
 import dev.quorumgate.app.lifecycle.StartupBanner;
@@ -220,7 +220,7 @@ final class NodeAssembly implements Closeable {
         parts.opened("expiry", LeaderTasks.startExpiry(node, commands, ruleMetrics));
         parts.opened("backlog", LeaderTasks.startBacklogWatch(node, commands));
         parts.opened("first scrape", FirstScrape.start(node.latest(), alarms.readMemory()));
-        parts.opened("heap trimmer", HeapTrimmer.start());
+        parts.opened("heap sizer", HeapSizer.start());
         if (!config.scrape().maxStaleness().isZero()) {
             parts.opened("freshness", keepConfirming(node, config.scrape().maxStaleness()));
         }

@@ -1,0 +1,141 @@
+package dev.quorumgate.app.lifecycle;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+import com.sun.management.ThreadMXBean;
+import com.sun.management.VMOption;
+import dev.quorumgate.common.concurrent.OwnerThread;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryType;
+import java.lang.management.MemoryUsage;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Gives a busy node room in its heap, and returns that memory afterwards. G1 resizes a heap after it has marked all objects, to a free share
+ * between two options. No fixed values suit both a busy and a quiet node, and a quiet one never marks. So this changes the options with the load.
+ */
+public final class HeapSizer {
+    private static final long CHECK_MILLIS = 5000;
+    private static final String PERIOD = "G1PeriodicGCInterval";
+    private static final String FREE_MAX = "MaxHeapFreeRatio";
+    private static final String FREE_MIN = "MinHeapFreeRatio";
+
+    /** A node that allocates more between two checks is busy. That takes some hundred pushes each second. */
+    private static final long BUSY_BYTES = 48L << 20;
+
+    /** A shorter burst gets no additional room. */
+    private static final int BUSY_CHECKS_MIN = 4;
+
+    private static final long ROOM_BYTES = 160L << 20;
+
+    /** A smaller gain does not justify a collection. */
+    private static final long SLACK_BYTES = 16L << 20;
+
+    /** Trimming pauses after this number of checks without a gain. */
+    private static final int ATTEMPTS_MAX = 3;
+
+    /** Deleted groups count as kept until they are marked. So a quiet node trims a large heap every two minutes in any case. */
+    static final int CHECKS_PER_SURVEY = 24;
+
+    private final long initialBytes;
+    private Map<Long, Long> allocatedByThread = Map.of();
+    private long previousCommitted;
+    private int busyChecks;
+    private int attempts;
+    private long checks;
+
+    /**
+     * The options until the next check.
+     *
+     * @param periodMillis how soon G1 marks if it has not collected; 0 for never
+     */
+    record Setting(long freePercentMin, long freePercentMax, long periodMillis) {
+        static final Setting KEEP = new Setting(10, 70, 0);
+        static final Setting TRIM = new Setting(10, 20, 2000);
+
+        static Setting withRoom(long keptBytes) {
+            long free = Math.max(10, Math.min(85, 100 * ROOM_BYTES / (keptBytes + ROOM_BYTES)));
+            return new Setting(free, Math.max(70, free + 5), 0);
+        }
+
+        void applyTo(HotSpotDiagnosticMXBean jvm) {
+            jvm.setVMOption(FREE_MIN, "10"); // the minimum must never exceed the maximum
+            jvm.setVMOption(FREE_MAX, Long.toString(freePercentMax));
+            jvm.setVMOption(FREE_MIN, Long.toString(freePercentMin));
+            jvm.setVMOption(PERIOD, Long.toString(periodMillis));
+        }
+    }
+
+    HeapSizer(long initialBytes) {
+        this.initialBytes = initialBytes;
+    }
+
+    /** Starts the thread that checks the heap. It does nothing with another collector, or if the operator has set one of these options. */
+    public static OwnerThread start() {
+        OwnerThread thread = new OwnerThread("heap-sizer");
+        HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+        if (Boolean.parseBoolean(jvm.getVMOption("UseG1GC").getValue())
+                && Stream.of(PERIOD, FREE_MAX, FREE_MIN)
+                        .allMatch(name -> jvm.getVMOption(name).getOrigin() == VMOption.Origin.DEFAULT)) {
+            HeapSizer sizer = new HeapSizer(heap().getInit());
+            Setting.KEEP.applyTo(jvm);
+            thread.every(
+                    CHECK_MILLIS,
+                    () -> sizer.check(sizer.newlyAllocatedBytes(), keptBytes(), heap().getCommitted())
+                            .applyTo(jvm));
+        }
+        return thread;
+    }
+
+    /**
+     * Decides on the options.
+     *
+     * @param allocatedBytes since the previous check
+     * @param keptBytes the objects that have survived a collection
+     */
+    Setting check(long allocatedBytes, long keptBytes, long committedBytes) {
+        busyChecks = allocatedBytes > BUSY_BYTES ? busyChecks + 1 : 0;
+        if (busyChecks > 0 || committedBytes < previousCommitted) {
+            attempts = 0;
+        }
+        previousCommitted = committedBytes;
+        if (busyChecks > 0) {
+            return busyChecks < BUSY_CHECKS_MIN ? Setting.KEEP : Setting.withRoom(keptBytes);
+        }
+        boolean surveys = ++checks % CHECKS_PER_SURVEY == 0 && committedBytes > initialBytes + 2 * SLACK_BYTES;
+        boolean isLarge = committedBytes > Math.max(initialBytes, keptBytes * 4 / 3) + SLACK_BYTES;
+        if (surveys || (isLarge && attempts < ATTEMPTS_MAX)) {
+            attempts++;
+            return Setting.TRIM;
+        }
+        return Setting.KEEP;
+    }
+
+    /** Returns what the living threads have allocated since the previous call. */
+    private long newlyAllocatedBytes() {
+        ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+        long[] ids = threads.getAllThreadIds();
+        long[] bytes = threads.getThreadAllocatedBytes(ids);
+        Map<Long, Long> before = allocatedByThread;
+        allocatedByThread = new HashMap<>();
+        long sum = 0;
+        for (int i = 0; i < ids.length; i++) {
+            allocatedByThread.put(ids[i], bytes[i]);
+            sum += Math.max(0, bytes[i] - before.getOrDefault(ids[i], 0L));
+        }
+        return sum;
+    }
+
+    private static long keptBytes() {
+        return ManagementFactory.getMemoryPoolMXBeans().stream()
+                .filter(pool ->
+                        pool.getType() == MemoryType.HEAP && !pool.getName().contains("Eden"))
+                .mapToLong(pool -> pool.getUsage().getUsed())
+                .sum();
+    }
+
+    private static MemoryUsage heap() {
+        return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
+    }
+}
