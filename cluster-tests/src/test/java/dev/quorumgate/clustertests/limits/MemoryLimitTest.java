@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -47,8 +48,9 @@ class MemoryLimitTest {
                 .flagsOfTheProduct()
                 .flags("--raft.snapshot-entries=1000");
         for (String name : List.of("n1", "n2", "n3")) {
-            limits.put(name, MemoryLimit.of(run, name, LIMIT_MIB));
-            plan.prefixOf(name, limits.get(name).prefix());
+            MemoryLimit limit = MemoryLimit.of(run, name, LIMIT_MIB);
+            limits.put(name, limit);
+            plan.prefixOf(name, limit.prefix());
         }
         TestCluster cluster = plan.start();
         pushAndRead(cluster, 20);
@@ -66,7 +68,7 @@ class MemoryLimitTest {
                     .toString();
             beside(node, "backup", "save", backup);
             beside(node, "backup", "verify", backup);
-            run.note(node + " has " + limits.get(node.name()).anonymousMib() + " MiB apart from files");
+            run.note(node + " has " + limitOf(node).anonymousMib() + " MiB apart from files");
         }
         for (ClusterNode node : cluster.all()) {
             beside(node, "drain", node.name(), "--wait", "60s");
@@ -108,8 +110,12 @@ class MemoryLimitTest {
         }
     }
 
+    private MemoryLimit limitOf(ClusterNode node) {
+        return Objects.requireNonNull(limits.get(node.name()));
+    }
+
     private void beside(ClusterNode node, String... arguments) throws Exception {
-        List<String> command = new ArrayList<>(limits.get(node.name()).prefix());
+        List<String> command = new ArrayList<>(limitOf(node).prefix());
         command.addAll(List.of("env", "QUORUMGATE_ENDPOINTS=" + node.address().admin(), LAUNCHER));
         command.addAll(List.of(arguments));
         Shell.require(command);
