@@ -3,7 +3,6 @@ package dev.quorumgate.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.clustertests.harness.TestRun;
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -31,17 +30,7 @@ final class AggregationBench {
      * @param body from the usual ten gauges
      */
     private record Senders(Subject server, IntFunction<String> path, UnaryOperator<String> body, boolean sendKeys)
-            implements Subject {
-        @Override
-        public List<InetSocketAddress> addresses() {
-            return server.addresses();
-        }
-
-        @Override
-        public List<Long> pids() {
-            return server.pids();
-        }
-
+            implements Subject.WithOtherRequests {
         @Override
         public byte[] push(int group, byte[] gauges) {
             String text = body.apply(new String(gauges, StandardCharsets.US_ASCII));

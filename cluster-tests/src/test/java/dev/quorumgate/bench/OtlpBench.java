@@ -10,7 +10,6 @@ import io.opentelemetry.proto.common.v1.KeyValue;
 import io.opentelemetry.proto.metrics.v1.AggregationTemporality;
 import io.opentelemetry.proto.metrics.v1.ResourceMetrics;
 import io.opentelemetry.proto.metrics.v1.ScopeMetrics;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,18 +31,9 @@ final class OtlpBench {
     private OtlpBench() {}
 
     /** The same server with exports in place of pushes. */
-    private record Exporters(Subject server, AggregationTemporality temporality, boolean areNew) implements Subject {
+    private record Exporters(Subject server, AggregationTemporality temporality, boolean areNew)
+            implements Subject.WithOtherRequests {
         private static final long LONG_AGO = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
-
-        @Override
-        public List<InetSocketAddress> addresses() {
-            return server.addresses();
-        }
-
-        @Override
-        public List<Long> pids() {
-            return server.pids();
-        }
 
         @Override
         public byte[] push(int process, byte[] unused) {

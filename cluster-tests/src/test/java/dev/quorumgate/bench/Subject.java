@@ -50,6 +50,21 @@ interface Subject {
         }
     }
 
+    /** The processes of another subject, which get other requests. */
+    interface WithOtherRequests extends Subject {
+        Subject server();
+
+        @Override
+        default List<InetSocketAddress> addresses() {
+            return server().addresses();
+        }
+
+        @Override
+        default List<Long> pids() {
+            return server().pids();
+        }
+    }
+
     static InetSocketAddress loopback(int port) {
         return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
     }
