@@ -221,7 +221,7 @@ public final class NodeMetrics {
         return new RuleMetrics(registry, latest);
     }
 
-    /** Adds the size of what the cluster remembers about the senders of exports. */
+    /** Adds the number and the size of the stored OTLP senders. */
     public void showSenders(Supplier<Groups> latest, long bytesMax) {
         exports.showSenders(() -> latest.get().history().senders(), bytesMax);
     }

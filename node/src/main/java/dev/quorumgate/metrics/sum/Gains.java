@@ -36,7 +36,7 @@ public final class Gains {
         return kept.build();
     }
 
-    /** Returns the difference, with the exemplars of what has grown. */
+    /** Returns the difference, with the exemplars of the values that have increased. */
     public static Metric between(Metric earlier, Metric later) throws NotAddableException {
         Metric.Builder gain = later.toBuilder();
         if (later.hasCounter()) {

@@ -19,7 +19,7 @@ public record Sender(long id, int share, long startNanos, long seenNanos, boolea
     /** Its objects, and its places in two trees. */
     private static final long OWN_BYTES = 160;
 
-    /** Estimates the size in memory. That decides who is forgotten, so the estimate belongs to the format of the log. */
+    /** Estimates the size in memory. It determines which senders are forgotten, so it is part of the log format. */
     public long bytes() {
         return OWN_BYTES + values.packed().length;
     }
