@@ -78,6 +78,22 @@ class BodySizeTest {
         cluster.awaitEqualStates();
     }
 
+    @Tag("long")
+    @Test
+    void aLimitThatTheMemoryCannotHoldIsNamedAtTheStart(TestRun run) throws Exception {
+        ClusterNode node = run.cluster()
+                .nodes(1)
+                .program(Program.withHeap("51m"))
+                .flags("--push.max-body-size=32MiB")
+                .build()
+                .node("n1");
+
+        node.start();
+
+        assertThat(node.process().awaitExit()).isNotZero();
+        node.log().awaitSaying("there is no memory for a log entry of 64 MiB; lower --push.max-body-size");
+    }
+
     private static String body(int mebibytes) {
         return "# HELP m " + "x".repeat(mebibytes * MEBIBYTE - MEBIBYTE / 2) + "\nm 1\n";
     }
