@@ -8,11 +8,13 @@ import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.Waiting;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -94,6 +96,33 @@ class MemoryTest {
         node.start();
 
         node.log().awaitSaying("rendered the first scrape");
+    }
+
+    /** By itself, G1 does not collect in an idle process, and so keeps the heap of the burst. */
+    @Tag("long")
+    @Test
+    void theHeapShrinksAfterABurst(TestRun run) throws Exception {
+        Gateway gateway = run.cluster()
+                .nodes(1)
+                .prefixOf("n1", List.of("env", "_JAVA_OPTIONS=-Xms24m -XX:-UseSerialGC -XX:+UseG1GC"))
+                .start()
+                .node("n1")
+                .gateway();
+        String body = series(SERIES);
+
+        Waiting.until("the heap has grown", () -> {
+            assertThat(gateway.push("/job/big", body).status()).isEqualTo(200);
+            return heapMebibytes(gateway) > 100;
+        });
+
+        Awaitility.await("the heap has shrunk")
+                .atMost(Duration.ofMinutes(1))
+                .pollInterval(Duration.ofSeconds(3)) // more scrapes would keep the node busy
+                .until(() -> heapMebibytes(gateway), mebibytes -> mebibytes < 70);
+    }
+
+    private static double heapMebibytes(Gateway gateway) throws Exception {
+        return gateway.nodeMetrics().value("jvm_memory_committed_bytes{area=\"heap\",instance=\"n1\"}") / (1 << 20);
     }
 
     private static String series(int count) {

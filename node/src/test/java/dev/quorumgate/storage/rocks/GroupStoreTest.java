@@ -133,6 +133,24 @@ class GroupStoreTest {
                 .isEqualTo(3);
     }
 
+    /** RocksDB stops writes while two memtables are full, so this needs no wait for a flush. */
+    @Test
+    void aSmallStoreKeepsFewWritesInMemory() throws IOException {
+        String help = "x".repeat(100_000);
+        try (GroupStore store = GroupStore.open(folder.resolve("live"), CLUSTER)) {
+            Groups groups = store.load().groups();
+            for (int i = 0; i < 100; i++) {
+                Command push =
+                        TestPushes.put(TestPushes.key("a"), TestPushes.described("m", help + i, TestPushes.metric(i)));
+                groups = CommandExecutor.apply(groups, new Batch(i, 0, List.of(push)))
+                        .next();
+                store.write(groups);
+
+                assertThat(store.unwrittenBytes()).isLessThan(3 << 20);
+            }
+        }
+    }
+
     @Test
     void isEmptyAtFirst() throws IOException {
         try (GroupStore store = GroupStore.open(folder.resolve("live"), CLUSTER)) {
