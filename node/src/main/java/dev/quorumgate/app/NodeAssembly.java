@@ -100,6 +100,7 @@ final class NodeAssembly implements Closeable {
     private final Supervisor supervisor;
     private final ShutdownHook termination;
     private final NodeAlarms alarms;
+    private final PushSettings pushSettings;
     private final BuildInfo build = BuildInfo.load();
     private final Instant startedAt = Instant.now();
     private final Closer parts = new Closer();
@@ -119,6 +120,7 @@ final class NodeAssembly implements Closeable {
         this.supervisor = supervisor;
         this.termination = termination;
         this.alarms = new NodeAlarms(config, Clock.systemUTC(), termination);
+        this.pushSettings = PushSettings.of(config.push(), config.limits(), config.otlp());
     }
 
     /**
@@ -350,11 +352,7 @@ final class NodeAssembly implements Closeable {
         metrics.showAlarms(alarms.board()::all, alarms::disk);
         metrics.showContacts(identity.node(), node::status, alarms.contacts());
         metrics.showStore(node::latest);
-        metrics.showLimits(
-                node::latest,
-                PushSettings.of(config.push(), config.limits(), config.otlp())
-                        .rules()
-                        .store());
+        metrics.showLimits(node::latest, pushSettings.rules().store());
         metrics.showSenders(node::latest, config.otlp().senderBytes());
         metrics.showLastBackup(lastBackup);
         metrics.showJobs(() -> JobProblems.of(node.latest(), Instant.now()));
@@ -382,11 +380,7 @@ final class NodeAssembly implements Closeable {
         CommandAppender appender = new CommandAppender(commands);
         return new NodeServices(
                 identity.node(),
-                new PushService(
-                        PushSettings.of(config.push(), config.limits(), config.otlp()),
-                        reader,
-                        appender,
-                        MemoryBudget.ofThisProcess()),
+                new PushService(pushSettings, reader, appender, MemoryBudget.ofThisProcess()),
                 appender,
                 reader,
                 node::confirmsLeadership,

@@ -130,7 +130,7 @@ record GroupFacts(
         if (conditions.isEmpty()) {
             return Optional.empty();
         }
-        boolean isSum = group.hasExports() || rules.aggregationOf(group.key()).isPresent();
+        boolean isSum = group.isSum(rules);
         Optional<Fault> recorded = group.runs()
                 .problem()
                 .filter(run -> run.kind() == Run.Kind.CONDITION_MET

@@ -49,6 +49,6 @@ public record GroupRules(List<Applied> applied, Optional<Instant> expiry, boolea
         return new GroupRules(
                 applied,
                 view.rules().untilDue(group).map(left -> last.plusSeconds(left.toSeconds())),
-                group.hasExports() || rules.aggregationOf(group.key()).isPresent());
+                group.isSum(rules));
     }
 }

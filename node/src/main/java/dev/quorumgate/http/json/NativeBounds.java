@@ -1,5 +1,7 @@
 package dev.quorumgate.http.json;
 
+import dev.quorumgate.metrics.format.NativeSchemas;
+
 /**
  * Bounds of the exponential buckets of native histograms. Those of schema {@code s} are the powers of 2^(2^-s).
  *
@@ -7,17 +9,16 @@ package dev.quorumgate.http.json;
  * numbers. {@code SameApiAsPushgatewayTest} compares all of them.
  */
 final class NativeBounds {
-    private static final int SCHEMA_MAX = 8;
 
     /** An exponent above that of every double. */
     private static final int EXPONENT_END = 5000;
 
     /** For each schema, the factor between consecutive bounds. The root of two is one bit below the nearest double. */
-    private static final double[] FACTORS = new double[SCHEMA_MAX + 1];
+    private static final double[] FACTORS = new double[NativeSchemas.MAX + 1];
 
     static {
         FACTORS[1] = Math.nextDown(Math.sqrt(2));
-        for (int schema = 2; schema <= SCHEMA_MAX; schema++) {
+        for (int schema = 2; schema <= NativeSchemas.MAX; schema++) {
             FACTORS[schema] = StrictMath.pow(2, 1.0 / (1 << schema));
         }
     }

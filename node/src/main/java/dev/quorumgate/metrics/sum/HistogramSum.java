@@ -1,5 +1,6 @@
 package dev.quorumgate.metrics.sum;
 
+import dev.quorumgate.metrics.format.NativeSchemas;
 import dev.quorumgate.proto.client.Bucket;
 import dev.quorumgate.proto.client.Histogram;
 import java.util.List;
@@ -12,7 +13,6 @@ final class HistogramSum {
     private static final String START_AGAIN =
             "; give all senders the same buckets, or delete the metric to start again";
     private static final int SHOWN_BOUNDS_MAX = 20;
-    private static final int SCHEMA_MIN = -4;
 
     private final List<Histogram> parts;
     private final Histogram.Builder total = Histogram.newBuilder();
@@ -44,7 +44,7 @@ final class HistogramSum {
     static Histogram.Builder within(Histogram.Builder sum, int bucketsMax) throws NotAddableException {
         Histogram.Builder coarser = sum;
         while (coarser.getNegativeDeltaCount() + coarser.getPositiveDeltaCount() > bucketsMax
-                && coarser.getSchema() > SCHEMA_MIN) {
+                && coarser.getSchema() > NativeSchemas.MIN) {
             Histogram empty = Histogram.newBuilder()
                     .setSchema(coarser.getSchema() - 1)
                     .setZeroThreshold(coarser.getZeroThreshold())

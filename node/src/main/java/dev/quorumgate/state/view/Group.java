@@ -6,6 +6,7 @@ import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.TimeFamilies;
+import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.runs.Run;
 import dev.quorumgate.state.runs.Runs;
 import java.util.List;
@@ -113,6 +114,11 @@ public record Group(
                 ? pushTimeNanos
                 : Math.max(
                         pushTimeNanos, runs.pings().last().map(Run::timeNanos).orElse(0L));
+    }
+
+    /** Returns whether the values of this group are totals, because of a rule or of exports. Not for the state machine, which counts its work. */
+    public boolean isSum(Rules rules) {
+        return hasExports || rules.aggregationOf(key).isPresent();
     }
 
     /** Returns whether the last push succeeded; also true if there was no push. */

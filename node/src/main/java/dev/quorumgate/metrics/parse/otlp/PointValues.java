@@ -1,5 +1,6 @@
 package dev.quorumgate.metrics.parse.otlp;
 
+import dev.quorumgate.metrics.format.NativeSchemas;
 import dev.quorumgate.proto.client.Bucket;
 import dev.quorumgate.proto.client.BucketSpan;
 import dev.quorumgate.proto.client.Counter;
@@ -21,8 +22,6 @@ import java.util.function.Supplier;
 
 /** Translates the value of a point into the client model of Prometheus. */
 final class PointValues {
-    private static final int SCHEMA_MIN = -4;
-    private static final int SCHEMA_MAX = 8;
 
     /** With a higher scale, the index of most numbers would not fit into its field. */
     private static final int SCALE_MAX = 30;
@@ -106,15 +105,16 @@ final class PointValues {
 
     /** A total gets the lowest resolution of its parts, so a point without buckets has the highest one. */
     static Metric nativeHistogram(ExponentialHistogramDataPoint point) throws InvalidPointException {
-        int scale = point.getCount() == point.getZeroCount() ? SCHEMA_MAX : point.getScale();
-        if (scale < SCHEMA_MIN || scale > SCALE_MAX) {
-            throw new InvalidPointException("has the scale " + scale + "; expected " + SCHEMA_MIN + " to " + SCALE_MAX);
+        int scale = point.getCount() == point.getZeroCount() ? NativeSchemas.MAX : point.getScale();
+        if (scale < NativeSchemas.MIN || scale > SCALE_MAX) {
+            throw new InvalidPointException(
+                    "has the scale " + scale + "; expected " + NativeSchemas.MIN + " to " + SCALE_MAX);
         }
         if (!(point.getZeroThreshold() >= 0 && Double.isFinite(point.getZeroThreshold()))) {
             throw new InvalidPointException("has a zeroThreshold that is negative or not finite");
         }
         Histogram.Builder histogram = Histogram.newBuilder()
-                .setSchema(Math.min(scale, SCHEMA_MAX))
+                .setSchema(Math.min(scale, NativeSchemas.MAX))
                 .setZeroThreshold(point.getZeroThreshold() == 0 ? ZERO_THRESHOLD_DEFAULT : point.getZeroThreshold())
                 .setZeroCount(point.getZeroCount())
                 .setSampleCount(point.getCount())
@@ -141,7 +141,7 @@ final class PointValues {
                     throw new InvalidPointException(
                             "has the bucket " + sent + ", which no number reaches at the scale " + scale);
                 }
-                int index = (int) (sent >> Math.max(0, scale - SCHEMA_MAX)) + 1;
+                int index = (int) (sent >> Math.max(0, scale - NativeSchemas.MAX)) + 1;
                 counts.put(index, plus(counts.getOrDefault(index, 0L), buckets.getBucketCounts(i)));
             }
         }

@@ -4,6 +4,7 @@ import dev.quorumgate.metrics.format.Counts;
 import dev.quorumgate.metrics.format.Decimals;
 import dev.quorumgate.metrics.format.DistinctBounds;
 import dev.quorumgate.metrics.format.MalformedPushException;
+import dev.quorumgate.metrics.format.NativeSchemas;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,9 +38,6 @@ final class HistogramMessage {
     private static final int BUCKET_UPPER_BOUND = (2 << 3) | 1;
     private static final int BUCKET_EXEMPLAR = (3 << 3) | 2;
     private static final int BUCKET_COUNT_FLOAT = (4 << 3) | 1;
-
-    private static final int SCHEMA_MIN = -4;
-    private static final int SCHEMA_MAX = 8;
 
     private final WireReader reader;
     private final LabelPairs pairs;
@@ -132,8 +130,8 @@ final class HistogramMessage {
     }
 
     private @Nullable String nativeMistake() {
-        if (schema < SCHEMA_MIN || schema > SCHEMA_MAX) {
-            return "schema must be from " + SCHEMA_MIN + " to " + SCHEMA_MAX + ", got " + schema;
+        if (schema < NativeSchemas.MIN || schema > NativeSchemas.MAX) {
+            return "schema must be from " + NativeSchemas.MIN + " to " + NativeSchemas.MAX + ", got " + schema;
         }
         if (!(zeroThreshold >= 0 && zeroThreshold <= Double.MAX_VALUE)) {
             return "zero_threshold must be a finite number of at least 0, got " + Decimals.format(zeroThreshold);
