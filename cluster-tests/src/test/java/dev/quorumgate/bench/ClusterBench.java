@@ -12,7 +12,7 @@ import java.util.List;
 final class ClusterBench {
     private static final Duration SLOW_SYNC = Duration.ofMillis(2);
     private static final double COLD_SECONDS = 10;
-    private static final double WARM_UP_SECONDS = 90;
+    private static final double WARM_UP_SECONDS = 160;
     private static final String OURS = "3 nodes";
 
     private final Plan plan;

@@ -20,8 +20,8 @@ import java.util.stream.IntStream;
 
 /** Compares exports of ten points with pushes of ten samples, and follows the memory of a node while each export comes from a new process. */
 final class OtlpBench {
-    private static final double FLOOD_SECONDS = 20;
-    private static final int FLOOD_ROUNDS = 5;
+    private static final double FLOOD_SECONDS = 40;
+    private static final int FLOOD_ROUNDS = 6;
     private static final int POINTS = 10;
     private static final int JOBS = 10;
     private static final double MIB = 1 << 20;
