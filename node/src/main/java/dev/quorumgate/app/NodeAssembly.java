@@ -17,6 +17,7 @@ import dev.quorumgate.app.lifecycle.Supervisor;
 import dev.quorumgate.app.wiring.FreeAddress;
 import dev.quorumgate.app.wiring.HostDiagnosticsCollector;
 import dev.quorumgate.app.wiring.LeaderTasks;
+import dev.quorumgate.app.wiring.LogBuffer;
 import dev.quorumgate.app.wiring.MissingUsers;
 import dev.quorumgate.app.wiring.NodeAdmin;
 import dev.quorumgate.app.wiring.NodeAlarms;
@@ -135,6 +136,7 @@ final class NodeAssembly implements Closeable {
                 .addKeyValue("java", build.javaVersion())
                 .log("starting Quorumgate");
         config.warnings().forEach(logger::warn);
+        LogBuffer.requireRoom(config.push());
         WebConfigFile webConfig = parts.opened(
                 "web configuration", WebConfigFile.open(config.web().configFile()));
         warnIfOpen(cluster);

@@ -12,6 +12,8 @@ import dev.quorumgate.clustertests.harness.Waiting;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Goal: {@code --push.max-body-size} limits new pushes, and nothing that is stored or was taken by another node. */
 @ClusterTest
@@ -79,19 +81,20 @@ class BodySizeTest {
     }
 
     @Tag("long")
-    @Test
-    void aLimitThatTheMemoryCannotHoldIsNamedAtTheStart(TestRun run) throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"--log.level=info", "--check=config"})
+    void aLimitThatTheMemoryCannotHoldIsRefused(String flag, TestRun run) throws Exception {
         ClusterNode node = run.cluster()
                 .nodes(1)
                 .program(Program.withHeap("51m"))
-                .flags("--push.max-body-size=32MiB")
+                .flags("--push.max-body-size=32MiB", flag)
                 .build()
                 .node("n1");
 
         node.start();
 
         assertThat(node.process().awaitExit()).isNotZero();
-        node.log().awaitSaying("there is no memory for a log entry of 64 MiB; lower --push.max-body-size");
+        node.log().awaitSaying("--push.max-body-size: this size needs a heap of more than 72 MiB");
     }
 
     private static String body(int mebibytes) {

@@ -1,6 +1,5 @@
 package dev.quorumgate.cluster.raft;
 
-import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.model.Configuration;
 import dev.quorumgate.cluster.raft.apply.GroupStateMachine;
 import dev.quorumgate.cluster.raft.base.RaftSettings;
@@ -222,14 +221,6 @@ final class RatisStart {
                 return new IOException(each.getMessage(), failure);
             }
             deepest = each;
-        }
-        if (deepest instanceof OutOfMemoryError && deepest.toString().contains("direct buffer")) {
-            // Java limits the buffers outside the heap to the size of the heap.
-            return new IOException(
-                    "there is no memory for a log entry of " + (entryBytesMax >> 20)
-                            + " MiB; lower --push.max-body-size, or give the node more memory (" + Alarm.HEAP_SETTING
-                            + "): " + deepest.getMessage(),
-                    failure);
         }
         return new IOException(
                 "cannot replicate with the log in '" + DataLayout.raft(settings.storage()) + "': " + deepest, failure);
