@@ -113,6 +113,27 @@ class LauncherTest {
     }
 
     @Test
+    void theOptionsOfTheOperatorGetFittingOnes() throws Exception {
+        assertThat(options(24, Long.toString(256L << 20), "-Xms32m")).contains("-Xmx51m");
+        assertThat(options(24, Long.toString(2L << 30), "-Xms1500m")).contains("-Xmx1500m");
+        assertThat(options(24, "max", "-XX:MaxHeapFreeRatio=30")).contains("-XX:MinHeapFreeRatio=10");
+    }
+
+    @Test
+    void aHeapBeyondTheLimitGetsAWarning() throws Exception {
+        assertThat(options(24, Long.toString(256L << 20), "-Xmx1g"))
+                .contains("a heap of 1024 MiB does not fit into 256 MiB");
+        assertThat(options(24, Long.toString(2L << 30), "-Xmx1g")).doesNotContain("does not fit");
+    }
+
+    @Test
+    void aCommandHasRoomForTheGroupsOfANode() throws Exception {
+        assertThat(options(24, Long.toString(1L << 30), "", "backup")).contains("-Xmx512m");
+        assertThat(options(24, Long.toString(256L << 20), "", "backup")).doesNotContain("-Xmx");
+        assertThat(options(24, Long.toString(256L << 20), "", "--check")).contains("-Xmx51m");
+    }
+
+    @Test
     void aNodeHasAnArchiveOnlyOnRequest() throws Exception {
         assertThat(optionsOnJava25("QUORUMGATE_CLASS_ARCHIVE=", "serve")).doesNotContain("AOTCache");
         assertThat(optionsOnJava25("QUORUMGATE_CLASS_ARCHIVE=true", "serve")).contains("-XX:AOTCache=");
@@ -167,6 +188,10 @@ class LauncherTest {
 
     /** Returns the options of a node's JVM, in a namespace that has this much memory and this limit for its control group. */
     private String options(long gibibytes, String limit, String given) throws Exception {
+        return options(gibibytes, limit, given, "serve");
+    }
+
+    private String options(long gibibytes, String limit, String given, String argument) throws Exception {
         assumeTrue(Shell.run(List.of("unshare", "-rm", "true")).succeeded(), "skipped: there are no user namespaces");
         Files.writeString(parent.resolve("meminfo"), "MemTotal: " + (gibibytes << 20) + " kB\n");
         Files.writeString(Files.createDirectories(parent.resolve("cgroup")).resolve("memory.max"), limit + "\n");
@@ -182,7 +207,7 @@ class LauncherTest {
                         mounted,
                         "sh"),
                 parent,
-                "serve");
+                argument);
     }
 
     private String run(Path folder, String... arguments) throws Exception {
