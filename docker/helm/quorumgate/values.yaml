@@ -83,7 +83,7 @@ clusterTls:
 
 # The size of the heap follows the memory limit, and the chart refuses a limit below 256Mi. The request is enough for 1,000 groups;
 # raise it as they grow. A default request is lowered to your limit, and a default limit is raised to your request. If extraVars
-# sets the size of the heap, the default limit becomes 2Gi; write 1Gi to keep it.
+# sets the size of the heap, or takes Java options from elsewhere, the default limit becomes 2Gi; write 1Gi to keep it.
 resources:
   requests: {cpu: 250m, memory: 256Mi}
   limits: {memory: 1024Mi}

@@ -50,11 +50,11 @@ given limit, and a default limit is raised to the given request.
 {{- toYaml $resources -}}
 {{- end -}}
 
-{{/* The resources of a node. A chosen heap may need more than the default limit, so it gets 2Gi. */}}
+{{/* The resources of a node. A chosen heap may need more than the default limit, so it gets 2Gi. Options from elsewhere may choose one. */}}
 {{- define "quorumgate.nodeResources" -}}
 {{- $resources := deepCopy (.Values.resources | default dict) -}}
 {{- $default := (include "quorumgate.defaultResources" . | fromYaml).resources.limits.memory -}}
-{{- $chosen := regexMatch "-Xm[sx]|HeapSize|RAMPercentage" (toJson .Values.extraVars) -}}
+{{- $chosen := regexMatch `-Xm[sx]|HeapSize|MaxRAM|RAMPercentage|JAVA\w*OPT\w*","valueFrom"` (toJson .Values.extraVars) -}}
 {{- if and $chosen (eq (toString ($resources.limits).memory) $default) -}}
   {{- $requested := include "quorumgate.number" (list "resources.requests.memory" (($resources.requests).memory | default 0)) | float64 -}}
   {{- if le $requested 2147483648.0 -}}

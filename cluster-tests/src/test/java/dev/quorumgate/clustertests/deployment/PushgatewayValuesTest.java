@@ -78,8 +78,11 @@ class PushgatewayValuesTest {
     @Test
     void aChosenHeapGetsALargerDefaultLimit() throws Exception {
         String heap = "extraVars: [{name: QUORUMGATE_JAVA_OPTS, value: -Xmx1g}]\n";
+        String unknown =
+                "extraVars: [{name: QUORUMGATE_JAVA_OPTS, valueFrom: {configMapKeyRef: {name: jvm, key: options}}}]";
 
         assertIs(at(node(render(heap)), "resources", "limits"), "{memory: 2Gi}");
+        assertIs(at(node(render(unknown)), "resources", "limits"), "{memory: 2Gi}");
         assertIs(at(node(render(heap + "resources: {limits: {memory: 1Gi}}")), "resources", "limits"), "{memory: 1Gi}");
     }
 
