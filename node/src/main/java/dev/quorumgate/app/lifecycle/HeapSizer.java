@@ -9,6 +9,7 @@ import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -41,6 +42,7 @@ public final class HeapSizer {
     private final long initialBytes;
     private Map<Long, Long> allocatedByThread = Map.of();
     private long previousCommitted;
+    private long previousKept;
     private int busyChecks;
     private int attempts;
     private long checks;
@@ -74,18 +76,27 @@ public final class HeapSizer {
     /** Starts the thread that checks the heap. It does nothing with another collector, or if the operator has set one of these options. */
     public static OwnerThread start() {
         OwnerThread thread = new OwnerThread("heap-sizer");
-        HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
-        if (Boolean.parseBoolean(jvm.getVMOption("UseG1GC").getValue())
-                && Stream.of(PERIOD, FREE_MAX, FREE_MIN)
-                        .allMatch(name -> jvm.getVMOption(name).getOrigin() == VMOption.Origin.DEFAULT)) {
+        adjustableJvm().ifPresent(jvm -> {
             HeapSizer sizer = new HeapSizer(heap().getInit());
             Setting.KEEP.applyTo(jvm);
             thread.every(
                     CHECK_MILLIS,
                     () -> sizer.check(sizer.newlyAllocatedBytes(), keptBytes(), heap().getCommitted())
                             .applyTo(jvm));
-        }
+        });
         return thread;
+    }
+
+    private static Optional<HotSpotDiagnosticMXBean> adjustableJvm() {
+        try {
+            return Optional.ofNullable(ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class))
+                    .filter(jvm ->
+                            Boolean.parseBoolean(jvm.getVMOption("UseG1GC").getValue()))
+                    .filter(jvm -> Stream.of(PERIOD, FREE_MAX, FREE_MIN)
+                            .allMatch(name -> jvm.getVMOption(name).getOrigin() == VMOption.Origin.DEFAULT));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty(); // this JVM has no G1
+        }
     }
 
     /**
@@ -96,10 +107,11 @@ public final class HeapSizer {
      */
     Setting check(long allocatedBytes, long keptBytes, long committedBytes) {
         busyChecks = allocatedBytes > BUSY_BYTES ? busyChecks + 1 : 0;
-        if (busyChecks > 0 || committedBytes < previousCommitted) {
+        if (busyChecks > 0 || committedBytes < previousCommitted || keptBytes < previousKept - SLACK_BYTES) {
             attempts = 0;
         }
         previousCommitted = committedBytes;
+        previousKept = keptBytes;
         if (busyChecks > 0) {
             return busyChecks < BUSY_CHECKS_MIN ? Setting.KEEP : Setting.withRoom(keptBytes);
         }
@@ -113,7 +125,7 @@ public final class HeapSizer {
     }
 
     /** Returns what the living threads have allocated since the previous call. */
-    private long newlyAllocatedBytes() {
+    long newlyAllocatedBytes() {
         ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
         long[] ids = threads.getAllThreadIds();
         long[] bytes = threads.getThreadAllocatedBytes(ids);

@@ -36,6 +36,21 @@ class HeapSizerTest {
     }
 
     @Test
+    void trimmingResumesWhenGroupsAreGone() {
+        assertThat(checks(4, QUIET, 600, 1000)).endsWith(Setting.KEEP);
+        assertThat(checks(1, QUIET, 100, 1000)).containsExactly(Setting.TRIM);
+    }
+
+    @Test
+    void allocationsAreCounted() {
+        sizer.newlyAllocatedBytes();
+
+        assertThat(new byte[8 << 20]).isNotEmpty();
+
+        assertThat(sizer.newlyAllocatedBytes()).isGreaterThanOrEqualTo(8 << 20);
+    }
+
+    @Test
     void theSizeThatTheOperatorChoseIsKept() {
         assertThat(new HeapSizer(512 << 20).check(0, 30 << 20, 512 << 20)).isEqualTo(Setting.KEEP);
     }
