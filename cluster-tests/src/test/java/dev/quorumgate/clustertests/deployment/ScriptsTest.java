@@ -62,6 +62,7 @@ class ScriptsTest {
     void servesWithAClassArchive(TestRun run) throws Exception {
         assertThat(serve(run, "QUORUMGATE_CLASS_ARCHIVE=true"))
                 .noneMatch(line -> line.contains("will take longer") || line.contains("has no effect"));
+        assertThat(Build.root().resolve("node/target")).isDirectoryContaining("glob:**/classes-*");
     }
 
     /** Starts, uses and stops a node as the README does, and returns its log. */

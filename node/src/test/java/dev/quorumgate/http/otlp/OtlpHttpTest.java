@@ -289,6 +289,7 @@ class OtlpHttpTest {
             /api/v1/otlp/v1/logs        | application/json | 404 | OTEL_LOGS_EXPORTER=none
             /metrics/job/etl/v1/metrics | application/json | 400 | OTEL_EXPORTER_OTLP_ENDPOINT
             /v1/metrics/                | application/json | 404 | an OTLP export is a POST to /v1/metrics
+            /                           | application/json | 405 | an OTLP export is a POST to /v1/metrics
             /v1/metrics/v1/metrics      | application/json | 404 | an OTLP export is a POST to /v1/metrics
             """)
     void aMistakeIsExplained(String path, String type, int status, String text) throws IOException {
@@ -296,7 +297,7 @@ class OtlpHttpTest {
 
         assertThat(reply.status()).isEqualTo(status);
         assertThat(reply.text()).contains(text);
-        assertThat(server.refusals.entries()).hasSize(status == 404 ? 0 : 1);
+        assertThat(server.refusals.entries()).hasSize(status == 404 || status == 405 ? 0 : 1);
     }
 
     @Test
