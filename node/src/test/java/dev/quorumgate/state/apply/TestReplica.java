@@ -30,6 +30,9 @@ public final class TestReplica {
     private static final long ALLOCATED_BYTES_PER_STEP = 200;
     private static final long ALLOCATED_BYTES_OF_ANY_ENTRY = 8 << 20;
 
+    /** The fuzzer rewrites each class while it is loaded, which allocates gigabytes. */
+    private static final boolean IS_FUZZING = System.getenv("JAZZER_FUZZ") != null;
+
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
     private final List<Batch> log = new ArrayList<>();
@@ -131,7 +134,7 @@ public final class TestReplica {
                 OptionalLong.of(trashBytesMax));
         long before = THREADS.getCurrentThreadAllocatedBytes();
         Transition step = CommandExecutor.apply(view, batch);
-        long allocated = THREADS.getCurrentThreadAllocatedBytes() - before;
+        long allocated = IS_FUZZING ? 0 : THREADS.getCurrentThreadAllocatedBytes() - before;
         assertThat(step.steps()).as("steps of entry %d", batch.index()).isLessThanOrEqualTo(STEPS_MAX);
         assertThat(allocated)
                 .as("bytes that entry %d allocates in %d steps", batch.index(), step.steps())
