@@ -107,7 +107,7 @@ class FullHeapTest {
         TestCluster cluster = plan.start();
         Gateway leader = cluster.leader().gateway();
         ClusterNode away = cluster.followers().get(0);
-        pushAll(leader, HALF_A_HEAP_GROUPS, 0);
+        pushAll(leader, 0);
         assertThat(away.process().stop()).isZero();
         List<ClusterNode> others = cluster.running();
         Files.writeString(options, "-Xmx" + heapMebibytes + "m -XX:-UseSerialGC -XX:+UseG1GC");
@@ -118,7 +118,7 @@ class FullHeapTest {
         away.process().pause();
 
         for (int value = 1; value <= 2; value++) {
-            pushAll(leader, HALF_A_HEAP_GROUPS, value);
+            pushAll(leader, value);
             for (ClusterNode node : others) {
                 Cli.of(run, List.of(node.address().admin())).require("snapshot", "create", node.name());
             }
@@ -161,14 +161,10 @@ class FullHeapTest {
     }
 
     private static void pushAll(Gateway gateway, int value) throws Exception {
-        pushAll(gateway, 160, value);
-    }
-
-    private static void pushAll(Gateway gateway, int groups, int value) throws Exception {
         String body = IntStream.range(0, 2000)
                 .mapToObj(i -> "requests_total{path=\"/p/" + i + "\",code=\"200\"} " + value + "\n")
                 .collect(Collectors.joining());
-        for (int group = 0; group < groups; group++) {
+        for (int group = 0; group < HALF_A_HEAP_GROUPS; group++) {
             Answer answer = gateway.push("/job/big" + group, body);
             assertThat(answer.status()).as(answer.text()).isEqualTo(200);
         }
