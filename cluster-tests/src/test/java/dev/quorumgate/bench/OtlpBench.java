@@ -26,6 +26,9 @@ final class OtlpBench {
     private static final int JOBS = 10;
     private static final double MIB = 1 << 20;
 
+    /** The heap of a node with 512 MiB. In a large heap, G1 takes more memory to collect less often, which would hide a leak. */
+    private static final List<String> SMALL_HEAP = List.of("env", "QUORUMGATE_JAVA_OPTS=-Xmx205m");
+
     private static final AtomicLong EXPORTS = new AtomicLong();
 
     private OtlpBench() {}
@@ -72,7 +75,7 @@ final class OtlpBench {
 
     static String run(Plan plan) throws Exception {
         try (TestRun run = new TestRun(Path.of("bench/otlp"))) {
-            QuorumgateSubject node = QuorumgateSubject.start(run, 1, List.of());
+            QuorumgateSubject node = QuorumgateSubject.start(run, 1, SMALL_HEAP);
             Subject flood = new Exporters(node, AggregationTemporality.AGGREGATION_TEMPORALITY_CUMULATIVE, true);
             Table memory = memory(plan, node, flood);
             Map<String, Subject> kinds = new LinkedHashMap<>();
