@@ -36,6 +36,8 @@ class DocumentsTest {
     private static final Pattern VERB =
             Pattern.compile("(?:^ {4}|`)quorumgate ((?!serve|prepare|help)[a-z][^`\\n]*)", Pattern.MULTILINE);
 
+    private static final Pattern ABOUT_THE_SOURCE =
+            Pattern.compile("^(\\.\\./)*(CONTRIBUTING\\.md|architecture\\.md|internals/|images/)");
     private static final Pattern WORD = Pattern.compile("'([^']*)'|(\\S+)");
     private static final Set<String> NOT_OURS = Set.of("target", ".git", "node_modules");
 
@@ -45,6 +47,24 @@ class DocumentsTest {
 
         assertThat(documents).hasSizeGreaterThan(10);
         assertThat(brokenLinks(documents)).isEmpty();
+    }
+
+    @Test
+    void theManualDoesNotLinkToPagesThatPackagesLeaveOut() throws IOException {
+        Path docs = Build.root().resolve("docs");
+        List<Path> manual = documents().stream()
+                .filter(document -> document.startsWith(docs))
+                .filter(document -> !ABOUT_THE_SOURCE
+                        .matcher(docs.relativize(document).toString())
+                        .find())
+                .toList();
+
+        assertThat(manual).hasSizeGreaterThan(10);
+        for (Path page : manual) {
+            assertThat(LINK.matcher(Files.readString(page)).results().map(link -> link.group(1)))
+                    .as("links of %s", page)
+                    .noneMatch(ABOUT_THE_SOURCE.asPredicate());
+        }
     }
 
     @Tag("long")
