@@ -15,6 +15,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -36,8 +37,7 @@ class DocumentsTest {
     private static final Pattern VERB =
             Pattern.compile("(?:^ {4}|`)quorumgate ((?!serve|prepare|help)[a-z][^`\\n]*)", Pattern.MULTILINE);
 
-    private static final Pattern ABOUT_THE_SOURCE =
-            Pattern.compile("^(\\.\\./)*(CONTRIBUTING\\.md|architecture\\.md|internals/|images/)");
+    private static final Pattern REMOVED_FROM_PACKAGES = Pattern.compile("rm -r \\S*/docs/\\{(.*?)}");
     private static final Pattern WORD = Pattern.compile("'([^']*)'|(\\S+)");
     private static final Set<String> NOT_OURS = Set.of("target", ".git", "node_modules");
 
@@ -52,19 +52,26 @@ class DocumentsTest {
     @Test
     void theManualDoesNotLinkToPagesThatPackagesLeaveOut() throws IOException {
         Path docs = Build.root().resolve("docs");
+        Predicate<Path> isLeftOut = leftOutOfPackages(docs);
         List<Path> manual = documents().stream()
                 .filter(document -> document.startsWith(docs))
-                .filter(document -> !ABOUT_THE_SOURCE
-                        .matcher(docs.relativize(document).toString())
-                        .find())
+                .filter(isLeftOut.negate())
                 .toList();
 
-        assertThat(manual).hasSizeGreaterThan(10);
+        assertThat(manual).hasSizeGreaterThan(10).doesNotContain(docs.resolve("CONTRIBUTING.md"));
         for (Path page : manual) {
-            assertThat(LINK.matcher(Files.readString(page)).results().map(link -> link.group(1)))
-                    .as("links of %s", page)
-                    .noneMatch(ABOUT_THE_SOURCE.asPredicate());
+            assertThat(links(page)).as("links of %s", page).noneMatch(link -> isLeftOut.test(target(page, link)));
         }
+    }
+
+    /** Reads the list from the script, because building a package takes too long for each run. */
+    private static Predicate<Path> leftOutOfPackages(Path docs) throws IOException {
+        Matcher removed =
+                REMOVED_FROM_PACKAGES.matcher(Files.readString(Build.root().resolve("scripts/package")));
+        assertThat(removed.find()).as("scripts/package removes pages from docs").isTrue();
+        List<Path> paths =
+                Stream.of(removed.group(1).split(",")).map(docs::resolve).toList();
+        return file -> paths.stream().anyMatch(file::startsWith);
     }
 
     @Tag("long")
@@ -126,27 +133,34 @@ class DocumentsTest {
     static List<String> brokenLinks(List<Path> documents) throws IOException {
         List<String> broken = new ArrayList<>();
         for (Path document : documents) {
-            Matcher links =
-                    LINK.matcher(CODE.matcher(Files.readString(document)).replaceAll(""));
-            while (links.find()) {
-                if (!leadsSomewhere(document, links.group(1))) {
-                    broken.add(document + ": " + links.group(1));
+            for (String link : links(document)) {
+                if (!leadsSomewhere(document, link)) {
+                    broken.add(document + ": " + link);
                 }
             }
         }
         return broken;
     }
 
+    /** Returns the links of a document to local files. What looks like a link in code is none. */
+    private static List<String> links(Path document) throws IOException {
+        return LINK.matcher(CODE.matcher(Files.readString(document)).replaceAll(""))
+                .results()
+                .map(link -> link.group(1))
+                .filter(link -> !link.contains("://"))
+                .toList();
+    }
+
     /** Whether a link in a document leads to a file, and to a heading in it if it names one. */
-    static boolean leadsSomewhere(Path document, String link) throws IOException {
-        if (link.contains("://")) {
-            return true;
-        }
-        String[] parts = link.split("#", 2);
-        Path target = parts[0].isEmpty()
-                ? document
-                : document.resolveSibling(parts[0]).normalize();
-        return Files.exists(target) && (parts.length == 1 || anchors(target).contains(parts[1]));
+    private static boolean leadsSomewhere(Path document, String link) throws IOException {
+        Path target = target(document, link);
+        int hash = link.indexOf('#');
+        return Files.exists(target) && (hash < 0 || anchors(target).contains(link.substring(hash + 1)));
+    }
+
+    private static Path target(Path document, String link) {
+        String file = link.split("#", 2)[0];
+        return file.isEmpty() ? document : document.resolveSibling(file).normalize();
     }
 
     private static Set<String> anchors(Path document) throws IOException {
