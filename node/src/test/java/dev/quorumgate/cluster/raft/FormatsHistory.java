@@ -7,8 +7,12 @@ import dev.quorumgate.metrics.model.PushedFamily;
 import dev.quorumgate.metrics.parse.PushBody;
 import dev.quorumgate.proto.client.MetricFamily;
 import dev.quorumgate.state.apply.CommandExecutor;
+import dev.quorumgate.state.apply.HeavyLog;
+import dev.quorumgate.state.apply.MixedLog;
+import dev.quorumgate.state.apply.RandomExports;
 import dev.quorumgate.state.apply.RandomLog;
 import dev.quorumgate.state.apply.RandomRuleLog;
+import dev.quorumgate.state.apply.RandomRunLog;
 import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.apply.TestRules;
 import dev.quorumgate.state.command.Batch;
@@ -16,6 +20,7 @@ import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.PushLimits;
 import dev.quorumgate.state.command.PushRules;
+import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.InvalidSelectorException;
@@ -39,7 +44,7 @@ final class FormatsHistory {
             "application/vnd.google.protobuf;proto=io.prometheus.client.MetricFamily;encoding=delimited";
     private static final Path ALL_TYPES =
             Path.of("src/test/resources/dev/quorumgate/gateway/scrape/golden/pushed.textproto");
-    private static final long BEGIN_NANOS = 1_700_000_000_000_000_000L;
+
     private static final long SECOND_NANOS = 1_000_000_000;
     private static final long EVERY_STEP = Command.DeleteMatching.UNLIMITED_STEPS;
     private static final StoreLimits FEW_GROUPS = new StoreLimits(2, StoreLimits.NONE);
@@ -47,10 +52,18 @@ final class FormatsHistory {
 
     private final List<Batch> batches = new ArrayList<>();
 
+    private Groups view = Groups.EMPTY;
+
     private FormatsHistory() {}
 
     static List<Batch> batches() throws Exception {
         FormatsHistory history = new FormatsHistory();
+        // The newest format begins with the state of an older one.
+        history.addAll(new RandomRuleLog(10, Groups.EMPTY).batches(40));
+        history.add(new Command.SetRules(Rules.NONE), new Command.Wipe());
+        history.addAll(new RandomExports(15, true).batches(120));
+        history.addAll(new RandomRunLog(16).batches(300));
+        history.add(new Command.SetRules(Rules.NONE), new Command.Wipe());
         history.firstFormat();
         history.secondFormat();
         history.thirdFormat();
@@ -62,6 +75,12 @@ final class FormatsHistory {
         history.secondFormat();
         history.fifthFormat();
         history.sixthFormat();
+        history.manyProposers();
+        history.mixed(120, true, 700);
+        history.add(new Command.Wipe());
+        history.mixed(20, false, 1500);
+        history.addAll(HeavyLog.batches(history.view));
+        history.mixed(19, false, 60);
         return history.batches;
     }
 
@@ -72,24 +91,31 @@ final class FormatsHistory {
         for (PushedFamily family : families(DELIMITED, allTypes())) {
             sums.addAll(Collections.nCopies(2, TestPushes.put(TestPushes.key("all"), family)));
         }
-        Batch last = batches.get(batches.size() - 1);
-        batches.add(new Batch(last.index() + 1, last.proposedAtNanos(), sums, LogFormat.RULES, last.trashBytesMax()));
-        Groups view = Groups.EMPTY;
-        for (Batch batch : batches) {
-            view = CommandExecutor.apply(view, batch).next();
-        }
-        batches.addAll(new RandomRuleLog(14, view).batches(400));
+        add(sums.toArray(Command[]::new));
+        addAll(new RandomRuleLog(14, view).batches(400));
     }
 
     private void fifthFormat() {
-        Batch last = batches.get(batches.size() - 1);
-        for (Batch each : new RandomLog(13, 20).batchesWithHistory(120)) {
-            batches.add(new Batch(
-                    last.index() + each.index(),
-                    last.proposedAtNanos() + each.proposedAtNanos(),
-                    each.commands(),
-                    each.format(),
-                    each.trashBytesMax()));
+        addAll(new RandomLog(13, 20).batchesWithHistory(120));
+    }
+
+    private void manyProposers() {
+        add(TestRules.set("rules: [{match: '{}', aggregate: true}]"));
+        for (int i = 10; i < 50; i++) {
+            addAll(List.of(new Batch(
+                    0,
+                    0,
+                    List.of(TestPushes.put(TestPushes.key("f"))),
+                    LogFormat.NEWEST,
+                    OptionalLong.of(1 << 20),
+                    List.of(new Batch.Origin(Integer.toString(i), 1, 1)))));
+        }
+    }
+
+    private void mixed(int seed, boolean hasUncheckedPushes, int entries) {
+        MixedLog log = new MixedLog(seed, hasUncheckedPushes);
+        for (int i = 0; i < entries; i++) {
+            addAll(List.of(log.next(view, LogFormat.NEWEST)));
         }
     }
 
@@ -154,9 +180,23 @@ final class FormatsHistory {
     }
 
     private void add(Command... commands) {
-        long index = batches.size() * 2L + 3; // Raft's own entries take indices too
-        long back = batches.size() % 5 == 4 ? 3 * SECOND_NANOS : 0; // the clock of another leader
-        batches.add(new Batch(index, BEGIN_NANOS + batches.size() * SECOND_NANOS - back, List.of(commands)));
+        long seconds = batches.size() % 5 == 4 ? -3 : 1; // the clock of another leader
+        addAll(List.of(new Batch(0, view.position().timeNanos() + seconds * SECOND_NANOS, List.of(commands))));
+    }
+
+    private void addAll(List<Batch> more) {
+        for (Batch each : more) {
+            long index = batches.size() * 2L + 3; // Raft's own entries take indices too
+            Batch batch = new Batch(
+                    index,
+                    each.proposedAtNanos(),
+                    each.commands(),
+                    each.format(),
+                    each.trashBytesMax(),
+                    each.origins());
+            view = CommandExecutor.apply(view, batch).next();
+            batches.add(batch);
+        }
     }
 
     private static Command.Push push(

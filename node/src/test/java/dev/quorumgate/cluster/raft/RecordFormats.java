@@ -13,6 +13,7 @@ import dev.quorumgate.storage.rocks.GroupStore;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
@@ -25,14 +26,15 @@ class RecordFormats {
     @Test
     void recordsEntriesOfThisVersion() throws Exception {
         Path folder = PreviousFormatsTest.FORMATS.resolve(System.getProperty("formats.record"));
-        assertThat(folder.resolve(PreviousFormatsTest.ENTRIES))
+        assertThat(folder.resolve(PreviousFormatsTest.STORE))
                 .as("a record is never made again")
                 .doesNotExist();
         Files.createDirectories(folder);
         StringBuilder states = new StringBuilder();
 
         try (GroupStore store = GroupStore.open(Files.createTempDirectory("formats"), PreviousFormatsTest.CLUSTER);
-                OutputStream entries = Files.newOutputStream(folder.resolve(PreviousFormatsTest.ENTRIES))) {
+                OutputStream entries =
+                        new GZIPOutputStream(Files.newOutputStream(folder.resolve(Recording.ENTRIES + ".gz")))) {
             Groups groups = store.load().groups();
             for (Batch batch : FormatsHistory.batches()) {
                 ByteString commands = ByteString.copyFrom(CommandCodec.encode(
@@ -50,10 +52,10 @@ class RecordFormats {
                 entry.build().writeDelimitedTo(entries);
                 Transition step = CommandExecutor.apply(groups, batch);
                 groups = step.next();
-                states.append(PreviousFormatsTest.state(step)).append('\n');
+                states.append(Recording.state(step)).append('\n');
             }
             store.checkpoint(groups, PreviousFormatsTest.TERM, folder.resolve(PreviousFormatsTest.STORE));
         }
-        Files.writeString(folder.resolve(PreviousFormatsTest.STATES), states);
+        Files.writeString(folder.resolve(Recording.STATES), states);
     }
 }

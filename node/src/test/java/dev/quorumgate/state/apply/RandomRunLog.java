@@ -47,11 +47,7 @@ public final class RandomRunLog {
             List<Command> commands =
                     Stream.generate(this::command).limit(1 + random.nextInt(3)).toList();
             batches.add(new Batch(
-                    view.position().appliedIndex() + 1,
-                    time,
-                    commands,
-                    LogFormat.BOUNDED_WORK,
-                    OptionalLong.of(1 << 20)));
+                    view.position().appliedIndex() + 1, time, commands, LogFormat.NEWEST, OptionalLong.of(1 << 20)));
             view = CommandExecutor.apply(view, batches.get(i)).next();
         }
         return batches;

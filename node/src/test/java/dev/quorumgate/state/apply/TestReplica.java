@@ -24,6 +24,8 @@ import java.util.function.Consumer;
  * machine counts it, and by the memory that the entry allocates, which also shows work that the state machine has forgotten to count.
  */
 public final class TestReplica {
+    static final long START_NANOS = Duration.ofDays(10_000).toNanos();
+
     /** A slice, the largest command, and light commands after it. */
     private static final long STEPS_MAX = 1_900_000;
 
@@ -37,7 +39,7 @@ public final class TestReplica {
 
     private final List<Batch> log = new ArrayList<>();
     private Groups view = Groups.EMPTY;
-    private long timeNanos = Duration.ofDays(10_000).toNanos();
+    private long timeNanos = START_NANOS;
     private long trashBytesMax = Long.MAX_VALUE;
     private long steps;
     private Consumer<Command> beforeLaterStep = step -> {};
@@ -130,7 +132,7 @@ public final class TestReplica {
                 view.position().appliedIndex() + 1,
                 timeNanos,
                 commands,
-                LogFormat.BOUNDED_WORK,
+                LogFormat.NEWEST,
                 OptionalLong.of(trashBytesMax));
         long before = THREADS.getCurrentThreadAllocatedBytes();
         Transition step = CommandExecutor.apply(view, batch);

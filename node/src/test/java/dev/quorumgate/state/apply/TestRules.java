@@ -33,12 +33,14 @@ public final class TestRules {
     }
 
     public static Command put(GroupingKey key, String text) {
+        return TestPushes.put(key, families(text));
+    }
+
+    static PushedFamily[] families(String text) {
         try {
-            return TestPushes.put(
-                    key,
-                    PushBody.of(text.getBytes(StandardCharsets.UTF_8))
-                            .parse("", NameRules.LEGACY)
-                            .toArray(PushedFamily[]::new));
+            return PushBody.of(text.getBytes(StandardCharsets.UTF_8))
+                    .parse("", NameRules.LEGACY)
+                    .toArray(PushedFamily[]::new);
         } catch (MalformedPushException e) {
             throw new AssertionError(e);
         }

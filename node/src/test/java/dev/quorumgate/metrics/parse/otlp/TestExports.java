@@ -1,5 +1,6 @@
 package dev.quorumgate.metrics.parse.otlp;
 
+import dev.quorumgate.metrics.format.MalformedPushException;
 import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
 import io.opentelemetry.proto.common.v1.AnyValue;
 import io.opentelemetry.proto.common.v1.KeyValue;
@@ -30,6 +31,15 @@ public final class TestExports {
         return ExportMetricsServiceRequest.newBuilder()
                 .addAllResourceMetrics(List.of(resources))
                 .build();
+    }
+
+    /** Returns the first resource of a request, as a node reads it. */
+    public static ExportedResource read(ExportMetricsServiceRequest request) {
+        try {
+            return OtlpEncoding.PROTOBUF.read(request.toByteString().newInput()).get(0);
+        } catch (MalformedPushException e) {
+            throw new AssertionError(e);
+        }
     }
 
     /** Returns the export of a process of the service {@code etl}. */

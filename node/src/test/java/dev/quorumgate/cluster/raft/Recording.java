@@ -1,0 +1,108 @@
+package dev.quorumgate.cluster.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import dev.quorumgate.proto.log.LogEntry;
+import dev.quorumgate.proto.log.Outcomes;
+import dev.quorumgate.state.apply.CommandExecutor;
+import dev.quorumgate.state.apply.Transition;
+import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.state.command.LogFormat;
+import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.storage.codec.CommandCodec;
+import dev.quorumgate.storage.codec.OutcomeCodec;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.zip.GZIPInputStream;
+
+/** A log that an earlier version has written, and one line for the result of each entry. */
+record Recording(List<LogEntry> entries, List<String> states) {
+    static final String ENTRIES = "entries.bin";
+    static final String STATES = "states.txt";
+
+    /** Reads the two files whose names begin with {@code prefix}. They may be compressed. */
+    static Recording read(Path folder, String prefix) throws IOException {
+        try (InputStream log = open(folder, prefix + ENTRIES);
+                InputStream lines = open(folder, prefix + STATES)) {
+            List<LogEntry> entries = new ArrayList<>();
+            for (LogEntry entry = LogEntry.parseDelimitedFrom(log);
+                    entry != null;
+                    entry = LogEntry.parseDelimitedFrom(log)) {
+                entries.add(entry);
+            }
+            return new Recording(
+                    entries,
+                    new String(lines.readAllBytes(), StandardCharsets.UTF_8)
+                            .lines()
+                            .toList());
+        }
+    }
+
+    private static InputStream open(Path folder, String name) throws IOException {
+        return Files.exists(folder.resolve(name))
+                ? Files.newInputStream(folder.resolve(name))
+                : new GZIPInputStream(Files.newInputStream(folder.resolve(name + ".gz")));
+    }
+
+    int newestFormat() {
+        return entries.stream().mapToInt(LogEntry::getFormatVersion).max().orElseThrow();
+    }
+
+    Batch batch(int position) throws IOException {
+        long index = Long.parseLong(states.get(position).split(" ", 2)[0]);
+        return CommandCodec.decode(index, entries.get(position).toByteString().asReadOnlyByteBuffer());
+    }
+
+    /** Applies all entries, and returns the last view. It fails the test at the first result that differs from the recorded one. */
+    Groups replay() throws IOException {
+        assertThat(entries).hasSameSizeAs(states).isNotEmpty();
+        boolean hasSteps = newestFormat() >= LogFormat.BOUNDED_WORK;
+        Groups view = Groups.EMPTY;
+        for (int i = 0; i < entries.size(); i++) {
+            Transition step = CommandExecutor.apply(view, batch(i));
+            assertThat(hasSteps ? state(step) : line(step.next(), OutcomeCodec.encode(step.outcomes())))
+                    .as("line %d of %s", i + 1, STATES)
+                    .isEqualTo(states.get(i));
+            view = step.next();
+        }
+        return view;
+    }
+
+    /** Returns the line for an entry. It leaves out the texts of the outcomes, which later versions may improve. */
+    static String state(Transition step) throws IOException {
+        return line(
+                        step.next(),
+                        withoutTexts(Outcomes.parseFrom(OutcomeCodec.encode(step.outcomes())))
+                                .toByteString()) + " " + step.steps();
+    }
+
+    private static String line(Groups view, ByteString outcomes) {
+        Groups.Position at = view.position();
+        return at.appliedIndex() + " " + at.sequence() + " " + at.timeNanos() + " "
+                + HexFormat.of().toHexDigits(at.comparableHash()) + " " + view.seriesCount() + " "
+                + HexFormat.of().formatHex(outcomes.toByteArray());
+    }
+
+    private static Message withoutTexts(Message message) {
+        Message.Builder copy = message.newBuilderForType();
+        message.getAllFields()
+                .forEach((field, value) -> copy.setField(
+                        field,
+                        value instanceof List<?> values
+                                ? values.stream().map(Recording::withoutText).toList()
+                                : withoutText(value)));
+        return copy.build();
+    }
+
+    private static Object withoutText(Object value) {
+        return value instanceof Message message ? withoutTexts(message) : value instanceof String ? "" : value;
+    }
+}

@@ -1,0 +1,214 @@
+package dev.quorumgate.state.apply;
+
+import static dev.quorumgate.state.apply.LargePushes.classicHistogram;
+import static dev.quorumgate.state.apply.LargePushes.counter;
+import static dev.quorumgate.state.apply.LargePushes.gauge;
+import static dev.quorumgate.state.apply.LargePushes.groups;
+import static dev.quorumgate.state.apply.LargePushes.names;
+import static dev.quorumgate.state.apply.LargePushes.nativeHistogram;
+import static dev.quorumgate.state.apply.TestPushes.key;
+import static dev.quorumgate.state.apply.TestPushes.put;
+
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Label;
+import dev.quorumgate.metrics.parse.otlp.ExportedResource;
+import dev.quorumgate.metrics.parse.otlp.TestExports;
+import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.ExportCommands;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.command.PushRules;
+import dev.quorumgate.state.command.SeriesChoice;
+import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.rules.StoreLimits;
+import dev.quorumgate.state.select.GroupSelector;
+import dev.quorumgate.state.select.LabelMatcher;
+import dev.quorumgate.state.select.Selectors;
+import dev.quorumgate.state.view.Groups;
+import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
+import io.opentelemetry.proto.metrics.v1.HistogramDataPoint;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Entries that reach the limits on their work, so that commands are deferred, paused and refused. */
+public final class HeavyLog {
+    private static final GroupingKey SUM = key("sum");
+
+    private final TestReplica replica = new TestReplica();
+
+    private HeavyLog() {}
+
+    /** Returns entries for this view. The last ones leave work in the backlog. */
+    public static List<Batch> batches(Groups start) {
+        HeavyLog log = new HeavyLog();
+        log.replica.continueWith(start);
+        log.replica.pass(Duration.ofNanos(start.position().timeNanos() - TestReplica.START_NANOS));
+        log.clear();
+        log.additions();
+        log.singleSeries();
+        log.exports();
+        log.fullTrash();
+        log.clear();
+        log.comparisons();
+        log.clear();
+        log.manyGroups();
+        log.clear();
+        log.unfinishedWork();
+        return log.replica.log();
+    }
+
+    private void additions() {
+        String gauges = IntStream.range(0, 80).mapToObj(i -> "g" + i + ": max").collect(Collectors.joining(", "));
+        replica.run(TestRules.set("rules: [{match: '{}', aggregate: true, gauges: {" + gauges + "}}]"));
+        Command addition = put(SUM, counter("c", 1), classicHistogram("h", 10, 12));
+        replica.entry(Collections.nCopies(400, addition));
+        replica.store(IntStream.range(0, 3500)
+                .mapToObj(i -> new Command.Request(put(SUM, counter("c", 1)), List.of(), Optional.of(new UUID(0, i))))
+                .toList());
+
+        // An expensive command leaves room only for light ones.
+        replica.entry(List.of(
+                put(SUM, nativeHistogram("n", 45, 10_000)), put(SUM, classicHistogram("h", 100, 12)), addition));
+
+        // Each of these small additions decodes a large total. The position of the refusal shows the limit.
+        Command.Push expensive = (Command.Push) put(SUM, nativeHistogram("n", 1, 1));
+        replica.run(new Command.PushGroups(Collections.nCopies(1000, expensive)));
+        replica.run(TestRules.set("rules: [{match: '{job=\"sum\"}', aggregate: true}]"));
+        for (Command large : List.of(
+                put(key("plain"), names("n", 5000)),
+                put(key("plain"), nativeHistogram("n", 150, 10_000)),
+                put(SUM, nativeHistogram("o", 90, 10_000)))) {
+            List<Command.Push> pushes = new ArrayList<>(List.of((Command.Push) large));
+            pushes.addAll(Collections.nCopies(999, expensive));
+            replica.run(new Command.PushGroups(pushes));
+        }
+    }
+
+    private void singleSeries() {
+        IntStream.range(20, 45).forEach(series -> replica.run(put(SUM, counter("grows", series))));
+        replica.run(put(SUM, counter("many", 12_000)));
+        IntStream.of(1, 1400, 1600).forEach(series -> replica.run(put(SUM, counter("many", series))));
+        SeriesChoice choice = new SeriesChoice(SUM);
+        choice.add(
+                replica.view().family(SUM, "many").orElseThrow().family(),
+                metric -> !Label.format(metric.labels()).contains("7"));
+        choice.addAll(replica.view().family(SUM, "n").orElseThrow().family());
+        Outcome.SeriesChanged deleted =
+                (Outcome.SeriesChanged) replica.run(choice.command(Command.SeriesAction.DELETE));
+        replica.run(put(SUM, nativeHistogram("n", 1, 1)));
+        replica.run(new Command.RestoreSeries(SUM, deleted.deletion(), true, StoreLimits.UNLIMITED));
+    }
+
+    private void exports() {
+        for (int process = 0; process < 200; process++) {
+            export(
+                    TestExports.ofProcess("p" + process, TestExports.counter("e", TestExports.CUMULATIVE, 1)),
+                    process < 198 ? 1 << 20 : 0);
+        }
+
+        // Each point is refused, and decodes a large total first. So the search for the good ones gives up.
+        HistogramDataPoint.Builder[] points = IntStream.range(0, 45)
+                .mapToObj(i -> TestExports.buckets(List.of(1.0), List.of(1))
+                        .addAllAttributes(TestExports.attributes("series=s" + i)))
+                .toArray(HistogramDataPoint.Builder[]::new);
+        export(
+                TestExports.request(TestExports.resource(
+                        "service.name=sum", TestExports.histogram("n", TestExports.DELTA, points))),
+                0);
+    }
+
+    private void export(ExportMetricsServiceRequest request, long senderBytesMax) {
+        ExportedResource resource = TestExports.read(request);
+        GroupingKey key = resource.key(List.of());
+        ExportCommands.Parts parts = ExportCommands.parts(key, resource.families(), PushRules.CHECKED);
+        replica.run(new Command.Export(
+                key,
+                List.of(),
+                parts.each().get(0),
+                0,
+                false,
+                parts.refused(),
+                true,
+                StoreLimits.UNLIMITED,
+                senderBytesMax,
+                "test"));
+    }
+
+    /** The number of groups that fit shows their estimated size. */
+    private void fullTrash() {
+        replica.run(TestRules.set("rules: [{match: '{}', aggregate: true, expire_series_after: 1h}]"));
+        replica.run(new Command.Expire(
+                replica.view().rules().clock().nowNanos(), Duration.ofHours(1).toNanos(), List.of()));
+        replica.store(groups(200, i -> key("full", "i", "i" + i), counter("c", 3)));
+        replica.limitTrash(150_000);
+        replica.run(new Command.Wipe());
+        replica.limitTrash(Long.MAX_VALUE);
+    }
+
+    private void comparisons() {
+        replica.store(groups(300, i -> key("a", "instance", "s" + i), gauge("f", 2)));
+        replica.run(put(key("a"), gauge("f", 1000, "instance")));
+        replica.store(groups(20, i -> key("a", "instance", "s" + 47 * i), gauge("f", 3)));
+        replica.run(TestRules.put(key("a", "instance", "s777"), "f 1\n"));
+        List<String> labels = new ArrayList<>();
+        for (int i = 0; i < 30; i++) {
+            labels.addAll(List.of("l" + i, "v"));
+            replica.run(put(key("a", "l" + i, "v"), gauge("f", 1)));
+        }
+        replica.run(put(key("a", labels.toArray(String[]::new)), gauge("f", 2)));
+        IntStream.range(62, 68).forEach(count -> replica.run(put(key("packed"), names("p", count))));
+        for (int series = 200; series < 400; series += 10) {
+            replica.run(put(key("sizes"), gauge("p", series, "instance")));
+            replica.run(TestRules.put(key("sizes", "instance", "s99"), "p 1\n"));
+        }
+    }
+
+    private void manyGroups() {
+        List<GroupingKey> keys =
+                IntStream.range(0, 700).mapToObj(i -> key("many", "i", "i" + i)).toList();
+        replica.store(groups(keys.size(), keys::get, names("n", 40)));
+        replica.run(slowRules());
+        replica.run(TestRules.set("rules: [{match: '{}', expire_after: 1s}]"));
+        replica.run(Command.DeleteMatching.seenAt(
+                replica.view().position().sequence(), GroupSelector.ALL, OptionalLong.of(keys.size())));
+        replica.run(Command.Restore.of(keys, PushRules.CHECKED));
+        for (int i = 0; i < 3; i++) {
+            replica.run(new Command.Expire(replica.view().rules().clock().nowNanos(), 1_000_000_000, keys));
+        }
+        replica.limitTrash(1000);
+        replica.run(new Command.DeleteGroups(keys.subList(0, 1)));
+        replica.workOffBacklog();
+        replica.limitTrash(Long.MAX_VALUE);
+    }
+
+    private void unfinishedWork() {
+        replica.store(groups(30, i -> key("slow", "i", "x".repeat(3000) + i)));
+        GroupSelector slow = Selectors.of(List.of(Selectors.matcher("i", LabelMatcher.Operator.MATCHES, "y{200}")));
+        Command deletion =
+                Command.DeleteMatching.seenAt(replica.view().position().sequence(), slow, OptionalLong.empty());
+        IntStream.range(0, 18).forEach(any -> replica.run(deletion));
+        IntStream.range(0, 9).forEach(any -> replica.append(deletion).join());
+        replica.entry(List.of(slowRules(), slowRules(), put(key("slow"), gauge("m", 1))));
+    }
+
+    private static Command slowRules() {
+        return TestRules.set(IntStream.range(0, 40)
+                .mapToObj(i -> "- {match: '{i=~\"y{50}|i" + i + "\"}', max_groups: 500}\n")
+                .collect(Collectors.joining("", "rules:\n", "")));
+    }
+
+    /** Deletes all groups and rules, and waits until the trash and the idempotency keys are dropped. */
+    private void clear() {
+        replica.run(new Command.SetRules(Rules.NONE));
+        replica.run(new Command.Wipe());
+        replica.pass(Duration.ofHours(25));
+        IntStream.range(0, 20).forEach(any -> replica.entry(List.of()));
+    }
+}

@@ -1,0 +1,344 @@
+package dev.quorumgate.state.apply;
+
+import dev.quorumgate.common.tree.SortedTree;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.MetricType;
+import dev.quorumgate.metrics.model.PushedFamily;
+import dev.quorumgate.metrics.parse.otlp.ExportedResource;
+import dev.quorumgate.metrics.parse.otlp.TestExports;
+import dev.quorumgate.metrics.sum.Aggregation;
+import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.ExportCommands;
+import dev.quorumgate.state.command.PushLimits;
+import dev.quorumgate.state.command.PushRules;
+import dev.quorumgate.state.command.SeriesChoice;
+import dev.quorumgate.state.rules.StoreLimits;
+import dev.quorumgate.state.select.LabelMatcher;
+import dev.quorumgate.state.select.Matching;
+import dev.quorumgate.state.select.Selectors;
+import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.GroupFamily;
+import dev.quorumgate.state.view.Groups;
+import io.opentelemetry.proto.metrics.v1.AggregationTemporality;
+import io.opentelemetry.proto.metrics.v1.Metric;
+import io.opentelemetry.proto.metrics.v1.NumberDataPoint;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Seeded entries with every kind of command. There are few names and labels, chosen so that they are often empty, equal or in conflict. */
+public final class MixedLog {
+    private static final List<String> SELECTORS =
+            List.of("{}", "{}", "{job=\"a\"}", "{job=~\"a|b\"}", "{instance=\"\"}", "{instance!=\"\"}", "{env=\"x\"}");
+    private static final List<String> SETTINGS = List.of(
+            "aggregate: true",
+            "aggregate: true",
+            "aggregate: true, gauges: sum",
+            "aggregate: true, gauges: {'batch*': max}",
+            "aggregate: true, drop_labels: [instance]",
+            "aggregate: true, drop_labels: [env]",
+            "aggregate: false",
+            "expire_after: 2s, keep_push_time: 2s",
+            "expire_after: 1s, keep_push_time: 0s",
+            "expire_series_after: 1s",
+            "max_groups: 4",
+            "max_series: 12",
+            "failed_when: 'runs_total > 1', each_group: true",
+            "schedule: '* * * * *'");
+    private static final List<String> NAMES = List.of(
+            "runs_total",
+            "runs_total",
+            "runs_total",
+            "runs_created",
+            "z",
+            "batch",
+            "batch_count",
+            "batch_sum",
+            "batch_bucket");
+    private static final StoreLimits TIGHT = new StoreLimits(5, 25);
+
+    private final Random random;
+    private final boolean hasUncheckedPushes;
+    private Groups view = Groups.EMPTY;
+
+    public MixedLog(long seed, boolean hasUncheckedPushes) {
+        this.random = new Random(new SplittableRandom(seed).nextLong());
+        this.hasUncheckedPushes = hasUncheckedPushes;
+    }
+
+    /** Returns an entry for this view. */
+    public Batch next(Groups current, int format) {
+        view = current;
+        long index = view.position().appliedIndex() + 1;
+        long seconds = oneIn(200) ? 90_000 : pick(List.of(0, 1, 1, 60, -500));
+        List<Command> commands = some(pick(List.of(1, 1, 1, 3)), this::command);
+        return new Batch(
+                index,
+                Math.max(TestExports.TIME, view.position().timeNanos() + TimeUnit.SECONDS.toNanos(seconds)),
+                commands,
+                format,
+                OptionalLong.of(oneIn(10) ? 3000 : 1 << 20),
+                oneIn(20) ? List.of(new Batch.Origin("0" + random.nextInt(2), index, commands.size())) : List.of());
+    }
+
+    private Command command() {
+        return switch (random.nextInt(24)) {
+            case 0 -> rules();
+            case 1, 2 ->
+                new Command.Expire(
+                        view.rules().clock().nowNanos(), TimeUnit.SECONDS.toNanos(1), some(3, this::storedKey));
+            case 3, 4 -> changeOfSeries(pick(List.of(Command.SeriesAction.MERGE, Command.SeriesAction.EXPIRE)));
+            case 5 ->
+                oneIn(4) ? new Command.Resume(random.nextInt(2)) : new Command.KeyedPush(push(), idempotencyKey());
+            case 6 ->
+                push().importedWith(new Command.Times(
+                        view.position().timeNanos() - pick(List.of(0L, 100_000_000_000L)),
+                        pick(List.of(0L, TestExports.TIME)),
+                        oneIn(2),
+                        oneIn(2)));
+            case 7, 8, 9 ->
+                new Command.Request(
+                        action(),
+                        List.of(pick(List.of("ann", "bob"))),
+                        oneIn(2) ? Optional.of(idempotencyKey()) : Optional.empty());
+            default -> action();
+        };
+    }
+
+    private Command action() {
+        return switch (random.nextInt(28)) {
+            case 0 -> oneIn(3) ? new Command.Wipe() : deletionByMatchers();
+            case 1, 2 -> new Command.Delete(storedKey());
+            case 3 -> new Command.DeleteGroups(some(3, this::storedKey));
+            case 4, 5 ->
+                Command.Restore.of(some(2, () -> keyIn(view.history().trash().byKey())), flags());
+            case 6, 7 -> changeOfSeries(Command.SeriesAction.DELETE);
+            case 8, 9 -> restoreOfSeries();
+            case 10 ->
+                oneIn(2)
+                        ? TestPushes.failure(key(), "inconsistent")
+                        : new Command.NoteRefusal(key(), "malformed", "test");
+            case 11 -> ping();
+            case 12, 13, 14, 15 -> export();
+            case 16 -> new Command.PushGroups(some(3, this::push));
+            default -> push();
+        };
+    }
+
+    private Command rules() {
+        String yaml = "rules:\n"
+                + String.join("", some(4, () -> "- {match: '%s', %s}\n".formatted(pick(SELECTORS), pick(SETTINGS))));
+        if (oneIn(3)) {
+            yaml += "- {match: '{}', resource_labels: [env]}\n";
+        }
+        if (oneIn(4)) {
+            yaml += "access: [{user: ann, match: '%s', may: [push, delete]}]\n".formatted(pick(SELECTORS));
+        }
+        return TestRules.set(yaml);
+    }
+
+    private Command.Push push() {
+        while (true) {
+            List<PushedFamily> families = new ArrayList<>();
+            for (String name : new TreeSet<>(some(3, () -> pick(NAMES)))) {
+                families.add(
+                        oneIn(30) ? TestPushes.family(name, MetricType.GAUGE) : TestRules.families(family(name))[0]);
+            }
+            Command command = TestPushes.command(
+                    key(),
+                    pick(List.of(Command.Scope.values())),
+                    flags(),
+                    pick(List.of("h1:1", "h2:1")),
+                    families.toArray(PushedFamily[]::new));
+            if (command instanceof Command.Push push) {
+                return push;
+            }
+        }
+    }
+
+    private String family(String name) {
+        String usual = name.equals("runs_total") ? "counter" : name.equals("batch") ? "histogram" : "untyped";
+        String type = oneIn(3) ? pick(List.of("untyped", "untyped", "gauge", "gauge", "counter", "summary")) : usual;
+        String lines = switch (type) {
+            case "histogram" ->
+                "%1$s_bucket{%2$sle=\"" + (oneIn(9) ? 2 : 1)
+                        + "\"} 1\n%1$s_bucket{%2$sle=\"+Inf\"} %3$d\n%1$s_sum{%2$s} 7\n%1$s_count{%2$s} %3$d\n";
+            case "summary" -> "%1$s_sum{%2$s} 7\n%1$s_count{%2$s} %3$d\n";
+            default -> name.endsWith("_bucket") ? "%1$s{%2$sle=\"+Inf\"} %3$d\n" : "%1$s{%2$s} %3$d\n";
+        };
+        StringBuilder text = new StringBuilder(oneIn(5) ? "# HELP " + name + " Text " + random.nextInt(2) + "\n" : "");
+        text.append("# TYPE %s %s\n".formatted(name, type));
+        for (String labels : new TreeSet<>(some(2, () -> labels("%s=\"%s\",")))) {
+            text.append(lines.formatted(name, labels, 1 + random.nextInt(3)));
+        }
+        return text.toString();
+    }
+
+    private Command export() {
+        String process = "service.name=%s service.instance.id=%d env=%s"
+                .formatted(job(), random.nextInt(2), pick(List.of("", "x")));
+        ExportedResource resource = TestExports.read(TestExports.request(
+                TestExports.resource(process, some(3, this::exportedMetric).toArray(Metric.Builder[]::new))));
+        List<String> labels =
+                oneIn(20) ? List.of() : view.rules().document().resourceLabelsOf(resource.job(), Matching.DIRECT);
+        PushRules flags = flags();
+        ExportCommands.Parts parts = ExportCommands.parts(resource.key(labels), resource.families(), flags);
+        return new Command.Export(
+                resource.key(labels),
+                labels,
+                parts.each().get(0),
+                oneIn(4) ? random.nextInt(9) : 0,
+                oneIn(9),
+                parts.refused(),
+                flags.checked(),
+                flags.store(),
+                pick(List.of(1000, 2000)),
+                "test");
+    }
+
+    private Metric.Builder exportedMetric() {
+        AggregationTemporality temporality = pick(List.of(TestExports.DELTA, TestExports.CUMULATIVE));
+        List<Integer> observations = some(3, () -> random.nextInt(4));
+        return switch (random.nextInt(8)) {
+            case 0, 1 ->
+                TestExports.gauge(
+                        pick(List.of("batch.count", "batch.count", "batch.sum", "batch", "z")), random.nextInt(9));
+            case 2, 3 -> TestExports.histogram("batch", temporality, TestExports.buckets(List.of(1.0), observations));
+            case 4 ->
+                oneIn(2)
+                        ? TestExports.upDown("z", temporality, 1)
+                        : TestExports.exponential("batch", temporality, TestExports.exponentialBuckets(observations));
+            default ->
+                TestExports.counter(
+                        "runs",
+                        temporality,
+                        some(2, () -> TestExports.point(random.nextInt(9), labels("%s=%s ")))
+                                .toArray(NumberDataPoint.Builder[]::new));
+        };
+    }
+
+    private Command ping() {
+        PushRules flags = flags();
+        return new Command.Ping(
+                key(),
+                pick(List.of(Command.Signal.values())),
+                random.nextInt(2),
+                random.nextInt(3),
+                pick(List.of("", "output")),
+                flags.checked(),
+                flags.store(),
+                "test");
+    }
+
+    private Command deletionByMatchers() {
+        LabelMatcher matcher = Selectors.matcher(
+                pick(List.of("instance", "env")),
+                pick(List.of(LabelMatcher.Operator.values())),
+                pick(List.of("", "h1", "x")));
+        return Command.DeleteMatching.seenAt(
+                view.position().sequence(),
+                Selectors.of(List.of(matcher)),
+                oneIn(3) ? OptionalLong.of(1) : OptionalLong.empty());
+    }
+
+    private Command changeOfSeries(Command.SeriesAction action) {
+        GroupingKey key = storedKey();
+        SeriesChoice choice = new SeriesChoice(key);
+        Group group = view.byKey().get(key);
+        for (GroupFamily held :
+                group == null ? List.<GroupFamily>of() : group.families().all()) {
+            if (action == Command.SeriesAction.MERGE) {
+                choice.add(held.family(), metric -> Aggregation.hasEmptyLabel(metric) && !oneIn(5));
+            } else if (oneIn(5)) {
+                choice.addAll(held.family());
+            } else {
+                choice.add(held.family(), any -> oneIn(2));
+            }
+        }
+        return choice.command(action);
+    }
+
+    private Command restoreOfSeries() {
+        PushRules flags = flags();
+        List<Command> restores = new ArrayList<>();
+        view.history()
+                .trash()
+                .series()
+                .forEachEntry((id, series) ->
+                        restores.add(new Command.RestoreSeries(series.key(), id, flags.checked(), flags.store())));
+        return restores.isEmpty() ? new Command.RestoreSeries(key(), 1, true, TIGHT) : pick(restores);
+    }
+
+    private PushRules flags() {
+        return new PushRules(
+                !hasUncheckedPushes || oneIn(2), PushLimits.UNLIMITED, oneIn(12) ? TIGHT : StoreLimits.UNLIMITED);
+    }
+
+    private UUID idempotencyKey() {
+        return new UUID(1, random.nextInt(3));
+    }
+
+    private GroupingKey storedKey() {
+        return keyIn(view.byKey());
+    }
+
+    private GroupingKey keyIn(SortedTree<GroupingKey, ?> groups) {
+        List<GroupingKey> keys = new ArrayList<>(List.of(key()));
+        groups.forEachEntry((key, any) -> keys.add(key));
+        return pick(keys);
+    }
+
+    private GroupingKey key() {
+        Map<String, String> labels = labels();
+        labels.put("job", job());
+        if (oneIn(20)) {
+            labels.put(pick(List.of("le", "le", "quantile")), "+Inf");
+        }
+        return GroupingKey.of(labels);
+    }
+
+    private String job() {
+        return oneIn(8) ? "b" : "a";
+    }
+
+    private String labels(String pattern) {
+        return labels().entrySet().stream()
+                .map(label -> pattern.formatted(label.getKey(), label.getValue()))
+                .collect(Collectors.joining());
+    }
+
+    private Map<String, String> labels() {
+        Map<String, String> labels = new TreeMap<>();
+        if (oneIn(2)) {
+            labels.put("instance", pick(List.of("", "", "h1", "h1", "h2")));
+        }
+        if (oneIn(4)) {
+            labels.put("env", pick(List.of("", "x")));
+        }
+        return labels;
+    }
+
+    private <T> List<T> some(int countMax, Supplier<T> next) {
+        return Stream.generate(next).limit(1 + random.nextInt(countMax)).toList();
+    }
+
+    private boolean oneIn(int cases) {
+        return random.nextInt(cases) == 0;
+    }
+
+    private <T> T pick(List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+}
