@@ -67,7 +67,9 @@ class UpgradeTest {
 
     static List<Path> versions() throws IOException {
         try (Stream<Path> folders = Files.list(FORMATS)) {
-            return folders.filter(Files::isDirectory).sorted().toList();
+            return folders.filter(folder -> Files.exists(folder.resolve("data.tar.gz")))
+                    .sorted()
+                    .toList();
         }
     }
 
