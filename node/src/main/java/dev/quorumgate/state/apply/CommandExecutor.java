@@ -67,10 +67,7 @@ public final class CommandExecutor implements Command.Cases<Outcome> {
                     "log entry " + batch.index() + " is already applied, at " + position.appliedIndex());
         }
         long timeNanos = Math.max(position.timeNanos(), batch.proposedAtNanos());
-        GroupsDelta delta = new GroupsDelta(
-                view,
-                LogFormat.untypedFits(batch.format()),
-                batch.format() >= LogFormat.BOUNDED_WORK || view.backlog().isKept());
+        GroupsDelta delta = new GroupsDelta(view, EntryFormat.of(view, batch));
         HistoryDelta history = new HistoryDelta(view, delta, batch, timeNanos);
         CommandExecutor executor = new CommandExecutor(delta, history, position.sequence(), timeNanos);
         List<Outcome> outcomes = executor.applyAll(batch);
@@ -166,10 +163,9 @@ public final class CommandExecutor implements Command.Cases<Outcome> {
         return denial.isPresent() ? Outcome.Rejected.denied(denial.get()) : execute(request.command());
     }
 
-    /** Nodes that do not read {@link LogFormat#BOUNDED_WORK} see only the push. */
     @Override
     public Outcome keyedPush(Command.KeyedPush keyed) {
-        idempotencyKey = delta.work().isBounded() ? Optional.of(keyed.idempotencyKey()) : Optional.empty();
+        idempotencyKey = delta.format().takesOperatorKeys() ? Optional.of(keyed.idempotencyKey()) : Optional.empty();
         return execute(keyed.push());
     }
 

@@ -27,7 +27,7 @@ final class ConflictMessages {
 
     ConflictMessages(GroupsDelta groups) {
         this.groups = groups;
-        this.untypedFits = groups.names().untypedFits();
+        this.untypedFits = groups.format().untypedFits();
         this.byName = groups.names().byName();
         this.duplicates = new DuplicateSeries(groups, groups.work());
     }

@@ -58,7 +58,8 @@ final class DeletionExecutor {
     }
 
     Outcome byKeys(Command.DeleteGroups command, Permissions client, long sequence) {
-        boolean isContinued = work.isBounded() && command.deletion().isPresent();
+        boolean isContinued =
+                delta.format().deletesInSteps() && command.deletion().isPresent();
         result = new Backlog.Result(isContinued ? command.deletion().getAsLong() : sequence, 0, 0);
         int done = 0;
         for (; done < command.keys().size() && !work.hasUsed(pauseAt(isContinued)); done++) {
@@ -73,13 +74,13 @@ final class DeletionExecutor {
             }
         }
         makeRoomInTrash(0);
-        boolean isUnfinished =
-                work.isBounded() && (command.hasMore() || done < command.keys().size());
+        boolean isUnfinished = delta.format().deletesInSteps()
+                && (command.hasMore() || done < command.keys().size());
         return isUnfinished ? new Outcome.Unfinished(result.id(), done, result.outcome()) : result.outcome();
     }
 
     Outcome wipe(long sequence) {
-        if (work.isBounded()) {
+        if (delta.format().deletesInSteps()) {
             history.forgetRefusals();
             return begin(GroupSelector.ALL, Permissions.ALL, sequence, sequence);
         }
@@ -89,7 +90,7 @@ final class DeletionExecutor {
     }
 
     Outcome matching(Command.DeleteMatching command, Permissions client, long sequence) {
-        if (!work.isBounded() || command.seenSequence().isEmpty()) {
+        if (!delta.format().deletesInSteps() || command.seenSequence().isEmpty()) {
             return matchingAtOnce(command, client, sequence);
         }
         long seenSequence = command.seenSequence().getAsLong();
@@ -131,7 +132,7 @@ final class DeletionExecutor {
 
     private Outcome atOnce(List<Group> groups, long sequence) {
         result = new Backlog.Result(sequence, 0, 0);
-        if (!work.isBounded() && groups.size() == delta.byKey().size()) {
+        if (!delta.format().deletesInSteps() && groups.size() == delta.byKey().size()) {
             groups.forEach(this::moveToTrash);
             delta.clear();
         } else {

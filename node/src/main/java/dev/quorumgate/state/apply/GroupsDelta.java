@@ -5,7 +5,6 @@ import dev.quorumgate.common.tree.TreePath;
 import dev.quorumgate.metrics.model.FamilyMetadata;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.sum.Aggregation;
-import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.TimeFamilies;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.runs.Runs;
@@ -39,6 +38,7 @@ final class GroupsDelta {
     /** The runs of a group are hashed before and after a change, in small pieces. */
     private static final long RUNS_HASHED = 4;
 
+    private final EntryFormat format;
     private final EntryWork work;
     private final Matching matching;
     private final ContainedSets containedSets = new ContainedSets(this::labelNameSets);
@@ -66,14 +66,11 @@ final class GroupsDelta {
             ActiveRules rules,
             Backlog backlog) {}
 
-    /**
-     * @param untypedFits see {@link Batch#untypedFits}
-     * @param isBounded whether the work is limited, which needs a {@link Backlog}
-     */
-    GroupsDelta(Groups base, boolean untypedFits, boolean isBounded) {
-        this.work = new EntryWork(isBounded);
+    GroupsDelta(Groups base, EntryFormat format) {
+        this.format = format;
+        this.work = new EntryWork(format.boundsWork());
         this.matching = new CountedMatching(work);
-        this.backlog = isBounded && !base.backlog().isKept() ? Backlog.EMPTY : base.backlog();
+        this.backlog = format.boundsWork() && !base.backlog().isKept() ? Backlog.EMPTY : base.backlog();
         this.byKey = base.byKey();
         this.labelNameSets = base.labelNameSets();
         this.stateHash = base.position().stateHash()
@@ -82,7 +79,11 @@ final class GroupsDelta {
                 - base.backlog().hash();
         this.rules = base.rules();
         this.seriesCount = base.seriesCount();
-        this.names = new NameIndexDelta(this, base.byName(), untypedFits);
+        this.names = new NameIndexDelta(this, base.byName());
+    }
+
+    EntryFormat format() {
+        return format;
     }
 
     EntryWork work() {
@@ -143,9 +144,9 @@ final class GroupsDelta {
         return group.families().seriesCount();
     }
 
-    /** Returns the value of {@link GroupFamily#renewedNanos} for a family that is pushed now. Earlier formats do not store it. */
+    /** Returns the value of {@link GroupFamily#renewedNanos} for a family that is pushed now. */
     long renewal() {
-        return work.isBounded() ? rules.renewal() : 0;
+        return format.expiresSeries() ? rules.renewal() : 0;
     }
 
     /** Returns the family of a group; null if there is none. */

@@ -2,7 +2,6 @@ package dev.quorumgate.state.apply;
 
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Batch;
-import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.runs.PushHistory;
 import dev.quorumgate.state.runs.RefusedGroups;
@@ -39,7 +38,7 @@ final class HistoryDelta {
     private final Groups before;
     private final GroupsDelta groups;
     private final EntryWork work;
-    private final boolean isEnabled;
+    private final EntryFormat format;
     private final long timeNanos;
     private final long trashBytesMax;
 
@@ -59,8 +58,7 @@ final class HistoryDelta {
         this.groups = groups;
         this.work = groups.work();
         this.timeNanos = timeNanos;
-        // Once there is a history, all members keep one, whatever format a later entry has.
-        this.isEnabled = batch.format() >= LogFormat.HISTORY || !history.isEmpty();
+        this.format = groups.format();
         this.trashBytesMax = batch.trashBytesMax().orElse(history.trash().bytes());
         // Only a deletion applies the size. Otherwise any entry during a short alarm would empty the trash.
         trimTrash(Long.MAX_VALUE, AGED_STEPS_MAX);
@@ -80,7 +78,7 @@ final class HistoryDelta {
 
     /** Records that a run of a group has ended, with a push or a ping. */
     void ran(GroupingKey key) {
-        if (!isEnabled) {
+        if (!format.keepsHistory()) {
             return;
         }
         String job = key.job();
@@ -89,8 +87,9 @@ final class HistoryDelta {
         if (old == null || old.last() < seconds) {
             work.spendExcused(JOB_STEPS, 0);
             boolean isRepeat = before.byKey().get(key) != null || deleted(key) != null;
-            PushHistory.Depth depth = work.isBounded() ? PushHistory.Depth.FULL : PushHistory.Depth.OF_FORMAT_6;
-            history = history.withJob(job, old == null ? PushHistory.of(seconds) : old.with(seconds, isRepeat, depth));
+
+            history = history.withJob(
+                    job, old == null ? PushHistory.of(seconds) : old.with(seconds, isRepeat, format.historyDepth()));
         }
     }
 
@@ -161,7 +160,7 @@ final class HistoryDelta {
         DeletedGroup earlier = deleted(group.key());
         boolean hasLess =
                 !group.wasPushed() && earlier != null && earlier.group().wasPushed();
-        if (!isEnabled || (hasLess && !(group.isExpired() && work.isBounded()))) {
+        if (!format.keepsHistory() || (hasLess && !(group.isExpired() && format.restoresExpiredGroups()))) {
             return true; // the mere record of a refused push must not replace metrics
         }
         // The metrics of an expired group have the same push time, so they move to this deletion.
@@ -180,7 +179,7 @@ final class HistoryDelta {
 
     /** A deletion in steps can be overtaken by later ones, which do not make room for it. */
     private long roomFor(long deletion) {
-        if (work.isBounded() && deletion != currentDeletion) {
+        if (format.deletesInSteps() && deletion != currentDeletion) {
             currentDeletion = deletion;
             bytesOfLaterDeletions = history.trash().bytesAfter(deletion);
         }
@@ -189,7 +188,7 @@ final class HistoryDelta {
 
     /** Drops the oldest groups until the trash has the size of this entry. */
     void limitTrash() {
-        if (isEnabled) {
+        if (format.keepsHistory()) {
             shrinkTrash(trashBytesMax, EntryWork.SLICE_STEPS / 2);
         }
     }
@@ -296,7 +295,7 @@ final class HistoryDelta {
     }
 
     private void trimTrash(long bytesMax, long stepsMax) {
-        long pauseAt = work.isBounded() ? work.steps() + stepsMax : Long.MAX_VALUE;
+        long pauseAt = format.deletesInSteps() ? work.steps() + stepsMax : Long.MAX_VALUE;
         DeletedGroup oldest = history.trash().oldest();
         while (oldest != null
                 && (oldest.isExpired(timeNanos) || history.trash().bytes() > bytesMax)

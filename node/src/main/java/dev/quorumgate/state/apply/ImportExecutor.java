@@ -58,7 +58,7 @@ final class ImportExecutor {
         if (!(outcome instanceof Outcome.Accepted)) {
             return outcome;
         }
-        if (delta.work().isBounded()) {
+        if (delta.format().tracksImports()) {
             history.imported(push.key(), stored);
         }
         return effect.isPresent() ? new Outcome.Accepted(0, effect) : outcome;
@@ -67,7 +67,7 @@ final class ImportExecutor {
     /** Returns why the import has no effect, or what it does to totals; empty if it is simply stored. */
     private Optional<Hint> effect() {
         boolean isPushedSince = group != null && group.pushTimeNanos() > times.pushedAtNanos();
-        if (!delta.work().isBounded()) { // the earlier formats have no other reason
+        if (!delta.format().tracksImports()) {
             return isPushedSince ? Optional.of(new Hint.PushedSince()) : Optional.empty();
         }
         if (group != null && isSame(group)) {

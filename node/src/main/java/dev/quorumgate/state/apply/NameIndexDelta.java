@@ -6,8 +6,6 @@ import dev.quorumgate.metrics.model.FamilyMetadata;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.model.MetricType;
-import dev.quorumgate.state.command.Batch;
-import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.series.SeriesTree;
 import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.Groups;
@@ -51,17 +49,12 @@ final class NameIndexDelta {
     /** Everything that {@link #restore} restores. */
     record Savepoint(SortedTree<String, SharedFamily> byName, long hashChange) {}
 
-    /** @param untypedFits see {@link Batch#untypedFits} */
-    NameIndexDelta(GroupsDelta groups, SortedTree<String, SharedFamily> byName, boolean untypedFits) {
+    NameIndexDelta(GroupsDelta groups, SortedTree<String, SharedFamily> byName) {
         this.groups = groups;
         this.byName = byName;
-        this.untypedFits = untypedFits;
+        this.untypedFits = groups.format().untypedFits();
         this.usualSearch = new DuplicateSeries(groups, groups.work());
         this.duplicates = usualSearch;
-    }
-
-    boolean untypedFits() {
-        return untypedFits;
     }
 
     SortedTree<String, SharedFamily> byName() {
@@ -74,11 +67,11 @@ final class NameIndexDelta {
     }
 
     /**
-     * Begins a command. This matters only before {@link LogFormat#BOUNDED_WORK}: if comparisons are limited, the caller must check
+     * Begins a command. This matters only without {@link EntryFormat#countsComparisons}: if comparisons are limited, the caller must check
      * {@link #isTooMuchToCompare}, and restore the delta if it is true.
      */
     void limitComparisons(boolean limited) {
-        duplicates = limited && !groups.work().isBounded() ? new LegacyDuplicateSearch(groups) : usualSearch;
+        duplicates = limited && !groups.format().countsComparisons() ? new LegacyDuplicateSearch(groups) : usualSearch;
     }
 
     /** Returns whether the families that were added since the command began need too many comparisons. */

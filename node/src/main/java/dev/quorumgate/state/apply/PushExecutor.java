@@ -54,9 +54,9 @@ final class PushExecutor {
     /** Applies all pushes or none. They get consecutive sequence numbers. */
     Outcome all(List<Command.Push> pushes, Optional<UUID> idempotencyKey, long firstSequence) {
         Optional<UUID> id = idempotencyKey.map(key -> IdempotencyKeys.idOf(key, pushes));
-        // Once its rule is removed, a push replaces the group, whatever was added before. Format 6 overlooks that.
+        // Once its rule is removed, a push replaces the group, whatever was added before.
         Optional<IdempotencyKeys.Use> earlier = id.flatMap(history::use)
-                .filter(use -> !delta.work().isBounded() || pushes.stream().anyMatch(this::addsUp));
+                .filter(use -> !delta.format().keysNeedASum() || pushes.stream().anyMatch(this::addsUp));
         if (earlier.isPresent()) {
             return earlier.get().fingerprint() == IdempotencyKeys.fingerprint(pushes) ? REPEATED : KEY_REUSED;
         }
@@ -90,7 +90,7 @@ final class PushExecutor {
     private Outcome refuse(Command.Push push, Refusal refusal, int position, long sequence) {
         // After a limit, a failure time would fill the store further. After an import, it would blame a job that has
         // not pushed.
-        boolean isImport = push.imported().isPresent() && delta.work().isBounded();
+        boolean isImport = push.imported().isPresent() && delta.format().tracksImports();
         if (!isImport
                 && (refusal.cause() == Outcome.Cause.INCONSISTENT || refusal.cause() == Outcome.Cause.NOT_ADDABLE)) {
             fail(new Command.RecordFailure(push.key(), refusal.reason(), push.limits(), push.source()), sequence);

@@ -58,7 +58,7 @@ final class PushTransaction {
     Refusal apply(List<GroupFamily> written) {
         Group old = delta.group(push.key());
         int stored = old == null ? 0 : old.families().size();
-        if (delta.work().isBounded() && stored + push.families().size() > FAMILIES_MAX) {
+        if (delta.format().limitsMetricNames() && stored + push.families().size() > FAMILIES_MAX) {
             long families = familiesAfter(old == null ? GroupFamilies.none() : old.families());
             if (families > Math.max(FAMILIES_MAX, stored)) {
                 return new Refusal(
@@ -81,7 +81,7 @@ final class PushTransaction {
     }
 
     private static long pushSequence(GroupsDelta delta, long sequence) {
-        return delta.work().isBounded() ? sequence : 0;
+        return delta.format().deletesInSteps() ? sequence : 0;
     }
 
     /** Stores a deleted group with its old times, and checks it like a push. Only a failure or an expired group may exist under its key. */
@@ -161,7 +161,8 @@ final class PushTransaction {
                 .map(times -> times.notAfter(timeNanos).failedAtNanos())
                 .orElse(0L);
         if (old != null
-                && (old.failure().timeNanos() >= failedAtNanos || !delta.work().isBounded())) {
+                && (old.failure().timeNanos() >= failedAtNanos
+                        || !delta.format().tracksImports())) {
             return old.failure();
         }
         return failedAtNanos == 0

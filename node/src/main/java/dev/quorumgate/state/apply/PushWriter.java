@@ -67,7 +67,7 @@ final class PushWriter {
             }
             if (aggregation.isPresent()) {
                 hasAdded = true;
-                return delta.work().isBounded()
+                return delta.format().addsBySeries()
                         ? add(push, aggregation.get(), sequence)
                         : addAsInFormat6(push, aggregation.get(), sequence);
             }

@@ -27,7 +27,7 @@ import java.util.Optional;
  * For one thread, and for one use.
  */
 public final class Restorer {
-    private final GroupsDelta delta = new GroupsDelta(Groups.EMPTY, true, false);
+    private final GroupsDelta delta = new GroupsDelta(Groups.EMPTY, EntryFormat.UNBOUNDED);
     private History history = History.EMPTY;
     private long latestSequence;
     private long latestNanos;

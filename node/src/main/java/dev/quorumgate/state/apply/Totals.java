@@ -43,7 +43,7 @@ final class Totals {
 
     /** Returns the same key by the present rules; empty if pushes with this key are not added up, or in a format that drops no labels. */
     Optional<GroupingKey> keyFor(GroupingKey pushed) {
-        return !work.isBounded() || delta.tooLong(pushed).isPresent()
+        return !delta.format().addsBySeries() || delta.tooLong(pushed).isPresent()
                 ? Optional.empty()
                 : delta.aggregationOfTotals(pushed).map(rule -> keyFor(pushed, rule));
     }

@@ -36,11 +36,6 @@ public final class LogFormat {
 
     private LogFormat() {}
 
-    /** Returns whether untyped families fit counters and gauges of the same name. */
-    public static boolean untypedFits(int format) {
-        return format >= IMPORTS;
-    }
-
     /** Returns whether an entry can have the batches of several nodes. */
     public static boolean sharesEntries(int format) {
         return format >= IMPORTS;

@@ -53,10 +53,6 @@ public final class EntryWork {
         this.isBounded = isBounded;
     }
 
-    public boolean isBounded() {
-        return isBounded;
-    }
-
     /** Returns the work of the entry so far. */
     public long steps() {
         return total / STEP_BYTES;

@@ -5,6 +5,7 @@ import dev.quorumgate.common.tree.Leaf;
 import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
+import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.TimeFamilies;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Right;
@@ -117,6 +118,17 @@ public final class Groups {
             }
         }
         return withheld;
+    }
+
+    /** Returns the highest {@link LogFormat} of the applied entries, as far as the content shows it. */
+    public int format() {
+        if (backlog.isKept()) {
+            return LogFormat.BOUNDED_WORK;
+        }
+        if (rules.version() > 0) {
+            return LogFormat.RULES;
+        }
+        return history.isEmpty() ? LogFormat.READ_BY_ALL : LogFormat.HISTORY;
     }
 
     public History history() {

@@ -1,5 +1,6 @@
 package dev.quorumgate.storage.rocks;
 
+import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.view.Groups;
 import java.io.Closeable;
 import java.io.IOException;
@@ -146,13 +147,12 @@ public final class GroupStore implements Closeable {
 
     /** A store has the lowest possible format, so that members of an earlier version can install its snapshots. */
     private static int formatOf(Groups groups) {
-        if (groups.backlog().isKept()) {
-            return FORMAT_VERSION;
-        }
-        if (groups.rules().version() > 0) {
-            return FORMAT_WITHOUT_BACKLOG;
-        }
-        return groups.history().isEmpty() ? FORMAT_WITHOUT_HISTORY : FORMAT_WITHOUT_RULES;
+        return switch (groups.format()) {
+            case LogFormat.READ_BY_ALL -> FORMAT_WITHOUT_HISTORY;
+            case LogFormat.HISTORY -> FORMAT_WITHOUT_RULES;
+            case LogFormat.RULES -> FORMAT_WITHOUT_BACKLOG;
+            default -> FORMAT_VERSION;
+        };
     }
 
     @Override

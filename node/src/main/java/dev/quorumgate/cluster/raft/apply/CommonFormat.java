@@ -30,14 +30,7 @@ public final class CommonFormat {
         applied.accumulateAndGet(format, Math::max);
     }
 
-    /** A snapshot does not name the formats of its entries, but its content shows some of them. */
     void loaded(Groups view) {
-        if (view.backlog().isKept()) {
-            applied(LogFormat.BOUNDED_WORK);
-        } else if (view.rules().version() > 0) {
-            applied(LogFormat.RULES);
-        } else if (!view.history().isEmpty()) {
-            applied(LogFormat.HISTORY);
-        }
+        applied(view.format());
     }
 }

@@ -1,0 +1,102 @@
+package dev.quorumgate.state.apply;
+
+import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.state.command.LogFormat;
+import dev.quorumgate.state.runs.PushHistory;
+import dev.quorumgate.state.view.EntryWork;
+import dev.quorumgate.state.view.Groups;
+
+/**
+ * The rules by which one log entry is applied. Each method names one thing that a {@link LogFormat} has changed, and says what older entries do.
+ * Other code of the state machine asks these methods, and compares no format numbers.
+ */
+final class EntryFormat {
+    /** For building a view from stored records, which nothing may refuse or pause. */
+    static final EntryFormat UNBOUNDED = new EntryFormat(LogFormat.IMPORTS, true, false);
+
+    private final int number;
+    private final boolean untypedFits;
+    private final boolean keepsHistory;
+
+    private EntryFormat(int number, boolean untypedFits, boolean keepsHistory) {
+        this.number = number;
+        this.untypedFits = untypedFits;
+        this.keepsHistory = keepsHistory;
+    }
+
+    /** A new leader may give an entry a lower format than the view has. The three conditions differ in whether that turns a rule off again. */
+    static EntryFormat of(Groups view, Batch batch) {
+        return new EntryFormat(
+                Math.max(batch.format(), view.format()),
+                batch.format() >= LogFormat.IMPORTS,
+                batch.format() >= LogFormat.HISTORY || !view.history().isEmpty());
+    }
+
+    /** Whether untyped families fit counters and gauges of the same name. In older entries they contradict every other type. */
+    boolean untypedFits() {
+        return untypedFits;
+    }
+
+    /** Whether the pushes of jobs are recorded, and deleted groups go to the trash. Older entries keep neither. */
+    boolean keepsHistory() {
+        return keepsHistory;
+    }
+
+    /** Whether {@link EntryWork} has limits. Older entries only count their work, and keep no backlog. */
+    boolean boundsWork() {
+        return number >= LogFormat.BOUNDED_WORK;
+    }
+
+    /** Whether a large deletion pauses, and spares the groups that are pushed meanwhile. Older entries delete at once. */
+    boolean deletesInSteps() {
+        return number >= LogFormat.BOUNDED_WORK;
+    }
+
+    /**
+     * Whether an import respects deletions and totals, and keeps the later failure. In older entries, only a later push prevents it, and its
+     * refusal counts as a failure of the job.
+     */
+    boolean tracksImports() {
+        return number >= LogFormat.BOUNDED_WORK;
+    }
+
+    /** Whether a sum changes single series, and drops labels. Older entries copy the family, in {@code LegacySums}. */
+    boolean addsBySeries() {
+        return number >= LogFormat.BOUNDED_WORK;
+    }
+
+    /** Whether a family has its own reading of the expiry clock. Older entries store none. */
+    boolean expiresSeries() {
+        return number >= LogFormat.BOUNDED_WORK;
+    }
+
+    /** Whether an idempotency key counts only while a rule adds the push up. Older entries also skip a push that would replace its group. */
+    boolean keysNeedASum() {
+        return number >= LogFormat.BOUNDED_WORK;
+    }
+
+    /** Whether the idempotency key of a push to the admin port counts. Older entries ignore it. */
+    boolean takesOperatorKeys() {
+        return number >= LogFormat.BOUNDED_WORK;
+    }
+
+    /** Whether the metric names of a group are limited. Older entries take any number. */
+    boolean limitsMetricNames() {
+        return number >= LogFormat.BOUNDED_WORK;
+    }
+
+    /** Whether the search for duplicate series counts as work. Older entries have their own limit, in {@link LegacyDuplicateSearch}. */
+    boolean countsComparisons() {
+        return number >= LogFormat.BOUNDED_WORK;
+    }
+
+    /** Whether the deletion of an expired group takes over its metrics in the trash. Older entries leave them with the expiry. */
+    boolean restoresExpiredGroups() {
+        return number >= LogFormat.BOUNDED_WORK;
+    }
+
+    /** Returns how many pauses of a job are kept. Older entries keep fewer. */
+    PushHistory.Depth historyDepth() {
+        return number >= LogFormat.BOUNDED_WORK ? PushHistory.Depth.FULL : PushHistory.Depth.OF_FORMAT_6;
+    }
+}
