@@ -18,30 +18,32 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Applies the deletions and expiries of a batch. One that needs more work than its entry may do takes effect in steps. */
+/** Applies a deletion or an expiry. If it needs more work than its entry may do, it takes effect in steps. For one use. */
 final class DeletionExecutor {
+    private final EntryContext entry;
+    private final Caller caller;
     private final GroupsDelta delta;
-    private final HistoryDelta history;
     private final EntryWork work;
 
-    /** The effect of the current command so far. Its id is that of the deletion in the trash. */
+    /** The effect of the command so far. Its id is that of the deletion in the trash. */
     private Backlog.Result result = new Backlog.Result(0, 0, 0);
 
-    DeletionExecutor(GroupsDelta delta, HistoryDelta history) {
-        this.delta = delta;
-        this.history = history;
-        this.work = delta.work();
+    DeletionExecutor(EntryContext entry, Caller caller) {
+        this.entry = entry;
+        this.caller = caller;
+        this.delta = entry.groups();
+        this.work = entry.work();
     }
 
-    Outcome one(GroupingKey key, Permissions client, long sequence) {
+    Outcome one(GroupingKey key) {
         Group group = delta.group(key);
-        history.forgetRefusal(key);
+        entry.history().forgetRefusal(key);
         return group == null
-                ? new Outcome.Accepted(0, Optional.of(new Hint.NoSuchGroup(groupsOfJobOf(key, client))))
-                : atOnce(List.of(group), sequence);
+                ? new Outcome.Accepted(0, Optional.of(new Hint.NoSuchGroup(groupsOfJobOf(key))))
+                : atOnce(List.of(group));
     }
 
-    private int groupsOfJobOf(GroupingKey key, Permissions client) {
+    private int groupsOfJobOf(GroupingKey key) {
         List<GroupingKey> permitted = new ArrayList<>();
         int[] seen = {0};
         delta.byKey().visitFrom(GroupingKey.ofJob(key.job()), (each, group) -> {
@@ -49,7 +51,7 @@ final class DeletionExecutor {
                 return false;
             }
             work.spendExcused(1, 0);
-            if (client.may(Right.DELETE, each)) {
+            if (caller.rights().may(Right.DELETE, each)) {
                 permitted.add(each);
             }
             return ++seen[0] < Hint.NoSuchGroup.GROUPS_OF_JOB_MAX;
@@ -57,14 +59,14 @@ final class DeletionExecutor {
         return permitted.size();
     }
 
-    Outcome byKeys(Command.DeleteGroups command, Permissions client, long sequence) {
+    Outcome byKeys(Command.DeleteGroups command) {
         boolean isContinued =
-                delta.format().deletesInSteps() && command.deletion().isPresent();
-        result = new Backlog.Result(isContinued ? command.deletion().getAsLong() : sequence, 0, 0);
+                entry.format().deletesInSteps() && command.deletion().isPresent();
+        result = new Backlog.Result(isContinued ? command.deletion().getAsLong() : caller.sequence(), 0, 0);
         int done = 0;
         for (; done < command.keys().size() && !work.hasUsed(pauseAt(isContinued)); done++) {
             GroupingKey key = command.keys().get(done);
-            Optional<String> denial = client.denial(Right.DELETE, key);
+            Optional<String> denial = caller.rights().denial(Right.DELETE, key);
             if (denial.isPresent()) {
                 return Outcome.Rejected.denied(denial.get());
             }
@@ -74,65 +76,64 @@ final class DeletionExecutor {
             }
         }
         makeRoomInTrash(0);
-        boolean isUnfinished = delta.format().deletesInSteps()
+        boolean isUnfinished = entry.format().deletesInSteps()
                 && (command.hasMore() || done < command.keys().size());
         return isUnfinished ? new Outcome.Unfinished(result.id(), done, result.outcome()) : result.outcome();
     }
 
-    Outcome wipe(long sequence) {
-        if (delta.format().deletesInSteps()) {
-            history.forgetRefusals();
-            return begin(GroupSelector.ALL, Permissions.ALL, sequence, sequence);
+    Outcome wipe() {
+        if (entry.format().deletesInSteps()) {
+            entry.history().forgetRefusals();
+            return begin(GroupSelector.ALL, Permissions.ALL, caller.sequence());
         }
         List<Group> all = new ArrayList<>(delta.byKey().size());
         delta.byKey().forEachEntry((key, group) -> all.add(group));
-        return atOnce(all, sequence);
+        return atOnce(all);
     }
 
-    Outcome matching(Command.DeleteMatching command, Permissions client, long sequence) {
-        if (!delta.format().deletesInSteps() || command.seenSequence().isEmpty()) {
-            return matchingAtOnce(command, client, sequence);
+    Outcome matching(Command.DeleteMatching command) {
+        if (!entry.format().deletesInSteps() || command.seenSequence().isEmpty()) {
+            return matchingAtOnce(command);
         }
         long seenSequence = command.seenSequence().getAsLong();
-        OptionalLong matching = command.expectedCount().isPresent()
-                ? count(command.selector(), client, seenSequence)
-                : OptionalLong.empty();
+        OptionalLong matching =
+                command.expectedCount().isPresent() ? count(command.selector(), seenSequence) : OptionalLong.empty();
         return matching.isPresent() && !matching.equals(command.expectedCount())
                 ? new Outcome.UnexpectedCount(matching.getAsLong())
-                : begin(command.selector(), client, seenSequence, sequence);
+                : begin(command.selector(), caller.rights(), seenSequence);
     }
 
     /** Returns the number of matching groups; empty if it takes too long. The node of the client has counted them a moment ago. */
-    private OptionalLong count(GroupSelector selector, Permissions client, long seenSequence) {
+    private OptionalLong count(GroupSelector selector, long seenSequence) {
         long[] count = {0};
         Optional<GroupingKey> paused = new GroupScan(delta, EntryWork.SLICE_STEPS)
                 .run(
                         selector,
                         GroupScan.FIRST,
                         group -> group.since() <= seenSequence,
-                        group -> count[0] += client.may(Right.DELETE, group.key()) ? 1 : 0);
+                        group -> count[0] += caller.rights().may(Right.DELETE, group.key()) ? 1 : 0);
         return paused.isPresent() ? OptionalLong.empty() : OptionalLong.of(count[0]);
     }
 
     /** For the entries and nodes of earlier versions. */
-    private Outcome matchingAtOnce(Command.DeleteMatching command, Permissions client, long sequence) {
+    private Outcome matchingAtOnce(Command.DeleteMatching command) {
         List<Group> matching;
         try {
             matching = new Selection(command.selector(), command.stepsMax())
                     .from(delta.byKey()).stream()
-                            .filter(group -> client.may(Right.DELETE, group.key()))
+                            .filter(group -> caller.rights().may(Right.DELETE, group.key()))
                             .toList();
         } catch (TooMuchToMatchException e) {
             return new Outcome.Rejected(Outcome.Cause.LIMIT, String.valueOf(e.getMessage()), 0);
         }
         return command.expectedCount().orElse(matching.size()) == matching.size()
-                ? atOnce(matching, sequence)
+                ? atOnce(matching)
                 : new Outcome.UnexpectedCount(matching.size());
     }
 
-    private Outcome atOnce(List<Group> groups, long sequence) {
-        result = new Backlog.Result(sequence, 0, 0);
-        if (!delta.format().deletesInSteps() && groups.size() == delta.byKey().size()) {
+    private Outcome atOnce(List<Group> groups) {
+        result = new Backlog.Result(caller.sequence(), 0, 0);
+        if (!entry.format().deletesInSteps() && groups.size() == delta.byKey().size()) {
             groups.forEach(this::moveToTrash);
             delta.clear();
         } else {
@@ -142,7 +143,7 @@ final class DeletionExecutor {
         return result.outcome();
     }
 
-    private Outcome begin(GroupSelector selector, Permissions client, long seenSequence, long sequence) {
+    private Outcome begin(GroupSelector selector, Permissions client, long seenSequence) {
         if (delta.backlog().deletions().size() >= Backlog.DELETIONS_MAX) {
             return new Outcome.Deferred();
         }
@@ -151,7 +152,7 @@ final class DeletionExecutor {
                 client.selectors(Right.DELETE),
                 seenSequence,
                 GroupScan.FIRST,
-                new Backlog.Result(sequence, 0, 0));
+                new Backlog.Result(caller.sequence(), 0, 0));
         return advance(deletion, pauseAt(false)).map(this::pause).orElseGet(() -> result.outcome());
     }
 
@@ -193,12 +194,12 @@ final class DeletionExecutor {
         return isContinued ? EntryWork.SLICE_STEPS : EntryWork.COMMAND_STEPS - EntryWork.SLICE_STEPS / 2;
     }
 
-    Outcome expire(Command.Expire command, long sequence) {
+    Outcome expire(Command.Expire command) {
         if (delta.rules().document().shortestExpiry().isPresent()
                 && delta.rules().clock().nowNanos() == command.clockNanos()) {
             delta.advanceExpiryClock(command.elapsedNanos());
         }
-        result = new Backlog.Result(sequence, 0, 0);
+        result = new Backlog.Result(caller.sequence(), 0, 0);
         long leftovers = 0;
         int done = 0;
         for (; done < command.keys().size() && !work.hasUsed(EntryWork.SLICE_STEPS); done++) {
@@ -212,7 +213,7 @@ final class DeletionExecutor {
         }
         makeRoomInTrash(0);
         Outcome outcome = Outcome.Accepted.deleted(result.deletedGroups() + leftovers, result.notRestorable());
-        return done < command.keys().size() ? new Outcome.Unfinished(sequence, done, outcome) : outcome;
+        return done < command.keys().size() ? new Outcome.Unfinished(caller.sequence(), done, outcome) : outcome;
     }
 
     private void expire(Group group) {
@@ -225,7 +226,7 @@ final class DeletionExecutor {
             delta.expire(group, delta.rules().renewal());
         } else {
             delta.remove(group);
-            history.removed(group.key());
+            entry.history().removed(group.key());
         }
     }
 
@@ -235,13 +236,14 @@ final class DeletionExecutor {
     }
 
     private void moveToTrash(Group group) {
-        result = result.plusOne(history.deleting(group, result.id()));
+        entry.history().deleted(group.key());
+        result = result.plusOne(entry.trash().add(group, result.id()));
     }
 
     /** Applies the size of the trash, if the command has deleted more than this number of groups. */
     private void makeRoomInTrash(long deletedBefore) {
         if (result.deletedGroups() > deletedBefore) {
-            history.limitTrash();
+            entry.trash().shrink();
         }
     }
 }

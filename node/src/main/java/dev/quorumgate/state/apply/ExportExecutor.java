@@ -37,15 +37,14 @@ final class ExportExecutor {
             "their process started before one that the cluster has forgotten, so they may have counted already."
                     + " Raise --otlp.sender-memory, send deltas, or check the clock of the sender";
 
+    private final EntryContext entry;
+    private final Caller caller;
     private final GroupsDelta delta;
-    private final HistoryDelta history;
     private final Totals totals;
     private final SendersDelta senders;
     private final Command.Export export;
     private final Aggregation aggregation;
     private final GroupingKey key;
-    private final long sequence;
-    private final long timeNanos;
 
     private RefusedPoints refused = RefusedPoints.NONE;
     private Outcome.Cause cause = Outcome.Cause.INCONSISTENT;
@@ -82,26 +81,25 @@ final class ExportExecutor {
         }
     }
 
-    private ExportExecutor(
-            GroupsDelta delta, HistoryDelta history, Command.Export export, long sequence, long timeNanos) {
-        this.delta = delta;
-        this.history = history;
-        this.totals = new Totals(delta, timeNanos);
-        this.senders = new SendersDelta(history, delta.work(), export.key().job(), timeNanos);
+    private ExportExecutor(EntryContext entry, Caller caller, Command.Export export) {
+        this.entry = entry;
+        this.caller = caller;
+        this.delta = entry.groups();
+        this.totals = entry.totals();
+        this.senders =
+                new SendersDelta(entry.history(), entry.work(), export.key().job(), entry.timeNanos());
         this.export = export;
         this.aggregation = delta.aggregationOf(export.key()).orElse(Aggregation.DEFAULT);
         this.key = totals.keyFor(export.key(), aggregation);
-        this.sequence = sequence;
-        this.timeNanos = timeNanos;
     }
 
-    static Outcome apply(
-            GroupsDelta delta, HistoryDelta history, Command.Export export, long sequence, long timeNanos) {
+    static Outcome apply(EntryContext entry, Caller caller, Command.Export export) {
+        GroupsDelta delta = entry.groups();
         Optional<String> tooLong = delta.tooLong(export.key());
         if (tooLong.isPresent()) {
             return new Outcome.Rejected(Outcome.Cause.TOO_LARGE, tooLong.get(), 0);
         }
-        if (export.id() != 0 && history.senders().byId().get(export.id()) != null) {
+        if (export.id() != 0 && entry.history().senders().byId().get(export.id()) != null) {
             return Outcome.ACCEPTED;
         }
         if (!delta.rules()
@@ -110,31 +108,31 @@ final class ExportExecutor {
                 .equals(export.resourceLabels())) {
             return new Outcome.Outdated();
         }
-        return new ExportExecutor(delta, history, export, sequence, timeNanos).apply();
+        return new ExportExecutor(entry, caller, export).apply();
     }
 
     private Outcome apply() {
-        export.metrics().forEach(metric -> delta.work().allowFor(metric.family(), true));
+        export.metrics().forEach(metric -> entry.work().allowFor(metric.family(), true));
         store(export.metrics().stream().map(Slice::of).toList());
         cause = refused.isEmpty() ? Outcome.Cause.LIMIT : cause;
         refused = refused.plus(senders.forgotten(), FORGOTTEN);
         RefusedPoints all = export.refused().plus(refused);
         if (!all.isEmpty() && delta.group(key) != null) {
-            delta.fail(key, new Group.Failure(timeNanos, all.text(), export.source()), sequence);
+            delta.fail(key, new Group.Failure(entry.timeNanos(), all.text(), export.source()), caller.sequence());
         }
         if (hasStored) {
             senders.finish(export);
             Group group = Objects.requireNonNull(delta.group(key));
             delta.markExported(group);
-            RunRecorder runs = new RunRecorder(delta, history, timeNanos);
             if (!all.isEmpty()) {
-                runs.partlyRefused(key, export.source());
+                entry.runs().partlyRefused(key, export.source());
             } else if (!export.isContinuation() || group.runs().problem().isEmpty()) {
-                runs.pushed(
-                        asPush(export.metrics().stream()
-                                .map(Command.Points::family)
-                                .toList()),
-                        key);
+                entry.runs()
+                        .pushed(
+                                asPush(export.metrics().stream()
+                                        .map(Command.Points::family)
+                                        .toList()),
+                                key);
             }
         }
         return refused.isEmpty() ? Outcome.ACCEPTED : new Outcome.Exported(refused, cause, senders.forgotten());
@@ -159,7 +157,7 @@ final class ExportExecutor {
         List<List<Integer>> parts = List.of();
         if (refusal.cause() == Outcome.Cause.LIMIT || refusal.cause() == Outcome.Cause.RULE_LIMIT) {
             parts = existingAndNew(slice);
-        } else if (all.size() > 1 && !delta.work().hasUsed(SEARCH_STEPS_MAX)) {
+        } else if (all.size() > 1 && !entry.work().hasUsed(SEARCH_STEPS_MAX)) {
             parts = List.of(all.subList(0, all.size() / 2), all.subList(all.size() / 2, all.size()));
         }
         if (parts.isEmpty() || parts.contains(List.of())) {
@@ -198,7 +196,7 @@ final class ExportExecutor {
         }
         Command.Push push =
                 asPush(written.values().stream().map(GroupFamily::family).toList());
-        return new PushTransaction(delta, push, sequence, timeNanos).apply(List.copyOf(written.values()));
+        return new PushTransaction(entry, push, caller.sequence()).apply(List.copyOf(written.values()));
     }
 
     private MetricFamily gains(Slice slice) throws NotAddableException {

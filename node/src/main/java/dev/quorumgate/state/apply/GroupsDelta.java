@@ -179,6 +179,12 @@ final class GroupsDelta {
         return groupSlot(key).value();
     }
 
+    /** Returns the stored group, or an empty one that the command with this sequence number would create. */
+    Group groupOrEmpty(GroupingKey key, long sequence) {
+        Group group = group(key);
+        return group == null ? Group.empty(key, sequence) : group;
+    }
+
     private TreePath<GroupingKey, Group> groupSlot(GroupingKey key) {
         TreePath<GroupingKey, Group> slot = byKey.slotNear(key, lastGroup);
         lastGroup = slot;
@@ -271,26 +277,23 @@ final class GroupsDelta {
 
     /** Sets the last failure of a group. If there is no such group, it is created without families. */
     void fail(GroupingKey key, Group.Failure failure, long sequence) {
-        Group old = group(key);
-        long renewal = rules.renewal();
-        if (old == null) {
-            putGroup(Group.empty(key, sequence, renewal).with(failure));
-        } else { // Failures keep their own record from expiring, but not old metrics.
-            putGroup(old.wasPushed() ? old.with(failure) : old.with(failure).renewed(renewal));
-        }
+        Group old = groupOrEmpty(key, sequence);
+        // Failures keep their own record from expiring, but not old metrics.
+        long renewal = old.wasPushed() ? old.renewedNanos() : rules.renewal();
+        putGroup(old.toBuilder().failure(failure).renewed(renewal).build());
     }
 
     /** Records that a stored group has totals of exports. */
     void markExported(Group group) {
         if (!group.hasExports()) {
-            putGroup(group.withExports());
+            putGroup(group.toBuilder().hasExports(true).build());
         }
     }
 
     /** Replaces the runs of a stored group. */
     void setRuns(Group group, Runs runs) {
         if (!runs.equals(group.runs())) {
-            putGroup(group.with(runs));
+            putGroup(group.toBuilder().runs(runs).build());
         }
     }
 
@@ -329,7 +332,7 @@ final class GroupsDelta {
     /** Removes the families of a group, and keeps its times. */
     void expire(Group group, long renewedNanos) {
         removeFamilies(group);
-        putGroup(group.expired(renewedNanos));
+        putGroup(group.toBuilder().expired().renewed(renewedNanos).build());
     }
 
     void remove(Group group) {

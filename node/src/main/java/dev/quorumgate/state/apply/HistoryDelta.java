@@ -10,7 +10,6 @@ import dev.quorumgate.state.senders.Senders;
 import dev.quorumgate.state.view.AppliedBatches;
 import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.EntryWork;
-import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.state.view.History;
 import dev.quorumgate.state.view.IdempotencyKeys;
@@ -23,7 +22,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /** The next {@link History} while a batch is applied. For one thread. */
 final class HistoryDelta {
@@ -32,48 +30,46 @@ final class HistoryDelta {
 
     private static final long KEY_STEPS = 15;
     private static final long JOB_STEPS = 10;
-    private static final long TRASH_STEPS = 40;
-    private static final long TRASH_FAMILY_STEPS = 3;
 
     private final Groups before;
     private final GroupsDelta groups;
     private final EntryWork work;
     private final EntryFormat format;
     private final long timeNanos;
-    private final long trashBytesMax;
+    private final TrashDelta trash;
 
     /** The jobs that may have lost their last group. */
     private final Set<String> shrunkJobs = new TreeSet<>();
 
+    /** Without the changes to {@link #trash}. */
     private History history;
 
-    /** The deletion that {@link #bytesOfLaterDeletions} was counted for. */
-    private long currentDeletion = -1;
-
-    private long bytesOfLaterDeletions;
-
-    HistoryDelta(Groups before, GroupsDelta groups, Batch batch, long timeNanos) {
+    HistoryDelta(Groups before, GroupsDelta groups, OptionalLong trashBytesMax, long timeNanos) {
         this.before = before;
         this.history = before.history();
         this.groups = groups;
         this.work = groups.work();
         this.timeNanos = timeNanos;
         this.format = groups.format();
-        this.trashBytesMax = batch.trashBytesMax().orElse(history.trash().bytes());
-        // Only a deletion applies the size. Otherwise any entry during a short alarm would empty the trash.
-        trimTrash(Long.MAX_VALUE, AGED_STEPS_MAX);
+        this.trash = new TrashDelta(history.trash(), groups, trashBytesMax, timeNanos, this::removed);
+        trash.dropExpired(AGED_STEPS_MAX);
         while (history.keys().hasExcess(timeNanos) && !work.hasUsed(2 * AGED_STEPS_MAX)) {
             work.spend(KEY_STEPS, 0);
             history = history.with(history.keys().withoutOldest());
         }
     }
 
+    TrashDelta trash() {
+        return trash;
+    }
+
     History savepoint() {
-        return history;
+        return history.with(trash.current());
     }
 
     void restore(History savepoint) {
         history = savepoint;
+        trash.restore(savepoint.trash());
     }
 
     /** Records that a run of a group has ended, with a push or a ping. */
@@ -86,7 +82,7 @@ final class HistoryDelta {
         PushHistory old = history.jobs().get(job);
         if (old == null || old.last() < seconds) {
             work.spendExcused(JOB_STEPS, 0);
-            boolean isRepeat = before.byKey().get(key) != null || deleted(key) != null;
+            boolean isRepeat = before.byKey().get(key) != null || trash.group(key) != null;
 
             history = history.withJob(
                     job, old == null ? PushHistory.of(seconds) : old.with(seconds, isRepeat, format.historyDepth()));
@@ -139,112 +135,17 @@ final class HistoryDelta {
 
     /** Returns when a group was last deleted or expired, as far as that is remembered; otherwise 0. */
     long deletedAtNanos(GroupingKey key) {
-        DeletedGroup deleted = deleted(key);
+        DeletedGroup deleted = trash.group(key);
         return Math.max(
                 deleted == null ? 0 : deleted.deletedAtNanos(), importOf(key).deletedAtNanos());
     }
 
-    /**
-     * Puts a group that is about to be deleted into the trash. Earlier deletions make room for it in {@link #limitTrash}.
-     *
-     * @param deletion the sequence number of the command that began the deletion
-     * @return false if the deletion has filled the trash, so that the group does not fit
-     */
-    boolean deleting(Group group, long deletion) {
-        if (history.imports().byKeyHash().get(group.key().hash64()) != null) {
-            imported(
-                    group.key(),
-                    new ImportedKeys.Entry(timeNanos, importOf(group.key()).sequence()));
+    /** Records that a group is deleted or expires. */
+    void deleted(GroupingKey key) {
+        if (history.imports().byKeyHash().get(key.hash64()) != null) {
+            imported(key, new ImportedKeys.Entry(timeNanos, importOf(key).sequence()));
         }
-        forgetRefusal(group.key());
-        DeletedGroup earlier = deleted(group.key());
-        boolean hasLess =
-                !group.wasPushed() && earlier != null && earlier.group().wasPushed();
-        if (!format.keepsHistory() || (hasLess && !(group.isExpired() && format.restoresExpiredGroups()))) {
-            return true; // the mere record of a refused push must not replace metrics
-        }
-        // The metrics of an expired group have the same push time, so they move to this deletion.
-        Group kept = hasLess ? Objects.requireNonNull(earlier).group() : group;
-        removeFromTrash(group.key());
-        spendOn(kept);
-        DeletedGroup deleted = new DeletedGroup(kept, deletion, timeNanos);
-        boolean fits = deleted.bytes() <= roomFor(deletion);
-        if (fits) {
-            history = history.with(history.trash().with(deleted));
-        } else {
-            removed(group.key());
-        }
-        return fits;
-    }
-
-    /** A deletion in steps can be overtaken by later ones, which do not make room for it. */
-    private long roomFor(long deletion) {
-        if (format.deletesInSteps() && deletion != currentDeletion) {
-            currentDeletion = deletion;
-            bytesOfLaterDeletions = history.trash().bytesAfter(deletion);
-        }
-        return trashBytesMax - bytesOfLaterDeletions - history.trash().bytesOf(deletion);
-    }
-
-    /** Drops the oldest groups until the trash has the size of this entry. */
-    void limitTrash() {
-        if (format.keepsHistory()) {
-            shrinkTrash(trashBytesMax, EntryWork.SLICE_STEPS / 2);
-        }
-    }
-
-    /** Continues a {@link #limitTrash} that was too much work. */
-    void shrinkTrash() {
-        groups.backlog().trashBytesGoal().ifPresent(goal -> shrinkTrash(goal, EntryWork.SLICE_STEPS));
-    }
-
-    private void shrinkTrash(long bytesMax, long stepsMax) {
-        trimTrash(bytesMax, stepsMax);
-        OptionalLong goal = history.trash().bytes() > bytesMax ? OptionalLong.of(bytesMax) : OptionalLong.empty();
-        groups.setBacklog(groups.backlog().withTrashBytesGoal(goal));
-    }
-
-    /** Returns a group that can be restored; null if there is none. */
-    @Nullable
-    DeletedGroup deleted(GroupingKey key) {
-        DeletedGroup deleted = history.trash().byKey().get(key);
-        return deleted == null || deleted.isExpired(timeNanos) ? null : deleted;
-    }
-
-    void removeFromTrash(GroupingKey key) {
-        DeletedGroup deleted = history.trash().byKey().get(key);
-        if (deleted != null) {
-            removeFromTrash(deleted);
-        }
-    }
-
-    void removeFromTrash(DeletedGroup deleted) {
-        spendOn(deleted.group());
-        history = history.with(history.trash().without(deleted));
-    }
-
-    /** Returns the series of a deletion that can be restored; null if there are none. */
-    @Nullable
-    DeletedGroup deletedSeries(GroupingKey key, long deletion) {
-        DeletedGroup deleted = history.trash().series().get(deletion);
-        return deleted == null || !deleted.key().equals(key) || deleted.isExpired(timeNanos) ? null : deleted;
-    }
-
-    /** Puts deleted series into the trash, in place of those of the same deletion. Returns false if they do not fit. */
-    boolean keepSeries(DeletedGroup series) {
-        spendOn(series.group());
-        boolean fits =
-                series.bytes() <= roomFor(series.deletion()) + history.trash().bytesOf(series.deletion());
-        if (fits) {
-            history = history.with(history.trash().withSeries(series));
-        }
-        return fits;
-    }
-
-    /** Replaces the series of a deletion by some of them. */
-    void shrinkSeries(DeletedGroup rest) {
-        spendOn(rest.group());
-        history = history.with(history.trash().withSeries(rest));
+        forgetRefusal(key);
     }
 
     /** Records that a group is gone, which may not be in the trash. */
@@ -281,6 +182,7 @@ final class HistoryDelta {
 
     /** Returns the history after the batch. */
     History finish() {
+        history = savepoint();
         if (groups.rules().version() != before.rules().version()) {
             shrunkJobs.addAll(before.rules().document().scheduledJobs());
         }
@@ -292,24 +194,5 @@ final class HistoryDelta {
             }
         }
         return history;
-    }
-
-    private void trimTrash(long bytesMax, long stepsMax) {
-        long pauseAt = format.deletesInSteps() ? work.steps() + stepsMax : Long.MAX_VALUE;
-        DeletedGroup oldest = history.trash().oldest();
-        while (oldest != null
-                && (oldest.isExpired(timeNanos) || history.trash().bytes() > bytesMax)
-                && work.steps() < pauseAt) {
-            removeFromTrash(oldest);
-            removed(oldest.key());
-            oldest = history.trash().oldest();
-        }
-    }
-
-    /** Counts the work to add a group to the trash or to remove it. Its size and its hash need all its families. */
-    private void spendOn(Group group) {
-        work.spendExcused(
-                TRASH_STEPS + TRASH_FAMILY_STEPS * group.families().size(),
-                4L * group.key().encoded().length + 3 * group.families().workToUnpack());
     }
 }

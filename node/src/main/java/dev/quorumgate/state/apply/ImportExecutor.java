@@ -15,51 +15,49 @@ import dev.quorumgate.state.view.Refusal;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Applies an imported push. The later event wins: the push to the other gateway, or a push or deletion here. For one use. */
 final class ImportExecutor {
+    private final EntryContext entry;
+    private final Caller caller;
     private final GroupsDelta delta;
-    private final HistoryDelta history;
     private final Command.Push push;
     private final Command.Times times;
-    private final long timeNanos;
     private final @Nullable Group group;
 
     /** See {@link ImportedKeys.Entry#sequence}. */
     private final long earlierImport;
 
-    ImportExecutor(GroupsDelta delta, HistoryDelta history, Command.Push push, long timeNanos) {
-        this.delta = delta;
-        this.history = history;
+    ImportExecutor(EntryContext entry, Caller caller, Command.Push push) {
+        this.entry = entry;
+        this.caller = caller;
+        this.delta = entry.groups();
         this.push = push;
-        this.times = push.imported().orElseThrow().notAfter(timeNanos);
-        this.timeNanos = timeNanos;
+        this.times = push.imported().orElseThrow().notAfter(entry.timeNanos());
         this.group = delta.group(push.key());
-        this.earlierImport = history.importOf(push.key()).sequence();
+        this.earlierImport = entry.history().importOf(push.key()).sequence();
     }
 
-    /** @param asPush stores the group like any other push */
-    Outcome apply(Supplier<Outcome> asPush, long sequence) {
+    Outcome apply() {
         Optional<Hint> effect = effect();
         long stored = earlierImport;
         Outcome outcome = Outcome.ACCEPTED;
         if (effect.equals(Optional.of(Hint.OwnTotals.ADDED_TO))) {
-            Refusal refusal = new PushWriter(delta, timeNanos).write(push, true, sequence);
+            Refusal refusal = new PushWriter(entry).write(push, true, caller.sequence());
             outcome = refusal == null ? outcome : refusal.ofPushAt(0);
             stored = ImportedKeys.Entry.ADDED;
         } else if (effect.isEmpty()
                 || effect.get() == Hint.OwnTotals.REPLACED
                 || effect.get() == Hint.OwnTotals.APART) {
-            outcome = asPush.get();
-            stored = sequence;
+            outcome = new PushExecutor(entry, caller).one(push);
+            stored = caller.sequence();
         }
         if (!(outcome instanceof Outcome.Accepted)) {
             return outcome;
         }
-        if (delta.format().tracksImports()) {
-            history.imported(push.key(), stored);
+        if (entry.format().tracksImports()) {
+            entry.history().imported(push.key(), stored);
         }
         return effect.isPresent() ? new Outcome.Accepted(0, effect) : outcome;
     }
@@ -67,17 +65,15 @@ final class ImportExecutor {
     /** Returns why the import has no effect, or what it does to totals; empty if it is simply stored. */
     private Optional<Hint> effect() {
         boolean isPushedSince = group != null && group.pushTimeNanos() > times.pushedAtNanos();
-        if (!delta.format().tracksImports()) {
+        if (!entry.format().tracksImports()) {
             return isPushedSince ? Optional.of(new Hint.PushedSince()) : Optional.empty();
         }
         if (group != null && isSame(group)) {
             return Optional.of(new Hint.Unchanged());
         }
-        boolean isDeleted = history.deletedAtNanos(push.key()) > times.pushedAtNanos() && !times.undoesDeletion();
-        if (new Totals(delta, timeNanos)
-                .keyFor(push.key())
-                .filter(this::meetsTotals)
-                .isPresent()) {
+        boolean isDeleted =
+                entry.history().deletedAtNanos(push.key()) > times.pushedAtNanos() && !times.undoesDeletion();
+        if (entry.totals().keyFor(push.key()).filter(this::meetsTotals).isPresent()) {
             return Optional.of(isDeleted ? new Hint.DeletedSince() : effectOnTotals());
         }
         if (isPushedSince) {
@@ -102,7 +98,7 @@ final class ImportExecutor {
             return false;
         }
         for (MetricFamily family : push.families()) {
-            delta.work().spendExcused(family.metricCount(), 4 * family.byteCount());
+            entry.work().spendExcused(family.metricCount(), 4 * family.byteCount());
             for (MetricCursor metric = family.cursor(); metric.nextMetric(); ) {
                 if (metric.labels().stream()
                         .anyMatch(label ->
@@ -143,8 +139,8 @@ final class ImportExecutor {
                 || group.families().size() != pushed.size()) {
             return false;
         }
-        delta.work().spendExcused(pushed.size(), group.families().workToUnpack());
-        pushed.forEach(family -> delta.work().spendExcused(0, family.byteCount()));
+        entry.work().spendExcused(pushed.size(), group.families().workToUnpack());
+        pushed.forEach(family -> entry.work().spendExcused(0, family.byteCount()));
         return group.families().all().stream().map(GroupFamily::family).toList().equals(pushed);
     }
 }

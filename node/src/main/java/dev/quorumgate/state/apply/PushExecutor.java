@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Applies the pushes of a batch, and records their failures. This is the last step of a push. It recognises a repeated push, lets a {@link
+ * Applies the pushes of a command, and records their failures. This is the last step of a push. It recognises a repeated push, lets a {@link
  * PushWriter} store the others, and undoes a command of which one push is refused.
  */
 final class PushExecutor {
@@ -25,22 +25,18 @@ final class PushExecutor {
                     + " use a new key for each push, and the same key and body for its retries",
             0);
 
+    private final EntryContext entry;
+    private final Caller caller;
     private final GroupsDelta delta;
-    private final HistoryDelta history;
-    private final Totals totals;
-    private final RunRecorder runs;
-    private final long timeNanos;
 
-    PushExecutor(GroupsDelta delta, HistoryDelta history, long timeNanos) {
-        this.delta = delta;
-        this.history = history;
-        this.totals = new Totals(delta, timeNanos);
-        this.runs = new RunRecorder(delta, history, timeNanos);
-        this.timeNanos = timeNanos;
+    PushExecutor(EntryContext entry, Caller caller) {
+        this.entry = entry;
+        this.caller = caller;
+        this.delta = entry.groups();
     }
 
-    Outcome one(Command.Push push, Optional<UUID> idempotencyKey, long sequence) {
-        Outcome outcome = all(List.of(push), idempotencyKey, sequence);
+    Outcome one(Command.Push push) {
+        Outcome outcome = all(List.of(push), caller.sequence());
         if (!outcome.equals(Outcome.ACCEPTED) || push.scope() != Command.Scope.GROUP) {
             return outcome;
         }
@@ -51,16 +47,23 @@ final class PushExecutor {
                 .orElse(outcome);
     }
 
-    /** Applies all pushes or none. They get consecutive sequence numbers. */
-    Outcome all(List<Command.Push> pushes, Optional<UUID> idempotencyKey, long firstSequence) {
-        Optional<UUID> id = idempotencyKey.map(key -> IdempotencyKeys.idOf(key, pushes));
+    /** The order of the pushes in a command also decides which came first, so each has its own sequence number. */
+    Outcome several(List<Command.Push> pushes) {
+        Outcome outcome = all(pushes, caller.sequence() + 1);
+        entry.advanceSequence(outcome instanceof Outcome.Rejected rejected ? rejected.position() + 1 : pushes.size());
+        return outcome;
+    }
+
+    /** Applies all pushes or none. */
+    private Outcome all(List<Command.Push> pushes, long firstSequence) {
+        Optional<UUID> id = caller.idempotencyKey().map(key -> IdempotencyKeys.idOf(key, pushes));
         // Once its rule is removed, a push replaces the group, whatever was added before.
-        Optional<IdempotencyKeys.Use> earlier = id.flatMap(history::use)
-                .filter(use -> !delta.format().keysNeedASum() || pushes.stream().anyMatch(this::addsUp));
+        Optional<IdempotencyKeys.Use> earlier = id.flatMap(entry.history()::use)
+                .filter(use -> !entry.format().keysNeedASum() || pushes.stream().anyMatch(this::addsUp));
         if (earlier.isPresent()) {
             return earlier.get().fingerprint() == IdempotencyKeys.fingerprint(pushes) ? REPEATED : KEY_REUSED;
         }
-        PushWriter writer = new PushWriter(delta, timeNanos);
+        PushWriter writer = new PushWriter(entry);
         GroupsDelta.Savepoint before = delta.savepoint();
         for (int i = 0; i < pushes.size(); i++) {
             Command.Push push = pushes.get(i);
@@ -72,12 +75,13 @@ final class PushExecutor {
         }
         for (int i = 0; i < pushes.size(); i++) {
             if (pushes.get(i).imported().isEmpty()) {
-                runs.pushed(pushes.get(i), writer.changed().get(i));
+                entry.runs().pushed(pushes.get(i), writer.changed().get(i));
             }
         }
         if (id.isPresent() && writer.hasAdded()) {
-            history.used(
-                    new IdempotencyKeys.Use(id.get(), IdempotencyKeys.fingerprint(pushes), firstSequence, timeNanos));
+            entry.history()
+                    .used(new IdempotencyKeys.Use(
+                            id.get(), IdempotencyKeys.fingerprint(pushes), firstSequence, entry.timeNanos()));
         }
         return writer.hint().isEmpty() ? Outcome.ACCEPTED : new Outcome.Accepted(0, writer.hint());
     }
@@ -90,7 +94,7 @@ final class PushExecutor {
     private Outcome refuse(Command.Push push, Refusal refusal, int position, long sequence) {
         // After a limit, a failure time would fill the store further. After an import, it would blame a job that has
         // not pushed.
-        boolean isImport = push.imported().isPresent() && delta.format().tracksImports();
+        boolean isImport = push.imported().isPresent() && entry.format().tracksImports();
         if (!isImport
                 && (refusal.cause() == Outcome.Cause.INCONSISTENT || refusal.cause() == Outcome.Cause.NOT_ADDABLE)) {
             fail(new Command.RecordFailure(push.key(), refusal.reason(), push.limits(), push.source()), sequence);
@@ -103,8 +107,8 @@ final class PushExecutor {
      * pushes all fail must not take the room of others.
      */
     void fail(Command.RecordFailure command, long sequence) {
-        GroupingKey key = totals.keyFor(command.key()).orElse(command.key());
-        Group.Failure failure = new Group.Failure(timeNanos, command.reason(), command.source());
+        GroupingKey key = entry.totals().targetOf(command.key());
+        Group.Failure failure = new Group.Failure(entry.timeNanos(), command.reason(), command.source());
         if (delta.group(key) != null) {
             delta.fail(key, failure, sequence);
             return;

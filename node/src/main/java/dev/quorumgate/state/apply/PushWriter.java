@@ -21,17 +21,17 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes the pushes of one command. It replaces metrics, or adds to them if a rule says so, in a {@link PushTransaction}. For one use. */
 final class PushWriter {
+    private final EntryContext entry;
     private final GroupsDelta delta;
     private final Totals totals;
-    private final long timeNanos;
     private final List<GroupingKey> changed = new ArrayList<>();
     private boolean hasAdded;
     private Optional<Hint> hint = Optional.empty();
 
-    PushWriter(GroupsDelta delta, long timeNanos) {
-        this.delta = delta;
-        this.totals = new Totals(delta, timeNanos);
-        this.timeNanos = timeNanos;
+    PushWriter(EntryContext entry) {
+        this.entry = entry;
+        this.delta = entry.groups();
+        this.totals = entry.totals();
     }
 
     /** Returns the group that each push has changed. It differs from the key of the push if labels were dropped. */
@@ -61,22 +61,22 @@ final class PushWriter {
         }
         try {
             Optional<Aggregation> aggregation = mayAdd ? aggregationOf(push) : Optional.empty();
-            push.families().forEach(family -> delta.work().allowFor(family, aggregation.isPresent()));
+            push.families().forEach(family -> entry.work().allowFor(family, aggregation.isPresent()));
             if (!changed.isEmpty()) {
-                delta.work().beginFurtherGroup();
+                entry.work().beginFurtherGroup();
             }
             if (aggregation.isPresent()) {
                 hasAdded = true;
-                return delta.format().addsBySeries()
+                return entry.format().addsBySeries()
                         ? add(push, aggregation.get(), sequence)
                         : addAsInFormat6(push, aggregation.get(), sequence);
             }
             changed.add(push.key());
-            return new PushTransaction(delta, push, sequence, timeNanos).apply();
+            return new PushTransaction(entry, push, sequence).apply();
         } catch (NotAddableException e) {
             return Refusal.because(e);
         } catch (EntryWork.ExceededException e) {
-            return Refusal.because(e, delta.work());
+            return Refusal.because(e, entry.work());
         }
     }
 
@@ -103,7 +103,11 @@ final class PushWriter {
             throws NotAddableException {
         Function<String, Optional<MetricFamily>> stored =
                 name -> Optional.ofNullable(delta.family(push.key(), name)).map(GroupFamily::family);
-        return ofTotals(push, push.key(), LegacySums.add(aggregation, push.families(), stored, timeNanos), sequence)
+        return ofTotals(
+                        push,
+                        push.key(),
+                        LegacySums.add(aggregation, push.families(), stored, entry.timeNanos()),
+                        sequence)
                 .apply();
     }
 
@@ -118,6 +122,6 @@ final class PushWriter {
                 push.limits(),
                 push.source(),
                 Optional.empty());
-        return new PushTransaction(delta, post, sequence, timeNanos);
+        return new PushTransaction(entry, post, sequence);
     }
 }

@@ -3,47 +3,55 @@ package dev.quorumgate.state.apply;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
-import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Right;
 import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.EntryWork;
 import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.GroupFamilies;
+import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.Refusal;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Takes groups out of the trash, until the command has to pause. */
+/** Takes groups out of the trash, until the command has to pause. For one use. */
 final class RestoreExecutor {
+    private final EntryContext entry;
+    private final Caller caller;
     private final GroupsDelta delta;
-    private final HistoryDelta history;
+    private final Command.Restore command;
 
-    RestoreExecutor(GroupsDelta delta, HistoryDelta history) {
-        this.delta = delta;
-        this.history = history;
+    RestoreExecutor(EntryContext entry, Caller caller, Command.Restore command) {
+        this.entry = entry;
+        this.caller = caller;
+        this.delta = entry.groups();
+        this.command = command;
     }
 
     /** The groups get consecutive sequence numbers. */
-    Outcome apply(Command.Restore command, Permissions client, long firstSequence) {
+    Outcome apply() {
+        long firstSequence = caller.sequence() + 1;
         Outcome.Restored total = Outcome.Restored.NOTHING;
         int done = 0;
-        for (; done < command.keys().size() && !delta.work().hasUsed(EntryWork.SLICE_STEPS); done++) {
+        for (; done < command.keys().size() && !entry.work().hasUsed(EntryWork.SLICE_STEPS); done++) {
             GroupingKey key = command.keys().get(done);
-            Optional<String> denial = client.denial(Right.DELETE, key);
+            Optional<String> denial = caller.rights().denial(Right.DELETE, key);
             if (denial.isPresent()) {
                 return Outcome.Rejected.denied(denial.get());
             }
-            String obstacle = restore(key, command, firstSequence + done);
+            String obstacle = restore(key, firstSequence + done);
             total = total.plus(
                     obstacle == null
                             ? new Outcome.Restored(1, 0, "")
                             : new Outcome.Restored(0, 1, key + ": " + obstacle));
         }
+        entry.advanceSequence(command.keys().size());
         return done < command.keys().size() ? new Outcome.Unfinished(firstSequence, done, total) : total;
     }
 
     /** Returns why the group was not restored; null if it was. */
-    private @Nullable String restore(GroupingKey key, Command.Restore command, long sequence) {
-        DeletedGroup deleted = history.deleted(key);
+    private @Nullable String restore(GroupingKey key, long sequence) {
+        DeletedGroup deleted = entry.trash().group(key);
         if (deleted == null) {
             return "it is not in the trash";
         }
@@ -51,13 +59,35 @@ final class RestoreExecutor {
         if (present != null && present.wasPushed()) {
             return "it was pushed again after its deletion";
         }
-        delta.work().excuseEarlierWork();
+        entry.work().excuseEarlierWork();
         delta.names().limitComparisons(true);
-        Refusal refusal = PushTransaction.restore(delta, deleted, command, sequence);
+        Refusal refusal = store(deleted.group(), present, sequence);
         if (refusal != null) {
             return refusal.reason();
         }
-        history.removeFromTrash(key);
+        entry.trash().remove(deleted);
         return null;
+    }
+
+    /**
+     * Stores a deleted group with its old times, and checks it like a push.
+     *
+     * @param present the record of a failure or of an expiry, if there is one under its key
+     */
+    private @Nullable Refusal store(Group old, @Nullable Group present, long sequence) {
+        Group restored = old.toBuilder()
+                .since(present == null ? sequence : present.since())
+                .pushSequence(entry.format().deletesInSteps() ? sequence : 0)
+                .failure(present == null ? old.failure() : present.failure())
+                .families(GroupFamilies.none())
+                .renewed(delta.rules().renewal())
+                .build();
+        entry.work().spendExcused(old.families().size(), 0);
+        List<GroupFamily> families = old.families().all().stream()
+                .map(held -> held.renewed(delta.renewal()))
+                .toList();
+        families.forEach(held -> entry.work().allowFor(held.family(), false));
+        return new PushCheck(delta, command.checked(), command.limits())
+                .change(old.key(), () -> delta.write(restored, families, List.of(), sequence));
     }
 }

@@ -17,12 +17,12 @@ import java.util.Optional;
  * old rules apply until it is complete.
  */
 final class RulesExecutor {
+    private final EntryContext entry;
     private final GroupsDelta delta;
-    private final long timeNanos;
 
-    RulesExecutor(GroupsDelta delta, long timeNanos) {
-        this.delta = delta;
-        this.timeNanos = timeNanos;
+    RulesExecutor(EntryContext entry) {
+        this.entry = entry;
+        this.delta = entry.groups();
     }
 
     Outcome set(Rules next, long sequence) {
@@ -46,7 +46,8 @@ final class RulesExecutor {
             delta.setBacklog(delta.backlog().with(counted));
             return Outcome.Unfinished.inBacklog(change.id());
         }
-        delta.setRules(delta.rules().replacedBy(change.document(), timeNanos).with(counted.usage()));
+        delta.setRules(
+                delta.rules().replacedBy(change.document(), entry.timeNanos()).with(counted.usage()));
         return Outcome.ACCEPTED;
     }
 

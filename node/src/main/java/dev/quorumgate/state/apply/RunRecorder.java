@@ -93,11 +93,6 @@ final class RunRecorder {
         return problem.filter(any -> isOver).map(any -> Run.ofPush(Run.Kind.RECOVERED, timeNanos, 0, "", ""));
     }
 
-    void refused(Command.NoteRefusal note, List<String> userNames) {
-        GroupingKey key = new Totals(delta, timeNanos).keyFor(note.key()).orElse(note.key());
-        refused(key, Run.ofPush(Run.Kind.REFUSED, timeNanos, 0, note.reason(), note.source()), userNames);
-    }
-
     void refused(GroupingKey key, Run refusal, List<String> userNames) {
         Group group = delta.group(key);
         if (group != null) {

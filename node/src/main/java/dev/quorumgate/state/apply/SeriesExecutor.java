@@ -32,31 +32,29 @@ import org.jspecify.annotations.Nullable;
 
 /** Deletes, expires and merges single series of a group, until the command has to pause. The times of the group stay as they are. For one use. */
 final class SeriesExecutor {
+    private final EntryContext entry;
+    private final Caller caller;
     private final GroupsDelta delta;
-    private final HistoryDelta history;
     private final Totals totals;
     private final GroupingKey key;
-    private final long sequence;
-    private final long timeNanos;
 
     /** The series that this command has deleted, by the names of their families. */
     private final SortedMap<String, GroupFamily> deleted = new TreeMap<>(CodePointOrder.INSTANCE);
 
     private long changed;
 
-    SeriesExecutor(GroupsDelta delta, HistoryDelta history, GroupingKey key, long sequence, long timeNanos) {
-        this.delta = delta;
-        this.history = history;
-        this.totals = new Totals(delta, timeNanos);
+    SeriesExecutor(EntryContext entry, Caller caller, GroupingKey key) {
+        this.entry = entry;
+        this.caller = caller;
+        this.delta = entry.groups();
+        this.totals = entry.totals();
         this.key = key;
-        this.sequence = sequence;
-        this.timeNanos = timeNanos;
     }
 
     Outcome apply(Command.ChangeSeries command) {
-        long id = command.deletion().orElse(sequence);
+        long id = command.deletion().orElse(caller.sequence());
         int done = 0;
-        for (; done < command.series().size() && !delta.work().hasUsed(EntryWork.SLICE_STEPS); done++) {
+        for (; done < command.series().size() && !entry.work().hasUsed(EntryWork.SLICE_STEPS); done++) {
             MetricFamily chosen = command.series().get(done);
             GroupFamily stored = delta.family(key, chosen.name());
             Refusal refusal = stored == null ? null : change(command.action(), stored, chosen);
@@ -126,30 +124,25 @@ final class SeriesExecutor {
         if (!target.equals(key) && source.families().size() == 0) {
             delta.remove(source);
         }
-        if (!target.equals(key) && history.importOf(key).sequence() != 0) {
-            history.imported(key, ImportedKeys.Entry.ADDED); // so that a repeated import is not merged again
+        if (!target.equals(key) && entry.history().importOf(key).sequence() != 0) {
+            entry.history().imported(key, ImportedKeys.Entry.ADDED); // so that a repeated import is not merged again
         }
         Group present = delta.group(target);
         Group next = present != null && present.wasPushed()
                 ? present
-                : new Group(
-                        target,
-                        present == null ? sequence : present.since(),
-                        sequence,
-                        source.pushTimeNanos(),
-                        present == null ? source.failure() : present.failure(),
-                        RecentPushers.NONE,
-                        GroupFamilies.none(),
-                        source.renewedNanos(),
-                        false,
-                        source.hasExports(),
-                        present == null ? Runs.NONE : present.runs());
-        delta.write(next, List.of(sum), List.of(), sequence);
+                : delta.groupOrEmpty(target, caller.sequence()).toBuilder()
+                        .pushed(caller.sequence(), source.pushTimeNanos())
+                        .failure(present == null ? source.failure() : present.failure())
+                        .sources(RecentPushers.NONE)
+                        .renewed(source.renewedNanos())
+                        .hasExports(source.hasExports())
+                        .build();
+        delta.write(next, List.of(sum), List.of(), caller.sequence());
     }
 
     private GroupFamily removeAll(GroupFamily stored) {
         changed += stored.metricCount();
-        delta.write(group(), List.of(), List.of(stored.name()), sequence);
+        delta.write(group(), List.of(), List.of(stored.name()), caller.sequence());
         return stored;
     }
 
@@ -165,23 +158,25 @@ final class SeriesExecutor {
                 group(),
                 List.of(totals.compact(stored.with(series.without(removed, totals::spend)))),
                 List.of(),
-                sequence);
+                caller.sequence());
         return stored.with(removed);
     }
 
     /** Adds the deleted series to those of the earlier parts of the deletion. Returns false if the trash has no room for them. */
     private boolean moveToTrash(long id) {
-        DeletedGroup earlier = history.deletedSeries(key, id);
+        DeletedGroup earlier = entry.trash().series(key, id);
         GroupFamilies families =
                 earlier == null ? GroupFamilies.none() : earlier.group().families();
         deleted.replaceAll((name, family) -> Optional.ofNullable(families.get(name))
                 .map(old -> union(old, family))
                 .orElse(family));
-        Group part = group().with(Group.Failure.NEVER)
-                .with(Runs.NONE)
-                .with(families.with(List.copyOf(deleted.values()), List.of()));
-        boolean fits = history.keepSeries(new DeletedGroup(part, id, timeNanos));
-        history.limitTrash();
+        Group part = group().toBuilder()
+                .failure(Group.Failure.NEVER)
+                .runs(Runs.NONE)
+                .families(families.with(List.copyOf(deleted.values()), List.of()))
+                .build();
+        boolean fits = entry.trash().addSeries(new DeletedGroup(part, id, entry.timeNanos()));
+        entry.trash().shrink();
         return fits;
     }
 

@@ -29,27 +29,24 @@ final class SeriesRestoreExecutor {
     private static final int SERIES_MAX = 256;
     private static final int BYTES_MAX = 64 << 10;
 
+    private final EntryContext entry;
+    private final Caller caller;
     private final GroupsDelta delta;
-    private final HistoryDelta history;
     private final Totals totals;
     private final Command.RestoreSeries command;
-    private final long sequence;
-    private final long timeNanos;
     private long restored;
     private long skipped;
 
-    SeriesRestoreExecutor(
-            GroupsDelta delta, HistoryDelta history, Command.RestoreSeries command, long sequence, long timeNanos) {
-        this.delta = delta;
-        this.history = history;
-        this.totals = new Totals(delta, timeNanos);
+    SeriesRestoreExecutor(EntryContext entry, Caller caller, Command.RestoreSeries command) {
+        this.entry = entry;
+        this.caller = caller;
+        this.delta = entry.groups();
+        this.totals = entry.totals();
         this.command = command;
-        this.sequence = sequence;
-        this.timeNanos = timeNanos;
     }
 
     Outcome apply() {
-        DeletedGroup deleted = history.deletedSeries(command.key(), command.deletion());
+        DeletedGroup deleted = entry.trash().series(command.key(), command.deletion());
         Group group = delta.group(command.key());
         if (deleted == null) {
             return new Outcome.Rejected(Outcome.Cause.INCONSISTENT, "the series are no longer in the trash", 0);
@@ -60,7 +57,7 @@ final class SeriesRestoreExecutor {
         }
         GroupFamilies left = deleted.group().families();
         Deque<String> names = new ArrayDeque<>(left.names());
-        while (!names.isEmpty() && !delta.work().hasUsed(EntryWork.SLICE_STEPS)) {
+        while (!names.isEmpty() && !entry.work().hasUsed(EntryWork.SLICE_STEPS)) {
             GroupFamily family = Objects.requireNonNull(left.get(names.element()));
             GroupFamily present = successorOf(family);
             SeriesTree series = totals.seriesOf(family);
@@ -70,17 +67,18 @@ final class SeriesRestoreExecutor {
             if (refusal != null) {
                 return refusal.ofPushAt(0);
             }
-            delta.work().spendExcused(0, left.workToUnpack());
+            entry.work().spendExcused(0, left.workToUnpack());
             left = some.size() == series.size()
                     ? left.with(List.of(), List.of(names.remove()))
                     : left.with(List.of(family.with(series.without(some, totals::spend))), List.of());
         }
         if (names.isEmpty()) {
-            history.removeFromTrash(deleted);
+            entry.trash().remove(deleted);
             return outcome();
         }
-        history.shrinkSeries(
-                new DeletedGroup(deleted.group().with(left), deleted.deletion(), deleted.deletedAtNanos()));
+        entry.trash()
+                .reduceSeries(
+                        new DeletedGroup(deleted.group().with(left), deleted.deletion(), deleted.deletedAtNanos()));
         return new Outcome.Unfinished(command.deletion(), 0, outcome());
     }
 
@@ -122,7 +120,7 @@ final class SeriesRestoreExecutor {
         restored += deleted.metricCount();
         Group group = Objects.requireNonNull(delta.group(command.key()));
         return new PushCheck(delta, command.checked(), command.limits())
-                .change(command.key(), () -> delta.write(group, List.of(next), List.of(), sequence));
+                .change(command.key(), () -> delta.write(group, List.of(next), List.of(), caller.sequence()));
     }
 
     /** The present series are the later ones, so they take the part of the push. */
@@ -133,7 +131,8 @@ final class SeriesRestoreExecutor {
                 series.among(old, totals::spend).family(present.metadata()).joined();
         Optional<Aggregation> aggregation = aggregation();
         MetricFamily sum = aggregation.isPresent()
-                ? Increment.of(since, aggregation.get()).addTo(old, Increment.Origin.PUSH, timeNanos, totals::spend)
+                ? Increment.of(since, aggregation.get())
+                        .addTo(old, Increment.Origin.PUSH, entry.timeNanos(), totals::spend)
                 : old;
         return new GroupFamily(
                 sum.metadata(),

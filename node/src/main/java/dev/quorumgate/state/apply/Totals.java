@@ -48,6 +48,11 @@ final class Totals {
                 : delta.aggregationOfTotals(pushed).map(rule -> keyFor(pushed, rule));
     }
 
+    /** Returns the key of the group that a push with this key changes. */
+    GroupingKey targetOf(GroupingKey pushed) {
+        return keyFor(pushed).orElse(pushed);
+    }
+
     Increments incrementsOf(List<MetricFamily> pushed, Aggregation aggregation) throws NotAddableException {
         return Increments.of(
                 pushed,

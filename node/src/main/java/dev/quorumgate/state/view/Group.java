@@ -56,19 +56,9 @@ public record Group(
     }
 
     /** Returns a group to which nothing was pushed yet. */
-    public static Group empty(GroupingKey key, long since, long renewedNanos) {
+    public static Group empty(GroupingKey key, long since) {
         return new Group(
-                key,
-                since,
-                0,
-                0,
-                Failure.NEVER,
-                RecentPushers.NONE,
-                GroupFamilies.none(),
-                renewedNanos,
-                false,
-                false,
-                Runs.NONE);
+                key, since, 0, 0, Failure.NEVER, RecentPushers.NONE, GroupFamilies.none(), 0, false, false, Runs.NONE);
     }
 
     /** Returns the sorted names of the pushed families. */
@@ -127,93 +117,111 @@ public record Group(
     }
 
     public Group with(GroupFamilies next) {
-        return new Group(
-                key,
-                since,
-                pushSequence,
-                pushTimeNanos,
-                failure,
-                sources,
-                next,
-                renewedNanos,
-                isExpired,
-                hasExports,
-                runs);
+        return toBuilder().families(next).build();
     }
 
-    public Group with(Failure next) {
-        return new Group(
-                key,
-                since,
-                pushSequence,
-                pushTimeNanos,
-                next,
-                sources,
-                families,
-                renewedNanos,
-                isExpired,
-                hasExports,
-                runs);
+    public Builder toBuilder() {
+        return new Builder(this);
     }
 
-    public Group with(Runs next) {
-        return new Group(
-                key,
-                since,
-                pushSequence,
-                pushTimeNanos,
-                failure,
-                sources,
-                families,
-                renewedNanos,
-                isExpired,
-                hasExports,
-                next.isEmpty() ? Runs.NONE : next);
-    }
+    /** A copy of a group, of which some parts are changed. */
+    public static final class Builder {
+        private final GroupingKey key;
+        private long since;
+        private long pushSequence;
+        private long pushTimeNanos;
+        private Failure failure;
+        private RecentPushers sources;
+        private GroupFamilies families;
+        private long renewedNanos;
+        private boolean isExpired;
+        private boolean hasExports;
+        private Runs runs;
 
-    public Group withExports() {
-        return new Group(
-                key,
-                since,
-                pushSequence,
-                pushTimeNanos,
-                failure,
-                sources,
-                families,
-                renewedNanos,
-                isExpired,
-                true,
-                runs);
-    }
+        private Builder(Group group) {
+            key = group.key;
+            since = group.since;
+            pushSequence = group.pushSequence;
+            pushTimeNanos = group.pushTimeNanos;
+            failure = group.failure;
+            sources = group.sources;
+            families = group.families;
+            renewedNanos = group.renewedNanos;
+            isExpired = group.isExpired;
+            hasExports = group.hasExports;
+            runs = group.runs;
+        }
 
-    public Group renewed(long nanos) {
-        return new Group(
-                key,
-                since,
-                pushSequence,
-                pushTimeNanos,
-                failure,
-                sources,
-                families,
-                nanos,
-                isExpired,
-                hasExports,
-                runs);
-    }
+        public Builder since(long sequence) {
+            since = sequence;
+            return this;
+        }
 
-    public Group expired(long nanos) {
-        return new Group(
-                key,
-                since,
-                pushSequence,
-                pushTimeNanos,
-                failure,
-                sources,
-                GroupFamilies.none(),
-                nanos,
-                true,
-                false,
-                runs);
+        public Builder pushSequence(long sequence) {
+            pushSequence = sequence;
+            return this;
+        }
+
+        /** Records a push, which ends an expiry. */
+        public Builder pushed(long sequence, long timeNanos) {
+            pushSequence = sequence;
+            pushTimeNanos = timeNanos;
+            isExpired = false;
+            return this;
+        }
+
+        /** Removes the metrics, and keeps the times. */
+        public Builder expired() {
+            families = GroupFamilies.none();
+            isExpired = true;
+            hasExports = false;
+            return this;
+        }
+
+        public Builder failure(Failure next) {
+            failure = next;
+            return this;
+        }
+
+        public Builder sources(RecentPushers next) {
+            sources = next;
+            return this;
+        }
+
+        public Builder families(GroupFamilies next) {
+            families = next;
+            return this;
+        }
+
+        public Builder renewed(long nanos) {
+            renewedNanos = nanos;
+            return this;
+        }
+
+        public Builder hasExports(boolean next) {
+            hasExports = next;
+            return this;
+        }
+
+        public Builder runs(Runs next) {
+            runs = next.isEmpty() ? Runs.NONE : next;
+            return this;
+        }
+
+        public Group build() {
+            return new Group(
+                    key,
+                    since,
+                    pushSequence,
+                    pushTimeNanos,
+                    failure,
+                    sources,
+                    families,
+                    renewedNanos,
+                    isExpired,
+                    hasExports,
+                    runs);
+        }
     }
 
     /**

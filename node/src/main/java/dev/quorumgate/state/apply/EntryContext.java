@@ -1,0 +1,75 @@
+package dev.quorumgate.state.apply;
+
+import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.state.view.EntryWork;
+import dev.quorumgate.state.view.Groups;
+
+/** Everything that the commands of one log entry share: its format and time, its work, and the next view while it is being built. For one thread. */
+final class EntryContext {
+    private final long index;
+    private final long timeNanos;
+    private final GroupsDelta groups;
+    private final HistoryDelta history;
+    private final Totals totals;
+    private final RunRecorder runs;
+    private long sequence;
+
+    EntryContext(Groups view, Batch batch) {
+        this.index = batch.index();
+        this.timeNanos = Math.max(view.position().timeNanos(), batch.proposedAtNanos());
+        this.sequence = view.position().sequence();
+        this.groups = new GroupsDelta(view, EntryFormat.of(view, batch));
+        this.history = new HistoryDelta(view, groups, batch.trashBytesMax(), timeNanos);
+        this.totals = new Totals(groups, timeNanos);
+        this.runs = new RunRecorder(groups, history, timeNanos);
+    }
+
+    EntryFormat format() {
+        return groups.format();
+    }
+
+    /** Returns the time of the entry in Unix nanoseconds. It is never before that of an earlier entry. */
+    long timeNanos() {
+        return timeNanos;
+    }
+
+    EntryWork work() {
+        return groups.work();
+    }
+
+    GroupsDelta groups() {
+        return groups;
+    }
+
+    HistoryDelta history() {
+        return history;
+    }
+
+    TrashDelta trash() {
+        return history.trash();
+    }
+
+    Totals totals() {
+        return totals;
+    }
+
+    RunRecorder runs() {
+        return runs;
+    }
+
+    /** See {@link Groups.Position#sequence}. */
+    long sequence() {
+        return sequence;
+    }
+
+    /** Uses up this number of sequence numbers, and returns the last one. */
+    long advanceSequence(int count) {
+        sequence += count;
+        return sequence;
+    }
+
+    /** Returns the view after the entry. */
+    Groups finish() {
+        return groups.view(index, sequence, timeNanos, history.finish());
+    }
+}
