@@ -128,6 +128,16 @@ class ArchitectureTest {
                 .check(CLASSES);
     }
 
+    @Test
+    void onlyTheExecutorsUseADelta() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages(ours("state.apply", "state.delta"))
+                .should()
+                .dependOnClassesThat(resideInAnyPackage(ours("state.delta")))
+                .check(CLASSES);
+    }
+
     private static boolean buildsAPartOfAView(AccessTarget target) {
         JavaClass owner = target.getOwner();
         if (!Set.of("dev.quorumgate.state.view", "dev.quorumgate.state.runs", "dev.quorumgate.state.senders")

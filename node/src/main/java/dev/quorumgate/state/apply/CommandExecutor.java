@@ -4,6 +4,7 @@ import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.view.EntryWork;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.state.view.History;

@@ -4,6 +4,8 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.delta.GroupScan;
+import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Right;
 import dev.quorumgate.state.rules.Rule;

@@ -1,6 +1,10 @@
 package dev.quorumgate.state.apply;
 
 import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.state.delta.EntryFormat;
+import dev.quorumgate.state.delta.GroupsDelta;
+import dev.quorumgate.state.delta.HistoryDelta;
+import dev.quorumgate.state.delta.TrashDelta;
 import dev.quorumgate.state.view.EntryWork;
 import dev.quorumgate.state.view.Groups;
 

@@ -14,6 +14,8 @@ import dev.quorumgate.metrics.sum.Increments;
 import dev.quorumgate.metrics.sum.NotAddableException;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.delta.GroupsDelta;
+import dev.quorumgate.state.delta.SendersDelta;
 import dev.quorumgate.state.series.SeriesTree;
 import dev.quorumgate.state.view.EntryWork;
 import dev.quorumgate.state.view.Group;

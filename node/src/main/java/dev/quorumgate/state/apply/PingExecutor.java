@@ -4,6 +4,8 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.TimeFamilies;
+import dev.quorumgate.state.delta.GroupsDelta;
+import dev.quorumgate.state.delta.PushCheck;
 import dev.quorumgate.state.runs.Pings;
 import dev.quorumgate.state.runs.Run;
 import dev.quorumgate.state.runs.RunFamilies;

@@ -4,6 +4,7 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.view.Group;

@@ -10,6 +10,7 @@ import dev.quorumgate.metrics.sum.NotAddableException;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.view.EntryWork;
 import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.Refusal;

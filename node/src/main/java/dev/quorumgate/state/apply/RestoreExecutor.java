@@ -3,6 +3,8 @@ package dev.quorumgate.state.apply;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.delta.GroupsDelta;
+import dev.quorumgate.state.delta.PushCheck;
 import dev.quorumgate.state.rules.Right;
 import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.EntryWork;

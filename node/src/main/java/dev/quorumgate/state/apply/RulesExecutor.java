@@ -2,6 +2,8 @@ package dev.quorumgate.state.apply;
 
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.delta.GroupScan;
+import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.select.GroupSelector;

@@ -4,6 +4,8 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.delta.GroupsDelta;
+import dev.quorumgate.state.delta.HistoryDelta;
 import dev.quorumgate.state.rules.FailureCondition;
 import dev.quorumgate.state.runs.RefusedGroups;
 import dev.quorumgate.state.runs.Run;

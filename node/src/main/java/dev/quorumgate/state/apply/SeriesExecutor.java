@@ -10,6 +10,8 @@ import dev.quorumgate.metrics.sum.Increments;
 import dev.quorumgate.metrics.sum.NotAddableException;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.delta.GroupsDelta;
+import dev.quorumgate.state.delta.PushCheck;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.runs.Runs;
 import dev.quorumgate.state.series.SeriesTree;

@@ -6,6 +6,8 @@ import dev.quorumgate.metrics.sum.Increment;
 import dev.quorumgate.metrics.sum.NotAddableException;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.delta.GroupsDelta;
+import dev.quorumgate.state.delta.PushCheck;
 import dev.quorumgate.state.series.SeriesTree;
 import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.EntryWork;

@@ -7,6 +7,7 @@ import dev.quorumgate.metrics.sum.Increment;
 import dev.quorumgate.metrics.sum.Increments;
 import dev.quorumgate.metrics.sum.NotAddableException;
 import dev.quorumgate.state.command.TimeFamilies;
+import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.series.SeriesTree;
 import dev.quorumgate.state.view.EntryWork;
 import dev.quorumgate.state.view.GroupFamily;

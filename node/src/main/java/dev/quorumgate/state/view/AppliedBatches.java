@@ -21,11 +21,11 @@ public final class AppliedBatches {
     static final AppliedBatches EMPTY = new AppliedBatches(SortedTree.empty(CodePointOrder.INSTANCE), 0);
 
     public static final int CALLS_MAX = 64;
-    public static final int SENDERS_MAX = 32;
+    public static final int PROPOSERS_MAX = 32;
     private static final int REASON_LENGTH_MAX = 200;
     private static final int REASONS_MAX = 4;
 
-    /** One batch of a sender. */
+    /** One batch of a proposer. */
     public record Call(long id, List<Outcome> outcomes) {}
 
     /**
@@ -34,7 +34,7 @@ public final class AppliedBatches {
      * @param sequence sequence number of its latest command
      * @param calls those with the highest ids, in ascending order
      */
-    public record Sender(String id, long sequence, List<Call> calls) {
+    public record Proposer(String id, long sequence, List<Call> calls) {
         /** Leaves out the outcomes, whose texts depend on the version. */
         long hash() {
             long hash = Hash64.mix(Hash64.of(id), sequence);
@@ -45,16 +45,16 @@ public final class AppliedBatches {
         }
     }
 
-    private final SortedTree<String, Sender> senders;
+    private final SortedTree<String, Proposer> proposers;
     private final long hash;
 
-    private AppliedBatches(SortedTree<String, Sender> senders, long hash) {
-        this.senders = senders;
+    private AppliedBatches(SortedTree<String, Proposer> proposers, long hash) {
+        this.proposers = proposers;
         this.hash = hash;
     }
 
-    public SortedTree<String, Sender> senders() {
-        return senders;
+    public SortedTree<String, Proposer> proposers() {
+        return proposers;
     }
 
     /** Returns the outcomes for a batch that must not be applied now; empty if it is new. */
@@ -77,14 +77,14 @@ public final class AppliedBatches {
         if (calls.size() > CALLS_MAX) {
             calls.remove(0);
         }
-        AppliedBatches next = with(new Sender(origin.sender(), sequence, List.copyOf(calls)));
-        return next.senders.size() > SENDERS_MAX ? next.withoutOldest() : next;
+        AppliedBatches next = with(new Proposer(origin.sender(), sequence, List.copyOf(calls)));
+        return next.proposers.size() > PROPOSERS_MAX ? next.withoutOldest() : next;
     }
 
-    public AppliedBatches with(Sender sender) {
-        Sender old = senders.get(sender.id);
+    public AppliedBatches with(Proposer proposer) {
+        Proposer old = proposers.get(proposer.id);
         return new AppliedBatches(
-                senders.with(sender.id, sender), hash + sender.hash() - (old == null ? 0 : old.hash()));
+                proposers.with(proposer.id, proposer), hash + proposer.hash() - (old == null ? 0 : old.hash()));
     }
 
     long hash() {
@@ -92,15 +92,15 @@ public final class AppliedBatches {
     }
 
     private List<Call> callsOf(Batch.Origin origin) {
-        Sender sender = senders.get(origin.sender());
-        return sender == null ? List.of() : sender.calls;
+        Proposer proposer = proposers.get(origin.sender());
+        return proposer == null ? List.of() : proposer.calls;
     }
 
     private AppliedBatches withoutOldest() {
-        List<Sender> all = new ArrayList<>();
-        senders.forEachEntry((id, sender) -> all.add(sender));
-        Sender oldest = Collections.min(all, Comparator.comparingLong(Sender::sequence));
-        return new AppliedBatches(senders.without(oldest.id), hash - oldest.hash());
+        List<Proposer> all = new ArrayList<>();
+        proposers.forEachEntry((id, proposer) -> all.add(proposer));
+        Proposer oldest = Collections.min(all, Comparator.comparingLong(Proposer::sequence));
+        return new AppliedBatches(proposers.without(oldest.id), hash - oldest.hash());
     }
 
     /** A batch may have hundreds of long reasons, and they are rarely needed again. */

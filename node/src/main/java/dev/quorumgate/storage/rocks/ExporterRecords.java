@@ -4,7 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.quorumgate.proto.store.ExporterRecord;
 import dev.quorumgate.proto.store.ForgottenRecord;
-import dev.quorumgate.state.apply.Restorer;
+import dev.quorumgate.state.apply.ViewBuilder;
 import dev.quorumgate.state.senders.Sender;
 import dev.quorumgate.state.senders.Senders;
 import dev.quorumgate.state.senders.StreamValues;
@@ -43,8 +43,9 @@ final class ExporterRecords {
                 .toByteArray();
     }
 
-    static void restoreForgotten(String share, byte[] value, Restorer restorer) throws InvalidProtocolBufferException {
+    static void restoreForgotten(String share, byte[] value, ViewBuilder builder)
+            throws InvalidProtocolBufferException {
         ForgottenRecord record = ForgottenRecord.parseFrom(value);
-        restorer.forgottenExporters(Integer.parseInt(share), record.getStartNanos(), record.getSeenNanos());
+        builder.forgottenExporters(Integer.parseInt(share), record.getStartNanos(), record.getSeenNanos());
     }
 }

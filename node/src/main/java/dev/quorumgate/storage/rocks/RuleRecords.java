@@ -5,7 +5,7 @@ import dev.quorumgate.proto.store.KeyRecord;
 import dev.quorumgate.proto.store.RulesRecord;
 import dev.quorumgate.proto.store.SenderRecord;
 import dev.quorumgate.proto.store.Usage;
-import dev.quorumgate.state.apply.Restorer;
+import dev.quorumgate.state.apply.ViewBuilder;
 import dev.quorumgate.state.view.ActiveRules;
 import dev.quorumgate.state.view.AppliedBatches;
 import dev.quorumgate.state.view.ExpiryClock;
@@ -32,9 +32,9 @@ final class RuleRecords {
                 .toByteArray();
     }
 
-    static void restoreRules(byte[] value, Restorer restorer) throws InvalidProtocolBufferException {
+    static void restoreRules(byte[] value, ViewBuilder builder) throws InvalidProtocolBufferException {
         RulesRecord record = RulesRecord.parseFrom(value);
-        restorer.rules(
+        builder.rules(
                 RulesCodec.decode(record.getDocument()),
                 record.getVersion(),
                 new ExpiryClock(record.getClockStartNanos(), record.getClockNanos()),
@@ -72,20 +72,20 @@ final class RuleRecords {
                 UUID.fromString(id), record.getFingerprint(), record.getSequence(), record.getTimeNanos());
     }
 
-    static byte[] sender(AppliedBatches.Sender sender) {
-        SenderRecord.Builder record = SenderRecord.newBuilder().setSequence(sender.sequence());
-        sender.calls()
+    static byte[] proposer(AppliedBatches.Proposer proposer) {
+        SenderRecord.Builder record = SenderRecord.newBuilder().setSequence(proposer.sequence());
+        proposer.calls()
                 .forEach(call ->
                         record.addCallsBuilder().setId(call.id()).setOutcomes(OutcomeCodec.encode(call.outcomes())));
         return record.build().toByteArray();
     }
 
-    static AppliedBatches.Sender senderOf(String id, byte[] value) throws InvalidProtocolBufferException {
+    static AppliedBatches.Proposer proposerOf(String id, byte[] value) throws InvalidProtocolBufferException {
         SenderRecord record = SenderRecord.parseFrom(value);
         List<AppliedBatches.Call> calls = new ArrayList<>();
         for (SenderRecord.Call call : record.getCallsList()) {
             calls.add(new AppliedBatches.Call(call.getId(), OutcomeCodec.decode(call.getOutcomes())));
         }
-        return new AppliedBatches.Sender(id, record.getSequence(), calls);
+        return new AppliedBatches.Proposer(id, record.getSequence(), calls);
     }
 }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keys of the records. The first byte is the kind, in the order in which a start needs them: meta, names, groups, deleted groups, jobs,
- * rules, idempotency keys, senders, backlog, imported keys, deleted series, refused groups, exporters, forgotten exporters.
+ * rules, idempotency keys, proposers, backlog, imported keys, deleted series, refused groups, exporters, forgotten exporters.
  *
  * <p>The families of a group follow its record: {@code 03 <grouping key> 00 00} and {@code 03 <grouping key> 00 00 <name>}. {@code 00 00} sorts
  * before anything that can follow in a longer grouping key. A single series has the key of its family, {@code FF}, and its labels.
@@ -22,7 +22,7 @@ final class StoreKeys {
     static final byte JOB = 5;
     static final byte RULES = 6;
     static final byte IDEMPOTENCY_KEY = 7;
-    static final byte SENDER = 8;
+    static final byte PROPOSER = 8;
     static final byte BACKLOG = 9;
     static final byte IMPORTED = 10;
     static final byte DELETED_SERIES = 11;
@@ -73,8 +73,8 @@ final class StoreKeys {
         return named(IDEMPOTENCY_KEY, id.toString());
     }
 
-    static byte[] sender(String id) {
-        return named(SENDER, id);
+    static byte[] proposer(String id) {
+        return named(PROPOSER, id);
     }
 
     static byte[] imported(long keyHash) {

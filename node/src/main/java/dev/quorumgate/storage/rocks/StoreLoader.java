@@ -5,7 +5,7 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.proto.store.GroupRecord;
 import dev.quorumgate.proto.store.JobRecord;
 import dev.quorumgate.proto.store.MetaRecord;
-import dev.quorumgate.state.apply.Restorer;
+import dev.quorumgate.state.apply.ViewBuilder;
 import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamilies;
@@ -51,13 +51,13 @@ public final class StoreLoader {
         }
         MetaRecord meta = meta(records.key(), records.value());
         advance();
-        Restorer restorer = new Restorer();
-        restoreNames(restorer);
+        ViewBuilder builder = new ViewBuilder();
+        restoreNames(builder);
         while (atRecord) {
-            restoreGroups(restorer);
-            restoreOthers(restorer);
+            restoreGroups(builder);
+            restoreOthers(builder);
         }
-        return new GroupStore.Content(restorer.finish(StoreRecords.position(meta)), meta.getAppliedTerm());
+        return new GroupStore.Content(builder.finish(StoreRecords.position(meta)), meta.getAppliedTerm());
     }
 
     private void advance() throws IOException {
@@ -80,13 +80,13 @@ public final class StoreLoader {
         return meta;
     }
 
-    private void restoreNames(Restorer restorer) throws IOException {
+    private void restoreNames(ViewBuilder builder) throws IOException {
         for (; atRecord && records.key()[0] == StoreKeys.NAME; advance()) {
-            StoreRecords.restoreName(StoreKeys.nameOf(records.key()), records.value(), restorer);
+            StoreRecords.restoreName(StoreKeys.nameOf(records.key()), records.value(), builder);
         }
     }
 
-    private void restoreGroups(Restorer restorer) throws IOException {
+    private void restoreGroups(ViewBuilder builder) throws IOException {
         while (atRecord && StoreKeys.hasFamilies(records.key())) {
             byte[] groupKey = records.key();
             GroupRecord record = GroupRecord.parseFrom(records.value());
@@ -96,9 +96,9 @@ public final class StoreLoader {
             }
             GroupingKey key = StoreKeys.groupOf(groupKey);
             switch (groupKey[0]) {
-                case StoreKeys.DELETED -> restorer.deleted(deleted(key, record, families));
-                case StoreKeys.DELETED_SERIES -> restorer.deletedSeries(deleted(key, record, families));
-                default -> restorer.group(StoreRecords.groupOf(key, record, GroupFamilies.none()), families.finish());
+                case StoreKeys.DELETED -> builder.deleted(deleted(key, record, families));
+                case StoreKeys.DELETED_SERIES -> builder.deletedSeries(deleted(key, record, families));
+                default -> builder.group(StoreRecords.groupOf(key, record, GroupFamilies.none()), families.finish());
             }
         }
     }
@@ -108,21 +108,21 @@ public final class StoreLoader {
         return new DeletedGroup(group, record.getDeletion(), record.getDeletedAtNanos());
     }
 
-    private void restoreOthers(Restorer restorer) throws IOException {
+    private void restoreOthers(ViewBuilder builder) throws IOException {
         for (; atRecord && !StoreKeys.hasFamilies(records.key()); advance()) {
             String id = StoreKeys.nameOf(records.key());
             switch (records.key()[0]) {
-                case StoreKeys.JOB -> restorer.job(id, RunRecords.jobOf(JobRecord.parseFrom(records.value())));
+                case StoreKeys.JOB -> builder.job(id, RunRecords.jobOf(JobRecord.parseFrom(records.value())));
                 case StoreKeys.REFUSED ->
-                    restorer.refused(RunRecords.refusedOf(StoreKeys.groupOf(records.key()), records.value()));
-                case StoreKeys.RULES -> RuleRecords.restoreRules(records.value(), restorer);
-                case StoreKeys.IDEMPOTENCY_KEY -> restorer.key(RuleRecords.keyOf(id, records.value()));
-                case StoreKeys.SENDER -> restorer.sender(RuleRecords.senderOf(id, records.value()));
-                case StoreKeys.EXPORTER -> restorer.exporter(ExporterRecords.exporterOf(id, records.value()));
-                case StoreKeys.FORGOTTEN -> ExporterRecords.restoreForgotten(id, records.value(), restorer);
-                case StoreKeys.BACKLOG -> restorer.backlog(BacklogRecords.backlogOf(records.value()));
+                    builder.refused(RunRecords.refusedOf(StoreKeys.groupOf(records.key()), records.value()));
+                case StoreKeys.RULES -> RuleRecords.restoreRules(records.value(), builder);
+                case StoreKeys.IDEMPOTENCY_KEY -> builder.key(RuleRecords.keyOf(id, records.value()));
+                case StoreKeys.PROPOSER -> builder.proposer(RuleRecords.proposerOf(id, records.value()));
+                case StoreKeys.EXPORTER -> builder.exporter(ExporterRecords.exporterOf(id, records.value()));
+                case StoreKeys.FORGOTTEN -> ExporterRecords.restoreForgotten(id, records.value(), builder);
+                case StoreKeys.BACKLOG -> builder.backlog(BacklogRecords.backlogOf(records.value()));
                 case StoreKeys.IMPORTED ->
-                    restorer.imported(Long.parseLong(id), StoreRecords.importedOf(records.value()));
+                    builder.imported(Long.parseLong(id), StoreRecords.importedOf(records.value()));
                 default -> throw new IllegalStateException("a record has the unknown kind " + records.key()[0]);
             }
         }

@@ -9,7 +9,7 @@ import dev.quorumgate.proto.store.HeldType;
 import dev.quorumgate.proto.store.ImportedRecord;
 import dev.quorumgate.proto.store.MetaRecord;
 import dev.quorumgate.proto.store.NameRecord;
-import dev.quorumgate.state.apply.Restorer;
+import dev.quorumgate.state.apply.ViewBuilder;
 import dev.quorumgate.state.runs.Runs;
 import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.Group;
@@ -23,7 +23,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** Converts the values of records to bytes, and back into a {@link Restorer}. */
+/** Converts the values of records to bytes, and back into a {@link ViewBuilder}. */
 final class StoreRecords {
     /** Tag and value of the last field of a {@link MetaRecord}. */
     private static final int CHECKSUM_BYTES = 1 + Long.BYTES;
@@ -85,13 +85,13 @@ final class StoreRecords {
         return record.build().toByteArray();
     }
 
-    static void restoreName(String name, byte[] value, Restorer restorer) throws InvalidProtocolBufferException {
+    static void restoreName(String name, byte[] value, ViewBuilder builder) throws InvalidProtocolBufferException {
         NameRecord record = NameRecord.parseFrom(value);
-        List<Restorer.HeldType> types = new ArrayList<>();
+        List<ViewBuilder.HeldType> types = new ArrayList<>();
         for (HeldType each : record.getTypesList()) {
-            types.add(new Restorer.HeldType(type(each.getType(), name), each.getSince()));
+            types.add(new ViewBuilder.HeldType(type(each.getType(), name), each.getSince()));
         }
-        restorer.name(
+        builder.name(
                 name,
                 record.hasHelp() ? Optional.of(record.getHelp()) : Optional.empty(),
                 record.hasUnit() ? Optional.of(record.getUnit()) : Optional.empty(),

@@ -93,10 +93,10 @@ final class ViewWriter {
                         before.keys().byId(),
                         (id, old, now) -> put(StoreKeys.idempotencyKey(id), now == null ? null : RuleRecords.key(now)));
         after.batches()
-                .senders()
+                .proposers()
                 .visitDifferences(
-                        before.batches().senders(),
-                        (id, old, now) -> put(StoreKeys.sender(id), now == null ? null : RuleRecords.sender(now)));
+                        before.batches().proposers(),
+                        (id, old, now) -> put(StoreKeys.proposer(id), now == null ? null : RuleRecords.proposer(now)));
         after.imports()
                 .byKeyHash()
                 .visitDifferences(

@@ -50,14 +50,14 @@ class ExactlyOnceTest {
     }
 
     @Test
-    void forgetsTheSenderThatWasSilentLongest() {
-        for (int i = 0; i < AppliedBatches.SENDERS_MAX; i++) {
+    void forgetsTheProposerThatWasSilentLongest() {
+        for (int i = 0; i < AppliedBatches.PROPOSERS_MAX; i++) {
             send("busy", i, ADD);
             send("n" + i, 1, ADD);
         }
 
-        assertThat(view.history().batches().senders().size()).isEqualTo(AppliedBatches.SENDERS_MAX);
-        assertThat(view.history().batches().senders().get("n0")).isNull();
+        assertThat(view.history().batches().proposers().size()).isEqualTo(AppliedBatches.PROPOSERS_MAX);
+        assertThat(view.history().batches().proposers().get("n0")).isNull();
     }
 
     @Test

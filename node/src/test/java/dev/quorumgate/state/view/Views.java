@@ -3,7 +3,7 @@ package dev.quorumgate.state.view;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricType;
-import dev.quorumgate.state.apply.Restorer;
+import dev.quorumgate.state.apply.ViewBuilder;
 import dev.quorumgate.state.senders.Senders;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -44,7 +44,7 @@ public final class Views {
         lines.add(groups.rules().toString());
         lines.add(groups.backlog().toString());
         groups.history().keys().byId().forEachEntry((id, use) -> lines.add(use.toString()));
-        groups.history().batches().senders().forEachEntry((id, sender) -> lines.add(sender.toString()));
+        groups.history().batches().proposers().forEachEntry((id, proposer) -> lines.add(proposer.toString()));
         groups.history().imports().byKeyHash().forEachEntry((key, entry) -> lines.add("imported " + key + " " + entry));
         return lines;
     }
@@ -75,40 +75,40 @@ public final class Views {
 
     /** The same view, made from the parts that a store keeps. */
     public static Groups restored(Groups view) {
-        Restorer restorer = new Restorer();
+        ViewBuilder builder = new ViewBuilder();
         view.byName()
-                .forEachEntry((name, named) -> restorer.name(
+                .forEachEntry((name, named) -> builder.name(
                         name,
                         named.help(),
                         named.unit(),
                         named.holders().stream()
-                                .map(each -> new Restorer.HeldType(each.type(), each.since()))
+                                .map(each -> new ViewBuilder.HeldType(each.type(), each.since()))
                                 .toList()));
         view.byKey()
                 .forEachEntry(
-                        (key, group) -> restorer.group(group, group.families().all()));
-        view.history().jobs().forEachEntry(restorer::job);
-        view.history().trash().byKey().forEachEntry((key, group) -> restorer.deleted(group));
-        view.history().trash().series().forEachEntry((id, series) -> restorer.deletedSeries(series));
-        restorer.rules(
+                        (key, group) -> builder.group(group, group.families().all()));
+        view.history().jobs().forEachEntry(builder::job);
+        view.history().trash().byKey().forEachEntry((key, group) -> builder.deleted(group));
+        view.history().trash().series().forEachEntry((id, series) -> builder.deletedSeries(series));
+        builder.rules(
                 view.rules().document(),
                 view.rules().version(),
                 view.rules().clock(),
                 view.rules().scheduledSince(),
                 List.of()); // counted again
-        restorer.backlog(view.backlog());
-        view.history().keys().byId().forEachEntry((id, use) -> restorer.key(use));
-        view.history().batches().senders().forEachEntry((id, sender) -> restorer.sender(sender));
-        view.history().imports().byKeyHash().forEachEntry(restorer::imported);
-        view.history().refused().byKey().forEachEntry((key, entry) -> restorer.refused(entry));
-        view.history().senders().byId().forEachEntry((id, sender) -> restorer.exporter(sender));
+        builder.backlog(view.backlog());
+        view.history().keys().byId().forEachEntry((id, use) -> builder.key(use));
+        view.history().batches().proposers().forEachEntry((id, proposer) -> builder.proposer(proposer));
+        view.history().imports().byKeyHash().forEachEntry(builder::imported);
+        view.history().refused().byKey().forEachEntry((key, entry) -> builder.refused(entry));
+        view.history().senders().byId().forEachEntry((id, sender) -> builder.exporter(sender));
         view.history()
                 .senders()
                 .shares()
-                .forEachEntry((number, share) -> restorer.forgottenExporters(
+                .forEachEntry((number, share) -> builder.forgottenExporters(
                         number,
                         share.forgotten().startNanos(),
                         share.forgotten().seenNanos()));
-        return restorer.finish(view.position());
+        return builder.finish(view.position());
     }
 }

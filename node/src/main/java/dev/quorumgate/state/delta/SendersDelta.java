@@ -1,4 +1,4 @@
-package dev.quorumgate.state.apply;
+package dev.quorumgate.state.delta;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.quorumgate.metrics.model.PointStream;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * The next {@link Senders} while one export is applied. It turns cumulative values into gains. A value is remembered only once its gain is
  * stored, so the next export makes up for a refused one. For one use.
  */
-final class SendersDelta {
+public final class SendersDelta {
     private static final long SENDER_STEPS = 40;
     private static final long POINT_STEPS = 10;
     private static final int DECODED_BYTES_PER_STEP = 4;
@@ -58,7 +58,7 @@ final class SendersDelta {
         }
     }
 
-    SendersDelta(HistoryDelta history, EntryWork work, String job, long timeNanos) {
+    public SendersDelta(HistoryDelta history, EntryWork work, String job, long timeNanos) {
         this.history = history;
         this.work = work;
         this.share = Senders.shareOf(job);
@@ -66,12 +66,12 @@ final class SendersDelta {
     }
 
     /** Returns the number of stored points that have added nothing, because their sender may have been forgotten. */
-    long forgotten() {
+    public long forgotten() {
         return forgotten;
     }
 
     /** Returns what a cumulative value adds to its total. For a repeated or a late one, that is a value of zero. */
-    byte[] gain(PointStream stream, byte[] fields) throws NotAddableException {
+    public byte[] gain(PointStream stream, byte[] fields) throws NotAddableException {
         Open sender = senders.computeIfAbsent(stream.sender(), any -> open(stream));
         tried.put(stream.sender(), sender);
         byte[] known = sender.latest(stream.id());
@@ -123,7 +123,7 @@ final class SendersDelta {
     }
 
     /** Keeps or drops the values whose gains were asked for since the previous call. */
-    void endAttempt(boolean isStored) {
+    public void endAttempt(boolean isStored) {
         for (Open sender : tried.values()) {
             if (isStored) {
                 sender.stored.putAll(sender.tried);
@@ -137,7 +137,7 @@ final class SendersDelta {
     }
 
     /** Remembers the stored values and the id of the export, and forgets other senders to make room. */
-    void finish(Command.Export export) {
+    public void finish(Command.Export export) {
         Senders next = history.senders();
         long bytesBefore = next.bytes();
         for (Open sender : senders.values()) {

@@ -2,6 +2,8 @@ package dev.quorumgate.state.apply;
 
 import dev.quorumgate.common.tree.Leaf;
 import dev.quorumgate.metrics.model.MetricType;
+import dev.quorumgate.state.delta.EntryFormat;
+import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.runs.PushHistory;
 import dev.quorumgate.state.runs.RefusedGroups;
@@ -26,7 +28,7 @@ import java.util.Optional;
  * Builds a view from stored records: first all names, then the groups. Derived data is computed again.
  * For one thread, and for one use.
  */
-public final class Restorer {
+public final class ViewBuilder {
     private final GroupsDelta delta = new GroupsDelta(Groups.EMPTY, EntryFormat.UNBOUNDED);
     private History history = History.EMPTY;
     private long latestSequence;
@@ -112,8 +114,8 @@ public final class Restorer {
         history = history.with(history.senders().withForgotten(share, startNanos, seenNanos));
     }
 
-    public void sender(AppliedBatches.Sender sender) {
-        history = history.with(history.batches().with(sender));
+    public void proposer(AppliedBatches.Proposer proposer) {
+        history = history.with(history.batches().with(proposer));
     }
 
     /**

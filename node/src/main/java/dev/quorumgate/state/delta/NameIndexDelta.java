@@ -1,4 +1,4 @@
-package dev.quorumgate.state.apply;
+package dev.quorumgate.state.delta;
 
 import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.common.tree.TreePath;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * The index of family names in the next view, while it is being built. It follows each family that a group gets or loses, and decides which
  * families are exposed. For one thread.
  */
-final class NameIndexDelta {
+public final class NameIndexDelta {
     /** The work to add a group to the entry of a name, or to remove it. */
     private static final long HOLDER_STEPS = 12;
 
@@ -57,7 +57,7 @@ final class NameIndexDelta {
         this.duplicates = usualSearch;
     }
 
-    SortedTree<String, SharedFamily> byName() {
+    public SortedTree<String, SharedFamily> byName() {
         return byName;
     }
 
@@ -70,7 +70,7 @@ final class NameIndexDelta {
      * Begins a command. This matters only without {@link EntryFormat#countsComparisons}: if comparisons are limited, the caller must check
      * {@link #isTooMuchToCompare}, and restore the delta if it is true.
      */
-    void limitComparisons(boolean limited) {
+    public void limitComparisons(boolean limited) {
         duplicates = limited && !groups.format().countsComparisons() ? new LegacyDuplicateSearch(groups) : usualSearch;
     }
 
@@ -86,7 +86,7 @@ final class NameIndexDelta {
     }
 
     /** Returns to the savepoint, and removes the limit on comparisons. */
-    void restore(Savepoint savepoint) {
+    public void restore(Savepoint savepoint) {
         limitComparisons(false);
         byName = savepoint.byName;
         hashChange = savepoint.hashChange;
@@ -98,7 +98,7 @@ final class NameIndexDelta {
     }
 
     /** Returns the families that were added since the last savepoint and are not exposed. */
-    List<MetricFamily> unexposed() {
+    public List<MetricFamily> unexposed() {
         return List.copyOf(unexposed);
     }
 
@@ -169,7 +169,7 @@ final class NameIndexDelta {
     }
 
     /** Restores a stored name, before the groups that have it. */
-    void restoreName(SharedFamily named) {
+    public void restoreName(SharedFamily named) {
         hashChange += named.hash();
         expose(named);
     }

@@ -1,4 +1,4 @@
-package dev.quorumgate.state.apply;
+package dev.quorumgate.state.delta;
 
 import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.metrics.model.GroupingKey;

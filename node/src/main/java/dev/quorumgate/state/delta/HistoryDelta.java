@@ -1,4 +1,4 @@
-package dev.quorumgate.state.apply;
+package dev.quorumgate.state.delta;
 
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Batch;
@@ -24,7 +24,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 /** The next {@link History} while a batch is applied. For one thread. */
-final class HistoryDelta {
+public final class HistoryDelta {
     /** The work of an entry for groups and keys that have become too old. Later entries drop the rest, which counts as gone meanwhile. */
     private static final long AGED_STEPS_MAX = EntryWork.SLICE_STEPS / 8;
 
@@ -44,7 +44,7 @@ final class HistoryDelta {
     /** Without the changes to {@link #trash}. */
     private History history;
 
-    HistoryDelta(Groups before, GroupsDelta groups, OptionalLong trashBytesMax, long timeNanos) {
+    public HistoryDelta(Groups before, GroupsDelta groups, OptionalLong trashBytesMax, long timeNanos) {
         this.before = before;
         this.history = before.history();
         this.groups = groups;
@@ -59,21 +59,21 @@ final class HistoryDelta {
         }
     }
 
-    TrashDelta trash() {
+    public TrashDelta trash() {
         return trash;
     }
 
-    History savepoint() {
+    public History savepoint() {
         return history.with(trash.current());
     }
 
-    void restore(History savepoint) {
+    public void restore(History savepoint) {
         history = savepoint;
         trash.restore(savepoint.trash());
     }
 
     /** Records that a run of a group has ended, with a push or a ping. */
-    void ran(GroupingKey key) {
+    public void ran(GroupingKey key) {
         if (!format.keepsHistory()) {
             return;
         }
@@ -90,7 +90,7 @@ final class HistoryDelta {
     }
 
     /** Records a ping of a stored group. It ends the refusal of an earlier ping, but not that of a push. */
-    void pinged(GroupingKey key, boolean isEnd) {
+    public void pinged(GroupingKey key, boolean isEnd) {
         RefusedGroups.Entry earlier = history.refused().byKey().get(key);
         if (earlier != null && earlier.refusal().kind() == Run.Kind.PING_REFUSED) {
             forgetRefusal(key);
@@ -101,17 +101,17 @@ final class HistoryDelta {
     }
 
     /** Records a refused push to a group that does not exist. */
-    void refused(RefusedGroups.Entry entry) {
+    public void refused(RefusedGroups.Entry entry) {
         history = history.with(history.refused().admitting(entry));
     }
 
-    void forgetRefusal(GroupingKey key) {
+    public void forgetRefusal(GroupingKey key) {
         if (!history.refused().byKey().isEmpty()) {
             history = history.with(history.refused().without(key));
         }
     }
 
-    void forgetRefusals() {
+    public void forgetRefusals() {
         history = history.with(RefusedGroups.EMPTY);
     }
 
@@ -120,7 +120,7 @@ final class HistoryDelta {
      *
      * @param sequence see {@link ImportedKeys.Entry#sequence}
      */
-    void imported(GroupingKey key, long sequence) {
+    public void imported(GroupingKey key, long sequence) {
         imported(key, new ImportedKeys.Entry(deletedAtNanos(key), sequence));
     }
 
@@ -129,19 +129,19 @@ final class HistoryDelta {
         history = history.with(history.imports().with(key.hash64(), entry));
     }
 
-    ImportedKeys.Entry importOf(GroupingKey key) {
+    public ImportedKeys.Entry importOf(GroupingKey key) {
         return Objects.requireNonNullElse(history.imports().byKeyHash().get(key.hash64()), ImportedKeys.Entry.NONE);
     }
 
     /** Returns when a group was last deleted or expired, as far as that is remembered; otherwise 0. */
-    long deletedAtNanos(GroupingKey key) {
+    public long deletedAtNanos(GroupingKey key) {
         DeletedGroup deleted = trash.group(key);
         return Math.max(
                 deleted == null ? 0 : deleted.deletedAtNanos(), importOf(key).deletedAtNanos());
     }
 
     /** Records that a group is deleted or expires. */
-    void deleted(GroupingKey key) {
+    public void deleted(GroupingKey key) {
         if (history.imports().byKeyHash().get(key.hash64()) != null) {
             imported(key, new ImportedKeys.Entry(timeNanos, importOf(key).sequence()));
         }
@@ -149,22 +149,22 @@ final class HistoryDelta {
     }
 
     /** Records that a group is gone, which may not be in the trash. */
-    void removed(GroupingKey key) {
+    public void removed(GroupingKey key) {
         shrunkJobs.add(key.job());
     }
 
     /** Returns the accepted request with this id. */
-    Optional<IdempotencyKeys.Use> use(UUID id) {
+    public Optional<IdempotencyKeys.Use> use(UUID id) {
         return Optional.ofNullable(history.keys().byId().get(id)).filter(use -> !use.isExpired(timeNanos));
     }
 
-    void used(IdempotencyKeys.Use use) {
+    public void used(IdempotencyKeys.Use use) {
         work.spendExcused(2 * KEY_STEPS, 0);
         IdempotencyKeys keys = history.keys().with(use);
         history = history.with(keys.hasExcess(timeNanos) ? keys.withoutOldest() : keys);
     }
 
-    Senders senders() {
+    public Senders senders() {
         return history.senders();
     }
 
@@ -172,16 +172,16 @@ final class HistoryDelta {
         history = history.with(next);
     }
 
-    AppliedBatches batches() {
+    public AppliedBatches batches() {
         return history.batches();
     }
 
-    void applied(Batch.Origin origin, List<Outcome> outcomes, long sequence) {
+    public void applied(Batch.Origin origin, List<Outcome> outcomes, long sequence) {
         history = history.with(history.batches().with(origin, outcomes, sequence));
     }
 
     /** Returns the history after the batch. */
-    History finish() {
+    public History finish() {
         history = savepoint();
         if (groups.rules().version() != before.rules().version()) {
             shrunkJobs.addAll(before.rules().document().scheduledJobs());

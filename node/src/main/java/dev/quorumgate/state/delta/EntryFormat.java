@@ -1,4 +1,4 @@
-package dev.quorumgate.state.apply;
+package dev.quorumgate.state.delta;
 
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.LogFormat;
@@ -10,9 +10,9 @@ import dev.quorumgate.state.view.Groups;
  * The rules by which one log entry is applied. Each method names one thing that a {@link LogFormat} has changed, and says what older entries do.
  * Other code of the state machine asks these methods, and compares no format numbers.
  */
-final class EntryFormat {
+public final class EntryFormat {
     /** For building a view from stored records, which nothing may refuse or pause. */
-    static final EntryFormat UNBOUNDED = new EntryFormat(LogFormat.IMPORTS, true, false);
+    public static final EntryFormat UNBOUNDED = new EntryFormat(LogFormat.IMPORTS, true, false);
 
     private final int number;
     private final boolean untypedFits;
@@ -25,7 +25,7 @@ final class EntryFormat {
     }
 
     /** A new leader may give an entry a lower format than the view has. The three conditions differ in whether that turns a rule off again. */
-    static EntryFormat of(Groups view, Batch batch) {
+    public static EntryFormat of(Groups view, Batch batch) {
         return new EntryFormat(
                 Math.max(batch.format(), view.format()),
                 batch.format() >= LogFormat.IMPORTS,
@@ -33,22 +33,22 @@ final class EntryFormat {
     }
 
     /** Whether untyped families fit counters and gauges of the same name. In older entries they contradict every other type. */
-    boolean untypedFits() {
+    public boolean untypedFits() {
         return untypedFits;
     }
 
     /** Whether the pushes of jobs are recorded, and deleted groups go to the trash. Older entries keep neither. */
-    boolean keepsHistory() {
+    public boolean keepsHistory() {
         return keepsHistory;
     }
 
     /** Whether {@link EntryWork} has limits. Older entries only count their work, and keep no backlog. */
-    boolean boundsWork() {
+    public boolean boundsWork() {
         return number >= LogFormat.BOUNDED_WORK;
     }
 
     /** Whether a large deletion pauses, and spares the groups that are pushed meanwhile. Older entries delete at once. */
-    boolean deletesInSteps() {
+    public boolean deletesInSteps() {
         return number >= LogFormat.BOUNDED_WORK;
     }
 
@@ -56,47 +56,47 @@ final class EntryFormat {
      * Whether an import respects deletions and totals, and keeps the later failure. In older entries, only a later push prevents it, and its
      * refusal counts as a failure of the job.
      */
-    boolean tracksImports() {
+    public boolean tracksImports() {
         return number >= LogFormat.BOUNDED_WORK;
     }
 
     /** Whether a sum changes single series, and drops labels. Older entries copy the family, in {@code LegacySums}. */
-    boolean addsBySeries() {
+    public boolean addsBySeries() {
         return number >= LogFormat.BOUNDED_WORK;
     }
 
     /** Whether a family has its own reading of the expiry clock. Older entries store none. */
-    boolean expiresSeries() {
+    public boolean expiresSeries() {
         return number >= LogFormat.BOUNDED_WORK;
     }
 
     /** Whether an idempotency key counts only while a rule adds the push up. Older entries also skip a push that would replace its group. */
-    boolean keysNeedASum() {
+    public boolean keysNeedASum() {
         return number >= LogFormat.BOUNDED_WORK;
     }
 
     /** Whether the idempotency key of a push to the admin port counts. Older entries ignore it. */
-    boolean takesOperatorKeys() {
+    public boolean takesOperatorKeys() {
         return number >= LogFormat.BOUNDED_WORK;
     }
 
     /** Whether the metric names of a group are limited. Older entries take any number. */
-    boolean limitsMetricNames() {
+    public boolean limitsMetricNames() {
         return number >= LogFormat.BOUNDED_WORK;
     }
 
     /** Whether the search for duplicate series counts as work. Older entries have their own limit, in {@link LegacyDuplicateSearch}. */
-    boolean countsComparisons() {
+    public boolean countsComparisons() {
         return number >= LogFormat.BOUNDED_WORK;
     }
 
     /** Whether the deletion of an expired group takes over its metrics in the trash. Older entries leave them with the expiry. */
-    boolean restoresExpiredGroups() {
+    public boolean restoresExpiredGroups() {
         return number >= LogFormat.BOUNDED_WORK;
     }
 
     /** Returns how many pauses of a job are kept. Older entries keep fewer. */
-    PushHistory.Depth historyDepth() {
+    public PushHistory.Depth historyDepth() {
         return number >= LogFormat.BOUNDED_WORK ? PushHistory.Depth.FULL : PushHistory.Depth.OF_FORMAT_6;
     }
 }

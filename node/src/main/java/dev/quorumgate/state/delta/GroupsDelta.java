@@ -1,4 +1,4 @@
-package dev.quorumgate.state.apply;
+package dev.quorumgate.state.delta;
 
 import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.common.tree.TreePath;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * The next view while it is being built. It has references to immutable trees, which each write replaces, and updates all derived data: the
  * hash, the counts and the index of names. For one thread.
  */
-final class GroupsDelta {
+public final class GroupsDelta {
     private static final long GROUP_STEPS = 20;
     private static final long NEW_GROUP_STEPS = 35;
     private static final long FAMILY_STEPS = 4;
@@ -57,7 +57,7 @@ final class GroupsDelta {
     private Backlog backlog;
 
     /** Everything that {@link #restore} restores. */
-    record Savepoint(
+    public record Savepoint(
             SortedTree<GroupingKey, Group> byKey,
             NameIndexDelta.Savepoint names,
             LabelNameSets labelNameSets,
@@ -66,7 +66,7 @@ final class GroupsDelta {
             ActiveRules rules,
             Backlog backlog) {}
 
-    GroupsDelta(Groups base, EntryFormat format) {
+    public GroupsDelta(Groups base, EntryFormat format) {
         this.format = format;
         this.work = new EntryWork(format.boundsWork());
         this.matching = new CountedMatching(work);
@@ -82,15 +82,15 @@ final class GroupsDelta {
         this.names = new NameIndexDelta(this, base.byName());
     }
 
-    EntryFormat format() {
+    public EntryFormat format() {
         return format;
     }
 
-    EntryWork work() {
+    public EntryWork work() {
         return work;
     }
 
-    Matching matching() {
+    public Matching matching() {
         return matching;
     }
 
@@ -98,15 +98,15 @@ final class GroupsDelta {
         return containedSets;
     }
 
-    Backlog backlog() {
+    public Backlog backlog() {
         return backlog;
     }
 
-    void setBacklog(Backlog next) {
+    public void setBacklog(Backlog next) {
         backlog = next;
     }
 
-    NameIndexDelta names() {
+    public NameIndexDelta names() {
         return names;
     }
 
@@ -114,7 +114,7 @@ final class GroupsDelta {
         return labelNameSets;
     }
 
-    SortedTree<GroupingKey, Group> byKey() {
+    public SortedTree<GroupingKey, Group> byKey() {
         return byKey;
     }
 
@@ -123,40 +123,39 @@ final class GroupsDelta {
         return seriesCount;
     }
 
-    ActiveRules rules() {
+    public ActiveRules rules() {
         return rules;
     }
 
-    void setRules(ActiveRules next) {
+    public void setRules(ActiveRules next) {
         rules = next;
     }
 
     /** Returns why a key is too long for the patterns of the rules, or of those that are being counted. */
-    Optional<String> tooLong(GroupingKey key) {
+    public Optional<String> tooLong(GroupingKey key) {
         return rules.document()
                 .tooLong(key)
                 .or(() -> backlog.rules().flatMap(next -> next.document().tooLong(key)));
     }
 
     /** Returns the number of pushed series of a group, which needs a look at each family. */
-    long seriesOf(Group group) {
+    public long seriesOf(Group group) {
         work.spendExcused(1 + group.families().size() / 2, 0);
         return group.families().seriesCount();
     }
 
     /** Returns the value of {@link GroupFamily#renewedNanos} for a family that is pushed now. */
-    long renewal() {
+    public long renewal() {
         return format.expiresSeries() ? rules.renewal() : 0;
     }
 
     /** Returns the family of a group; null if there is none. */
-    @Nullable
-    GroupFamily family(GroupingKey key, String name) {
+    public @Nullable GroupFamily family(GroupingKey key, String name) {
         Group group = group(key);
         return group == null ? null : group.families().get(name);
     }
 
-    void advanceExpiryClock(long nanos) {
+    public void advanceExpiryClock(long nanos) {
         rules = rules.later(nanos);
     }
 
@@ -174,13 +173,12 @@ final class GroupsDelta {
         return held;
     }
 
-    @Nullable
-    Group group(GroupingKey key) {
+    public @Nullable Group group(GroupingKey key) {
         return groupSlot(key).value();
     }
 
     /** Returns the stored group, or an empty one that the command with this sequence number would create. */
-    Group groupOrEmpty(GroupingKey key, long sequence) {
+    public Group groupOrEmpty(GroupingKey key, long sequence) {
         Group group = group(key);
         return group == null ? Group.empty(key, sequence) : group;
     }
@@ -191,7 +189,7 @@ final class GroupsDelta {
         return slot;
     }
 
-    Groups view(long appliedIndex, long sequence, long timeNanos, History history) {
+    public Groups view(long appliedIndex, long sequence, long timeNanos, History history) {
         long hash = stateHash + names.hashChange() + history.hash() + rules.hash() + backlog.hash();
         return new Groups(
                 new Groups.Position(appliedIndex, sequence, timeNanos, hash),
@@ -204,12 +202,12 @@ final class GroupsDelta {
                 backlog);
     }
 
-    Savepoint savepoint() {
+    public Savepoint savepoint() {
         return new Savepoint(byKey, names.savepoint(), labelNameSets, stateHash, seriesCount, rules, backlog);
     }
 
     /** Returns to the savepoint, and removes the limit on comparisons. */
-    void restore(Savepoint savepoint) {
+    public void restore(Savepoint savepoint) {
         names.restore(savepoint.names);
         byKey = savepoint.byKey;
         labelNameSets = savepoint.labelNameSets;
@@ -242,7 +240,7 @@ final class GroupsDelta {
      * @param written sorted families that take the place of those with their names; their {@link GroupFamily#heldSince} is ignored
      * @param removed sorted names of other families of the group
      */
-    void write(Group group, List<GroupFamily> written, List<String> removed, long sequence) {
+    public void write(Group group, List<GroupFamily> written, List<String> removed, long sequence) {
         GroupingKey key = group.key();
         long seriesBefore = seriesCount + (group(key) == null ? TimeFamilies.EACH : 0);
         work.spendExcused(
@@ -276,7 +274,7 @@ final class GroupsDelta {
     }
 
     /** Sets the last failure of a group. If there is no such group, it is created without families. */
-    void fail(GroupingKey key, Group.Failure failure, long sequence) {
+    public void fail(GroupingKey key, Group.Failure failure, long sequence) {
         Group old = groupOrEmpty(key, sequence);
         // Failures keep their own record from expiring, but not old metrics.
         long renewal = old.wasPushed() ? old.renewedNanos() : rules.renewal();
@@ -284,14 +282,14 @@ final class GroupsDelta {
     }
 
     /** Records that a stored group has totals of exports. */
-    void markExported(Group group) {
+    public void markExported(Group group) {
         if (!group.hasExports()) {
             putGroup(group.toBuilder().hasExports(true).build());
         }
     }
 
     /** Replaces the runs of a stored group. */
-    void setRuns(Group group, Runs runs) {
+    public void setRuns(Group group, Runs runs) {
         if (!runs.equals(group.runs())) {
             putGroup(group.toBuilder().runs(runs).build());
         }
@@ -330,12 +328,12 @@ final class GroupsDelta {
     }
 
     /** Removes the families of a group, and keeps its times. */
-    void expire(Group group, long renewedNanos) {
+    public void expire(Group group, long renewedNanos) {
         removeFamilies(group);
         putGroup(group.toBuilder().expired().renewed(renewedNanos).build());
     }
 
-    void remove(Group group) {
+    public void remove(Group group) {
         GroupingKey key = group.key();
         spendOnGroup(key, true);
         removeFamilies(group);
@@ -361,7 +359,7 @@ final class GroupsDelta {
     }
 
     /** Removes everything, at no cost: the empty trees exist already, and the hash of nothing is 0. */
-    void clear() {
+    public void clear() {
         byKey = Groups.EMPTY.byKey();
         names.clear();
         labelNameSets = Groups.EMPTY.labelNameSets();
@@ -371,7 +369,7 @@ final class GroupsDelta {
     }
 
     /** Restores a stored group with these sorted families, after their names. */
-    void restoreGroup(Group group, List<GroupFamily> stored) {
+    public void restoreGroup(Group group, List<GroupFamily> stored) {
         List<GroupFamily> families = stored.stream()
                 .map(held -> held.with(names.shared(held.metadata()), held.heldSince()))
                 .toList();
@@ -404,12 +402,12 @@ final class GroupsDelta {
     }
 
     /** Returns how pushes with this key are added up; empty if they replace each other. */
-    Optional<Aggregation> aggregationOf(GroupingKey key) {
+    public Optional<Aggregation> aggregationOf(GroupingKey key) {
         return rules().document().aggregationOf(key, matching());
     }
 
     /** Returns how the stored values of a group were added up, by a rule or by exports; empty if they are no totals. */
-    Optional<Aggregation> aggregationOfTotals(GroupingKey key) {
+    public Optional<Aggregation> aggregationOfTotals(GroupingKey key) {
         return aggregationOf(key)
                 .or(() -> Optional.ofNullable(group(key))
                         .filter(Group::hasExports)

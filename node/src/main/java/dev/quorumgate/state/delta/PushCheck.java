@@ -1,4 +1,4 @@
-package dev.quorumgate.state.apply;
+package dev.quorumgate.state.delta;
 
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricFamily;
@@ -11,13 +11,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the changes to one group against the limits and the other groups. It is created before the changes, for one use. */
-final class PushCheck {
+public final class PushCheck {
     private final GroupsDelta delta;
     private final GroupsDelta.Savepoint before;
     private final boolean checksConsistency;
     private final StoreLimits limits;
 
-    PushCheck(GroupsDelta delta, boolean checksConsistency, StoreLimits limits) {
+    public PushCheck(GroupsDelta delta, boolean checksConsistency, StoreLimits limits) {
         this.delta = delta;
         this.before = delta.savepoint();
         this.checksConsistency = checksConsistency;
@@ -25,8 +25,7 @@ final class PushCheck {
     }
 
     /** Makes the changes, and returns null if they are accepted. Otherwise it takes them back. */
-    @Nullable
-    Refusal change(GroupingKey key, Runnable changes) {
+    public @Nullable Refusal change(GroupingKey key, Runnable changes) {
         Refusal refusal;
         try {
             changes.run();

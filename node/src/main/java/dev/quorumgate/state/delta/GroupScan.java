@@ -1,4 +1,4 @@
-package dev.quorumgate.state.apply;
+package dev.quorumgate.state.delta;
 
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.select.GroupSelector;
@@ -9,9 +9,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Visits the groups that a selector matches, in the order of their keys, until the command has to pause. For one use. */
-final class GroupScan {
+public final class GroupScan {
     /** No key is lower, because a job is not empty. */
-    static final GroupingKey FIRST = GroupingKey.ofJob("\0");
+    public static final GroupingKey FIRST = GroupingKey.ofJob("\0");
 
     /** The next group is mostly not in the cache of the processor. */
     private static final long VISIT_STEPS = 1;
@@ -21,7 +21,7 @@ final class GroupScan {
     private @Nullable GroupingKey next;
 
     /** @param pauseAtSteps the work of the command after which the scan pauses */
-    GroupScan(GroupsDelta delta, long pauseAtSteps) {
+    public GroupScan(GroupsDelta delta, long pauseAtSteps) {
         this.delta = delta;
         this.pauseAtSteps = pauseAtSteps;
     }
@@ -32,7 +32,7 @@ final class GroupScan {
      * @param isWanted is asked before the selector, whose patterns may be slow
      * @return the key at which the scan has paused; empty if it is complete
      */
-    Optional<GroupingKey> run(
+    public Optional<GroupingKey> run(
             GroupSelector selector, GroupingKey from, Predicate<Group> isWanted, Consumer<Group> visitor) {
         Optional<String> job = selector.onlyJob();
         GroupingKey first = job.map(GroupingKey::ofJob)

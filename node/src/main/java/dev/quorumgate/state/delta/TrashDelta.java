@@ -1,4 +1,4 @@
-package dev.quorumgate.state.apply;
+package dev.quorumgate.state.delta;
 
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.view.DeletedGroup;
@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The next {@link Trash} while a batch is applied. For one thread. */
-final class TrashDelta {
+public final class TrashDelta {
     private static final long GROUP_STEPS = 40;
     private static final long FAMILY_STEPS = 3;
 
@@ -50,15 +50,13 @@ final class TrashDelta {
     }
 
     /** Returns a group that can be restored; null if there is none. */
-    @Nullable
-    DeletedGroup group(GroupingKey key) {
+    public @Nullable DeletedGroup group(GroupingKey key) {
         DeletedGroup deleted = trash.byKey().get(key);
         return deleted == null || deleted.isExpired(timeNanos) ? null : deleted;
     }
 
     /** Returns the series of a deletion that can be restored; null if there are none. */
-    @Nullable
-    DeletedGroup series(GroupingKey key, long deletion) {
+    public @Nullable DeletedGroup series(GroupingKey key, long deletion) {
         DeletedGroup deleted = trash.series().get(deletion);
         return deleted == null || !deleted.key().equals(key) || deleted.isExpired(timeNanos) ? null : deleted;
     }
@@ -69,7 +67,7 @@ final class TrashDelta {
      * @param deletion the sequence number of the command that began the deletion
      * @return false if the deletion has filled the trash, so that the group does not fit
      */
-    boolean add(Group group, long deletion) {
+    public boolean add(Group group, long deletion) {
         DeletedGroup earlier = group(group.key());
         boolean hasLess =
                 !group.wasPushed() && earlier != null && earlier.group().wasPushed();
@@ -91,7 +89,7 @@ final class TrashDelta {
     }
 
     /** Adds deleted series, in place of those of the same deletion. Returns false if they do not fit. */
-    boolean addSeries(DeletedGroup series) {
+    public boolean addSeries(DeletedGroup series) {
         spendOn(series.group());
         boolean fits = series.bytes() <= roomFor(series.deletion()) + trash.bytesOf(series.deletion());
         if (fits) {
@@ -101,12 +99,12 @@ final class TrashDelta {
     }
 
     /** Replaces the series of a deletion by some of them. */
-    void reduceSeries(DeletedGroup rest) {
+    public void reduceSeries(DeletedGroup rest) {
         spendOn(rest.group());
         trash = trash.withSeries(rest);
     }
 
-    void remove(DeletedGroup deleted) {
+    public void remove(DeletedGroup deleted) {
         spendOn(deleted.group());
         trash = trash.without(deleted);
     }
@@ -121,14 +119,14 @@ final class TrashDelta {
     }
 
     /** Drops the oldest groups until the trash has the size of this entry. Only deletions call it, or any entry during a short alarm would empty the trash. */
-    void shrink() {
+    public void shrink() {
         if (format.keepsHistory()) {
             shrinkTo(bytesMax, EntryWork.SLICE_STEPS / 2);
         }
     }
 
     /** Continues a {@link #shrink} that was too much work. */
-    void continueShrinking() {
+    public void continueShrinking() {
         groups.backlog().trashBytesGoal().ifPresent(goal -> shrinkTo(goal, EntryWork.SLICE_STEPS));
     }
 

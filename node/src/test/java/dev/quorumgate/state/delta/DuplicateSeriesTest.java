@@ -1,10 +1,13 @@
-package dev.quorumgate.state.apply;
+package dev.quorumgate.state.delta;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.metrics.model.PushedMetric;
+import dev.quorumgate.state.apply.CommandExecutor;
+import dev.quorumgate.state.apply.TestPushes;
+import dev.quorumgate.state.apply.Transition;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.LogFormat;
