@@ -1,13 +1,12 @@
 package dev.quorumgate.differential;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import dev.quorumgate.clustertests.harness.FreePorts;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.Waiting;
 import dev.quorumgate.clustertests.harness.programs.ClientTools;
+import dev.quorumgate.clustertests.harness.programs.Fetched;
 import dev.quorumgate.differential.wire.HttpConnection;
 import dev.quorumgate.differential.wire.Reply;
 import dev.quorumgate.differential.wire.Request;
@@ -53,7 +52,7 @@ final class ReferenceGateway {
                 .scrape()
                 .text()
                 .replaceAll("(?s).*pushgateway_build_info\\{[^}]*,version=\"([^\"]*)\".*", "$1");
-        assumeTrue(version.startsWith("1.11."), "skipped: the Pushgateway to be had here is " + version + ", not 1.11");
+        Fetched.require(version.startsWith("1.11."), "the fetched Pushgateway is " + version + ", not 1.11");
         return pushgateway;
     }
 

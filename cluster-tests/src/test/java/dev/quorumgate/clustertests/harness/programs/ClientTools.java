@@ -151,7 +151,7 @@ public final class ClientTools {
     private static Path peer(String name, Map<String, String> environment) throws IOException, InterruptedException {
         Shell.Result fetched =
                 Shell.run(List.of(Build.root().resolve("scripts/peers").toString(), name), environment, "");
-        assumeTrue(fetched.succeeded(), "skipped: " + fetched.output().strip());
+        Fetched.require(fetched.succeeded(), fetched.output().strip());
         return fetched.output()
                 .lines()
                 .filter(line -> line.startsWith(name + "=/"))
@@ -167,7 +167,7 @@ public final class ClientTools {
 
     private static String fetch(String library) throws IOException, InterruptedException {
         Shell.Result fetched = Shell.run(List.of(CLIENTS.resolve("fetch").toString(), library));
-        assumeTrue(fetched.succeeded(), "skipped: " + fetched.output().strip());
+        Fetched.require(fetched.succeeded(), fetched.output().strip());
         return fetched.output().lines().reduce("", (first, last) -> last);
     }
 

@@ -1,7 +1,5 @@
 package dev.quorumgate.clustertests.harness.programs;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import com.google.gson.JsonParser;
 import dev.quorumgate.clustertests.harness.FreePorts;
 import dev.quorumgate.clustertests.harness.Gateway;
@@ -25,7 +23,7 @@ public final class Pushgateway {
                 .getAsJsonObject("build_information")
                 .get("version")
                 .getAsString();
-        assumeTrue(version.startsWith("1.11."), "skipped: the Pushgateway to be had here is " + version + ", not 1.11");
+        Fetched.require(version.startsWith("1.11."), "the fetched Pushgateway is " + version + ", not 1.11");
         return gateway;
     }
 
