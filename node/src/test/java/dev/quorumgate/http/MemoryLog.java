@@ -42,6 +42,7 @@ public final class MemoryLog implements CommandLog, GroupsReader, AutoCloseable 
     private boolean holdingReads;
     private Optional<RuntimeException> appendFailure = Optional.empty();
     private Optional<RuntimeException> readFailure = Optional.empty();
+    private Optional<Outcome> fixedOutcome = Optional.empty();
     private boolean confirmed;
     private Optional<Supplier<Instant>> clock = Optional.empty();
 
@@ -60,6 +61,7 @@ public final class MemoryLog implements CommandLog, GroupsReader, AutoCloseable 
         holdingReads = false;
         appendFailure = Optional.empty();
         readFailure = Optional.empty();
+        fixedOutcome = Optional.empty();
         confirmed = false;
         clock = Optional.empty();
     }
@@ -98,6 +100,11 @@ public final class MemoryLog implements CommandLog, GroupsReader, AutoCloseable 
     /** Fails commands from now on. */
     public synchronized void failAppends(RuntimeException failure) {
         appendFailure = Optional.of(failure);
+    }
+
+    /** Gives all further commands this outcome, and does not apply them. */
+    public synchronized void answerWith(Outcome outcome) {
+        fixedOutcome = Optional.of(outcome);
     }
 
     /** Fails reads from now on. */
@@ -186,6 +193,10 @@ public final class MemoryLog implements CommandLog, GroupsReader, AutoCloseable 
         synchronized (this) {
             if (appendFailure.isPresent()) {
                 outcome.completeExceptionally(appendFailure.get());
+                return;
+            }
+            if (fixedOutcome.isPresent()) {
+                outcome.complete(fixedOutcome.get());
                 return;
             }
             long index = groups.position().appliedIndex() + 1;

@@ -1,5 +1,11 @@
 package dev.quorumgate.http;
 
+import static org.assertj.core.api.Assertions.fail;
+
+import dev.quorumgate.admin.service.AdminEndpoint;
+import dev.quorumgate.admin.service.FakeCluster;
+import dev.quorumgate.admin.service.GroupAccess;
+import dev.quorumgate.admin.service.UnchangingMembership;
 import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.Configuration;
 import dev.quorumgate.cluster.model.Member;
@@ -7,6 +13,7 @@ import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.model.SampleReport;
 import dev.quorumgate.common.concurrent.PauseWatch;
+import dev.quorumgate.common.grpc.RpcChannels;
 import dev.quorumgate.config.AddressRange;
 import dev.quorumgate.config.AllowedOrigins;
 import dev.quorumgate.config.ListenAddress;
@@ -83,6 +90,7 @@ public final class TestServer implements AutoCloseable {
     /** How often the node was asked to stop. */
     final AtomicInteger quits = new AtomicInteger();
 
+    private final NodeServices services;
     private final NodeApi api;
     private final HttpServer server;
     private final WebConfigFile webConfig;
@@ -106,7 +114,7 @@ public final class TestServer implements AutoCloseable {
         CommandAppender appender = new CommandAppender(log, setup.pauses, setup.held);
         NodeConfig.Push push = new NodeConfig.Push(
                 setup.checked, setup.utf8Names, setup.dropsTimestamps, BODY_BYTES_MAX, Duration.ofSeconds(15));
-        NodeServices services = new NodeServices(
+        services = new NodeServices(
                 NODE,
                 new PushService(
                         PushSettings.of(push, setup.limits, new NodeConfig.Otlp(Optional.empty(), 16 << 20)),
@@ -183,6 +191,19 @@ public final class TestServer implements AutoCloseable {
     /** Opens the port for OTLP over gRPC. */
     public OtlpGrpcServer serveOtlp() throws IOException {
         return api.serveOtlp(new ListenAddress("localhost", 0));
+    }
+
+    /** Creates the admin service of the same node. It has only the calls about groups and rules. */
+    public AdminEndpoint admin(RpcChannels channels) {
+        return new AdminEndpoint(
+                new FakeCluster(),
+                new UnchangingMembership(),
+                channels,
+                new GroupAccess(log, log, services.pushes(), () -> Long.MAX_VALUE),
+                refusals.tally(),
+                (out, allowStale) -> fail("no backups"),
+                () -> fail("no diagnostics"),
+                List.of());
     }
 
     /** The routes as Javalin knows them. */
