@@ -33,7 +33,7 @@ final class MultiPush {
                 }
                 pushes.add((Command.Push) command);
             } catch (RequestException e) {
-                throw e.with(POSITION, pushes.size()).with(PushResult.Refused.GROUP, part.labels());
+                throw e.with(POSITION, pushes.size()).about(part.labels());
             }
         }
         return new MultiPush(List.copyOf(pushes), Optional.empty());
@@ -70,6 +70,6 @@ final class MultiPush {
         return RequestException.of(
                         new Outcome.Rejected(rejected.cause(), rejected.reason() + where, rejected.position()))
                 .with(POSITION, rejected.position())
-                .with(PushResult.Refused.GROUP, key.asMap());
+                .about(key);
     }
 }

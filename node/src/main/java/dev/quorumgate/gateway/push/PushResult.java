@@ -1,14 +1,10 @@
 package dev.quorumgate.gateway.push;
 
-import dev.quorumgate.cluster.model.RefusedPush;
 import dev.quorumgate.gateway.request.Reason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Hint;
-import dev.quorumgate.state.command.Outcome;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** The result of a push, or of a request with several pushes. Each protocol turns it into its own response. */
@@ -30,30 +26,14 @@ public sealed interface PushResult {
 
     /** No push of the request was stored, unless the reason is {@link Reason#OUTCOME_UNKNOWN}. */
     record Refused(RequestException refusal, Size size) implements PushResult {
-        /** The detail of a refusal that has the grouping labels. */
-        static final String GROUP = "group";
 
         /** For a request that does not get as far as the {@link PushService}. */
         public Refused(RequestException refusal) {
             this(refusal, Size.NONE);
         }
 
-        /** The group whose push was refused; empty if the request names no valid one. */
-        public Optional<GroupingKey> key() {
-            Map<String, String> labels = new HashMap<>();
-            if (refusal.details().get(GROUP) instanceof Map<?, ?> group) {
-                group.forEach((name, value) -> labels.put(String.valueOf(name), String.valueOf(value)));
-            }
-            return RefusedPush.keyOf(labels);
-        }
-
         public Reason reason() {
             return refusal.reason();
-        }
-
-        /** Returns the text without the words with which the Pushgateway begins it. */
-        public String cause() {
-            return text().replace(Outcome.Rejected.WORDS + ": ", "");
         }
 
         public String text() {

@@ -78,7 +78,7 @@ public final class PushService {
                         .thenCompose(bytes -> usage.parse(bytes, () -> ping.outputIn(decode(bytes, body, usage))))
                         .exceptionallyCompose(failure -> withoutOutput(refusal(failure), append)))
                 .thenCompose(append)
-                .exceptionally(failure -> refused(refusal(failure).with(PushResult.Refused.GROUP, key.asMap()), usage));
+                .exceptionally(failure -> refused(refusal(failure).about(key), usage));
     }
 
     /** Stores the ping, and then fails with the refusal of its body. */
@@ -129,7 +129,7 @@ public final class PushService {
                         usage.parse(bytes, () -> command(client, push, decode(bytes, body, usage), usage)))
                 .thenCompose(append)
                 .thenApply(outcome -> result(key, outcome, usage))
-                .exceptionally(failure -> refused(refusal(failure).with(PushResult.Refused.GROUP, key.asMap()), usage));
+                .exceptionally(failure -> refused(refusal(failure).about(key), usage));
     }
 
     private PushBody decode(ByteBuilder bytes, RawBody body, ParseLimits.Usage usage) {
@@ -158,7 +158,7 @@ public final class PushService {
         } catch (MalformedPushException e) {
             throw malformed(e);
         } catch (LimitExceededException e) {
-            throw new RequestException(Reason.PUSH_LIMIT, Outcome.Rejected.WORDS + ": " + e.getMessage());
+            throw RequestException.likeThePushgateway(Reason.PUSH_LIMIT, String.valueOf(e.getMessage()));
         }
     }
 

@@ -68,7 +68,8 @@ final class RefusalRecorder {
         if (!(result instanceof PushResult.Refused refused) || !FAULTS.contains(refused.reason())) {
             return CompletableFuture.completedFuture(result);
         }
-        Optional<GroupingKey> key = refused.key()
+        Optional<GroupingKey> key = refused.refusal()
+                .key()
                 .filter(each -> (each.encoded().length <= KEY_BYTES_MAX
                                 || reader.latest().byKey().get(each) != null)
                         && PushPart.improperName(each.names(), names).isEmpty()
@@ -76,8 +77,8 @@ final class RefusalRecorder {
         if (key.isEmpty()) {
             return CompletableFuture.completedFuture(result);
         }
-        Command.NoteRefusal note =
-                new Command.NoteRefusal(key.get(), Utf16.cut(refused.cause(), REASON_LENGTH_MAX), client.source());
+        Command.NoteRefusal note = new Command.NoteRefusal(
+                key.get(), Utf16.cut(refused.refusal().explanation(), REASON_LENGTH_MAX), client.source());
         // This node may not have seen yet that a later push has ended the failure.
         CompletableFuture<Boolean> isKnown = has(reader.latest(), note)
                 ? reader.linearizable().thenApply(view -> has(view, note))

@@ -122,7 +122,7 @@ final class ResourceExport {
     private ExportResult lost(Throwable failure, long size) {
         RequestException refusal = PushService.refusal(failure);
         if (refusal.reason().isTemporary()) {
-            throw refusal.with(PushResult.Refused.GROUP, key.asMap());
+            throw refusal.about(key);
         }
         return refusing(refusal.reason(), RefusedPoints.NONE.plus(size, refusal.text()), 0);
     }
@@ -147,7 +147,6 @@ final class ResourceExport {
     }
 
     private PushResult.Refused refusal(Reason reason, RefusedPoints lost) {
-        return new PushResult.Refused(
-                new RequestException(reason, lost.text()).with(PushResult.Refused.GROUP, key.asMap()));
+        return new PushResult.Refused(new RequestException(reason, lost.text()).about(key));
     }
 }

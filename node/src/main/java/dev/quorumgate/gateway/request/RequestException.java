@@ -1,8 +1,11 @@
 package dev.quorumgate.gateway.request;
 
+import dev.quorumgate.cluster.model.RefusedPush;
+import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.select.InvalidParameterException;
 import java.util.Collections;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -12,8 +15,11 @@ import org.jspecify.annotations.Nullable;
 public final class RequestException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    private final Reason reason;
+    private static final String GROUP = "group";
 
+    private final Reason reason;
+    private final String explanation;
+    private final transient Optional<GroupingKey> key;
     private final transient SortedMap<String, Object> details;
 
     /** @param text the cause, followed by the remedy, without a final line feed */
@@ -23,27 +29,53 @@ public final class RequestException extends RuntimeException {
 
     /** @param cause the failure of the log */
     RequestException(Reason reason, String text, @Nullable Throwable cause) {
-        this(reason, text, cause, Collections.emptySortedMap());
+        this(reason, text, text, cause, Optional.empty(), Collections.emptySortedMap());
     }
 
-    private RequestException(Reason reason, String text, @Nullable Throwable cause, SortedMap<String, Object> details) {
+    private RequestException(
+            Reason reason,
+            String text,
+            String explanation,
+            @Nullable Throwable cause,
+            Optional<GroupingKey> key,
+            SortedMap<String, Object> details) {
         super(text, cause, false, false);
         this.reason = reason;
+        this.explanation = explanation;
+        this.key = key;
         this.details = details;
     }
 
     /** Refuses a request with a part that cannot be used. */
     public static RequestException of(InvalidParameterException invalid) {
-        return new RequestException(Reason.MALFORMED, String.valueOf(invalid.getMessage()))
-                .with("parameter", invalid.parameter());
+        return invalid(invalid.parameter(), String.valueOf(invalid.getMessage()));
     }
 
     /** Refuses a request whose command the state machine has rejected. */
     public static RequestException of(Outcome.Rejected rejected) {
         Reason reason = Reason.of(rejected.cause());
-        boolean isLikeThePushgateway = reason.status() == Reason.INCONSISTENT.status();
+        return reason.status() == Reason.INCONSISTENT.status()
+                ? likeThePushgateway(reason, rejected.reason())
+                : new RequestException(reason, rejected.reason());
+    }
+
+    /** Refuses a push with a text that begins like that of the Pushgateway. */
+    public static RequestException likeThePushgateway(Reason reason, String explanation) {
         return new RequestException(
-                reason, (isLikeThePushgateway ? Outcome.Rejected.WORDS + ": " : "") + rejected.reason());
+                reason,
+                Outcome.Rejected.WORDS + ": " + explanation,
+                explanation,
+                null,
+                Optional.empty(),
+                Collections.emptySortedMap());
+    }
+
+    public static RequestException invalid(String parameter, String text) {
+        return new RequestException(Reason.MALFORMED, text).with("parameter", parameter);
+    }
+
+    public static RequestException noGroup(GroupingKey key) {
+        return new RequestException(Reason.NOT_FOUND, "there is no group " + key).about(key);
     }
 
     /** Refuses a body that exceeds {@code --push.max-body-size}. */
@@ -58,7 +90,23 @@ public final class RequestException extends RuntimeException {
     public RequestException with(String name, Object value) {
         SortedMap<String, Object> more = new TreeMap<>(details);
         more.put(name, value);
-        return new RequestException(reason, text(), getCause(), more);
+        return new RequestException(reason, text(), explanation, getCause(), key, more);
+    }
+
+    /** The same with the group that it concerns. */
+    public RequestException about(GroupingKey group) {
+        return new RequestException(reason, text(), explanation, getCause(), Optional.of(group), details)
+                .with(GROUP, group.asMap());
+    }
+
+    /** The same with grouping labels that may be invalid. */
+    public RequestException about(Map<String, String> labels) {
+        return RefusedPush.keyOf(labels).map(this::about).orElse(this).with(GROUP, labels);
+    }
+
+    /** The group that it concerns; empty if the request names no valid one. */
+    public Optional<GroupingKey> key() {
+        return key;
     }
 
     public Reason reason() {
@@ -71,6 +119,11 @@ public final class RequestException extends RuntimeException {
 
     public String text() {
         return String.valueOf(getMessage());
+    }
+
+    /** The text without the words with which the Pushgateway begins it. */
+    public String explanation() {
+        return explanation;
     }
 
     /** The failure of the log, if that is why the request was refused. */

@@ -62,8 +62,8 @@ public final class PushMonitor {
         String reason = refused.text();
         int status = refused.reason().status();
         metrics.countRefusedPush(refused.reason(), origin.path, origin.idempotencyKey);
-        String cause = refused.cause();
-        Optional<GroupingKey> key = refused.key();
+        String cause = refused.refusal().explanation();
+        Optional<GroupingKey> key = refused.refusal().key();
         if (key.isPresent() && status < 500) { // an outage is not a mistake of the job
             refusals.tally().count(key.get().job(), reason);
         }

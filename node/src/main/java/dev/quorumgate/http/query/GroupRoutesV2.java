@@ -80,7 +80,7 @@ public final class GroupRoutesV2 {
                     .flatMap(reading -> GroupsV2.find(groups, reading).stream())
                     .findFirst();
             if (group.isEmpty()) {
-                throw new RequestException(Reason.NOT_FOUND, "there is no group " + key).with("group", key.asMap());
+                throw RequestException.noGroup(key);
             }
             JsonAnswer.stream(ctx, GroupsV2.one(groups, group.get(), values, names), out);
         }));

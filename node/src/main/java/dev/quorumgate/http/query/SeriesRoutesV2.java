@@ -87,9 +87,7 @@ public final class SeriesRoutesV2 {
     private static SeriesQuery.Found find(Groups groups, GroupingKey key, SeriesQuery query, OptionalLong expected) {
         SeriesQuery.Found found;
         try {
-            found = query.find(groups)
-                    .orElseThrow(() -> new RequestException(Reason.NOT_FOUND, "there is no group " + key)
-                            .with("group", key.asMap()));
+            found = query.find(groups).orElseThrow(() -> RequestException.noGroup(key));
         } catch (InvalidParameterException e) {
             throw RequestException.of(e);
         }
