@@ -148,6 +148,7 @@ class BothPortsTest {
             WIPE         | HEALTHY   | 202 | OK                  | 0 | 0 | ''             | wipe done 3 all groups
             WIPE         | NO_LEADER | 503 | UNAVAILABLE         | 5 | 4 | no leader      | ''
             WIPE         | TIMEOUT   | 504 | DEADLINE_EXCEEDED   | 8 | 4 | no answer      | wipe unknown 0 all groups
+            WIPE         | REJECTING | 400 | INVALID_ARGUMENT    | 2 | 4 | too much work  | ''
             SERIES       | HEALTHY   | 200 | OK                  | 0 | 2 | deletion       | delete-series done 2 m in {job="b"}
             SERIES_DRY   | HEALTHY   | 200 | OK                  | 0 | 4 | matching       | ''
             ONE_SERIES   | HEALTHY   | 409 | FAILED_PRECONDITION | 6 | 4 | 2 series match | ''
@@ -156,9 +157,11 @@ class BothPortsTest {
             PUSH_TIME    | HEALTHY   | 400 | INVALID_ARGUMENT    | 2 | 4 | whole group    | ''
             SERIES       | NO_LEADER | 503 | UNAVAILABLE         | 5 | 4 | no leader      | ''
             SERIES       | TIMEOUT   | 504 | DEADLINE_EXCEEDED   | 8 | 4 | no answer      | delete-series unknown 0 m in {job="b"}
+            SERIES       | REJECTING | 413 | FAILED_PRECONDITION | 1 | 4 | too much work  | ''
             RESTORE      | HEALTHY   | 200 | OK                  | 0 | 5 | restored       | restore done 1 {job="gone"}
             RESTORE_NONE | HEALTHY   | 200 | OK                  | 3 | 4 | ''             | ''
             NO_FILTER    | HEALTHY   | 400 | INVALID_ARGUMENT    | 2 | 4 | select groups  | ''
+            RESTORE      | REJECTING | 413 | FAILED_PRECONDITION | 1 | 4 | too much work  | ''
             RESTORE      | FULL      | 507 | RESOURCE_EXHAUSTED  | 1 | 4 | stored: full   | ''
             RESTORE      | TIMEOUT   | 504 | DEADLINE_EXCEEDED   | 8 | 4 | no answer      | restore unknown 0 {job="gone"}
             """)

@@ -168,6 +168,9 @@ final class GroupCalls {
                     false);
         }
         Outcome outcome = deadline.await(groups.append(Operators.current(), new Command.Wipe()));
+        if (outcome instanceof Outcome.Rejected rejected) {
+            throw Errors.invalid(rejected.reason());
+        }
         long deleted = outcome instanceof Outcome.Accepted accepted ? accepted.deletedGroups() : 0;
         return reply.setGroups(deleted)
                 .setNotRestorable(Hint.NotRestorable.in(outcome))

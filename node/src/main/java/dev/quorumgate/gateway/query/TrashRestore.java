@@ -1,5 +1,6 @@
 package dev.quorumgate.gateway.query;
 
+import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.PushRules;
@@ -22,8 +23,8 @@ public record TrashRestore(
      */
     public static CompletableFuture<TrashRestore> run(
             TrashQuery.Found found, PushRules rules, Function<Command, CompletableFuture<Outcome>> append) {
-        CompletableFuture<TrashRestore> result = append.apply(Command.Restore.of(found.groups(), rules))
-                .thenApply(groups -> new TrashRestore((Outcome.Restored) groups, 0, 0, "", 0));
+        CompletableFuture<TrashRestore> result =
+                append.apply(Command.Restore.of(found.groups(), rules)).thenApply(TrashRestore::ofGroups);
         for (TrashQuery.SeriesDeletion deletion : found.seriesDeletions()) {
             Command command =
                     new Command.RestoreSeries(deletion.group(), deletion.id(), rules.checked(), rules.store());
@@ -31,6 +32,13 @@ public record TrashRestore(
                     soFar -> append.apply(command).thenApply(outcome -> soFar.plus(deletion, outcome)));
         }
         return result;
+    }
+
+    private static TrashRestore ofGroups(Outcome outcome) {
+        if (outcome instanceof Outcome.Rejected rejected) {
+            throw RequestException.of(rejected);
+        }
+        return new TrashRestore((Outcome.Restored) outcome, 0, 0, "", 0);
     }
 
     private TrashRestore plus(TrashQuery.SeriesDeletion deletion, Outcome outcome) {

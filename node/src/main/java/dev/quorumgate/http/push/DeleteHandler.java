@@ -1,6 +1,8 @@
 package dev.quorumgate.http.push;
 
 import dev.quorumgate.gateway.request.CommandAppender;
+import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.http.server.Answer;
 import dev.quorumgate.http.server.Requests;
 import dev.quorumgate.metrics.format.NameRules;
@@ -25,12 +27,19 @@ public final class DeleteHandler {
             if (outcome instanceof Outcome.Accepted accepted) {
                 HintHeader.add(ctx, key, accepted.hint());
             }
-            Answer.empty(ctx, 202);
+            answer(ctx, outcome);
         }));
     }
 
+    private static void answer(Context ctx, Outcome outcome) {
+        if (outcome instanceof Outcome.Rejected rejected) {
+            throw new RequestException(Reason.MALFORMED, rejected.reason());
+        }
+        Answer.empty(ctx, 202);
+    }
+
     public void wipe(Context ctx) {
-        ctx.future(() ->
-                log.append(Requests.client(ctx), new Command.Wipe()).thenAccept(outcome -> Answer.empty(ctx, 202)));
+        ctx.future(
+                () -> log.append(Requests.client(ctx), new Command.Wipe()).thenAccept(outcome -> answer(ctx, outcome)));
     }
 }

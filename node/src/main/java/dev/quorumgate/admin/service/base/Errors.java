@@ -16,6 +16,7 @@ import dev.quorumgate.cluster.model.NodeException;
 import dev.quorumgate.cluster.model.NotLeaderException;
 import dev.quorumgate.cluster.model.RefusedException;
 import dev.quorumgate.cluster.model.SilentMemberException;
+import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.metrics.format.BodyTooLargeException;
 import dev.quorumgate.metrics.format.MalformedPushException;
 import dev.quorumgate.proto.admin.NoQuorum;
@@ -29,6 +30,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
@@ -75,6 +77,9 @@ public final class Errors {
         if (failure instanceof StatusRuntimeException known) {
             return known;
         }
+        if (failure instanceof RequestException refusal) {
+            return of(refusal);
+        }
         if (failure instanceof NodeException refusal) {
             return of(refusal, text);
         }
@@ -106,6 +111,23 @@ public final class Errors {
         }
         logger.error("an admin call failed unexpectedly", failure);
         return status(Code.INTERNAL, "internal error, see the log of the node: " + failure, null);
+    }
+
+    private StatusRuntimeException of(RequestException refusal) {
+        // The advice around a failure of the log is meant for HTTP clients.
+        String text = refusal.logFailure().map(Exception::getMessage).orElse(refusal.explanation());
+        return switch (refusal.reason()) {
+            case MALFORMED, UNSUPPORTED_TYPE, PUSH_LIMIT, TOO_LARGE -> invalid(text);
+            case FORBIDDEN -> status(Code.PERMISSION_DENIED, text, null);
+            case NOT_FOUND -> notFound(text);
+            case UNEXPECTED_COUNT ->
+                of(new RefusedException(text, Optional.empty(), "look at them again with --dry-run", false));
+            case INCONSISTENT, NOT_ADDABLE, KEY_REUSED, STORE_LIMIT, RULE_LIMIT, GROUP_TOO_LARGE ->
+                status(Code.FAILED_PRECONDITION, text, null);
+            case UNAVAILABLE, ABANDONED -> status(Code.UNAVAILABLE, text, NoQuorum.getDefaultInstance());
+            case NO_SPACE -> status(Code.RESOURCE_EXHAUSTED, "not stored: " + text, null);
+            case TIMEOUT, OUTCOME_UNKNOWN -> status(Code.DEADLINE_EXCEEDED, text, null);
+        };
     }
 
     private StatusRuntimeException of(NodeException failure, String text) {
