@@ -1,7 +1,6 @@
 package dev.quorumgate.app;
 
 import dev.quorumgate.admin.service.AdminEndpoint;
-import dev.quorumgate.admin.service.GroupAccess;
 import dev.quorumgate.app.bootstrap.ClusterBootstrap;
 import dev.quorumgate.app.bootstrap.DataFolderCheck;
 import dev.quorumgate.app.bootstrap.OwnClusterReader;
@@ -43,6 +42,7 @@ import dev.quorumgate.common.grpc.RpcTls;
 import dev.quorumgate.common.tls.MutualTls;
 import dev.quorumgate.config.ListenAddress;
 import dev.quorumgate.config.NodeConfig;
+import dev.quorumgate.gateway.delete.DeletionService;
 import dev.quorumgate.gateway.jobs.JobProblems;
 import dev.quorumgate.gateway.push.MemoryBudget;
 import dev.quorumgate.gateway.push.PushService;
@@ -182,11 +182,12 @@ final class NodeAssembly implements Closeable {
         NodeMetrics metrics = metrics(identity, node, lastBackup);
         RuleMetrics ruleMetrics = metrics.showRules(node::latest);
         metrics.showCertificates(() -> certificateEnds(tls, webConfig));
-        NodeServices services = services(identity, node, reader, commands, metrics, admin);
+        CommandAppender appender = new CommandAppender(commands);
+        NodeServices services = services(identity, node, reader, appender, metrics, admin);
         PeerEndpoint peers = parts.opened(
                 "peer service", new PeerEndpoint(own::clusterId, handshake, node, admin::reportAt, alarms));
         AdminEndpoint operators = parts.opened(
-                "admin service", adminEndpoint(admin, channels, services, node, commands, webConfig, lastBackup));
+                "admin service", adminEndpoint(admin, channels, services, node, appender, webConfig, lastBackup));
         RpcServer rpc = parts.opened(
                 "admin port",
                 startRpcServer(
@@ -319,7 +320,7 @@ final class NodeAssembly implements Closeable {
             RpcChannels channels,
             NodeServices services,
             RaftNode node,
-            CommandLog commands,
+            CommandAppender appender,
             WebConfigFile webConfig,
             LastBackup lastBackup) {
         NodeBackups backups =
@@ -329,7 +330,10 @@ final class NodeAssembly implements Closeable {
                 admin,
                 node,
                 channels,
-                new GroupAccess(services.reader(), commands, services.pushes(), alarms.admission()::trashBytesMax),
+                services.reader(),
+                appender,
+                services.pushes(),
+                services.deletions(),
                 refusals.tally(),
                 lastBackup.recording(backups),
                 new HostDiagnosticsCollector(config, webConfig),
@@ -376,14 +380,14 @@ final class NodeAssembly implements Closeable {
             DataFolder.Identity identity,
             RaftNode node,
             GroupsReader reader,
-            CommandLog commands,
+            CommandAppender appender,
             NodeMetrics metrics,
             NodeAdmin admin) {
-        CommandAppender appender = new CommandAppender(commands);
         return new NodeServices(
                 identity.node(),
                 new PushService(pushSettings, reader, appender, MemoryBudget.ofThisProcess()),
-                appender,
+                new DeletionService(
+                        appender, pushSettings.rules(), config.web().adminApi(), alarms.admission()::trashBytesMax),
                 reader,
                 node::confirmsLeadership,
                 supervisor.readiness(),

@@ -157,7 +157,7 @@ public final class NodeApi {
 
     private void pushes(RoutesConfig routes) {
         PushHandler push = new PushHandler(node.pushes(), limits.bodies(), monitor);
-        DeleteHandler delete = new DeleteHandler(settings.names(), node.commands());
+        DeleteHandler delete = new DeleteHandler(settings.names(), node.deletions());
 
         for (String key : GROUPING_KEYS) {
             routes.put("/metrics" + key, push::put, Counted.as("push"), SAME_SITE_IF_AUTHENTICATED, CORS);
@@ -196,10 +196,10 @@ public final class NodeApi {
     /** {@code openapi.json} describes these routes, and a test compares the two. */
     private void apiV2(RoutesConfig routes) {
         MultiPushHandler push = new MultiPushHandler(node.pushes(), limits.bodies(), reads, monitor);
-        GroupRoutesV2 groups = new GroupRoutesV2(reads, node.commands(), settings.names(), web.adminApi());
-        SeriesRoutesV2 series = new SeriesRoutesV2(reads, node.commands(), settings.names());
+        GroupRoutesV2 groups = new GroupRoutesV2(reads, node.deletions(), settings.names());
+        SeriesRoutesV2 series = new SeriesRoutesV2(reads, node.deletions(), settings.names());
         JobRoutesV2 jobs = new JobRoutesV2(reads, node.cluster().survey());
-        TrashRoutesV2 trash = new TrashRoutesV2(reads, node.commands(), settings.rules());
+        TrashRoutesV2 trash = new TrashRoutesV2(reads, node.deletions());
         NodeRoutesV2 self = new NodeRoutesV2(
                 node.nodeName(),
                 node.info(),

@@ -1,8 +1,8 @@
 package dev.quorumgate.http;
 
 import dev.quorumgate.cluster.log.GroupsReader;
+import dev.quorumgate.gateway.delete.DeletionService;
 import dev.quorumgate.gateway.push.PushService;
-import dev.quorumgate.gateway.request.CommandAppender;
 import dev.quorumgate.gateway.telemetry.ClusterInfo;
 import dev.quorumgate.gateway.telemetry.NodeInfo;
 import dev.quorumgate.gateway.telemetry.NodeMetrics;
@@ -17,7 +17,6 @@ import java.util.function.Supplier;
  * The parts of a node that its HTTP routes use.
  *
  * @param nodeName of this node, for responses
- * @param commands appends deletions and restores
  * @param confirmsLeadership asks a majority whether this node leads
  * @param refusals records refused pushes
  * @param maxStaleness how long scrapes may show the last confirmed view
@@ -26,7 +25,7 @@ import java.util.function.Supplier;
 public record NodeServices(
         String nodeName,
         PushService pushes,
-        CommandAppender commands,
+        DeletionService deletions,
         GroupsReader reader,
         Supplier<CompletableFuture<Boolean>> confirmsLeadership,
         Readiness readiness,

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.fail;
 
 import dev.quorumgate.admin.service.AdminEndpoint;
 import dev.quorumgate.admin.service.FakeCluster;
-import dev.quorumgate.admin.service.GroupAccess;
 import dev.quorumgate.admin.service.UnchangingMembership;
 import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.Configuration;
@@ -18,6 +17,7 @@ import dev.quorumgate.config.AddressRange;
 import dev.quorumgate.config.AllowedOrigins;
 import dev.quorumgate.config.ListenAddress;
 import dev.quorumgate.config.NodeConfig;
+import dev.quorumgate.gateway.delete.DeletionService;
 import dev.quorumgate.gateway.jobs.JobProblems;
 import dev.quorumgate.gateway.push.MemoryBudget;
 import dev.quorumgate.gateway.push.PushService;
@@ -114,14 +114,11 @@ public final class TestServer implements AutoCloseable {
         CommandAppender appender = new CommandAppender(log, setup.pauses, setup.held);
         NodeConfig.Push push = new NodeConfig.Push(
                 setup.checked, setup.utf8Names, setup.dropsTimestamps, BODY_BYTES_MAX, Duration.ofSeconds(15));
+        PushSettings settings = PushSettings.of(push, setup.limits, new NodeConfig.Otlp(Optional.empty(), 16 << 20));
         services = new NodeServices(
                 NODE,
-                new PushService(
-                        PushSettings.of(push, setup.limits, new NodeConfig.Otlp(Optional.empty(), 16 << 20)),
-                        log,
-                        appender,
-                        memory),
-                appender,
+                new PushService(settings, log, appender, memory),
+                new DeletionService(appender, settings.rules(), setup.adminApi, () -> Long.MAX_VALUE),
                 log,
                 () -> leadership.get(),
                 readiness,
@@ -199,7 +196,10 @@ public final class TestServer implements AutoCloseable {
                 new FakeCluster(),
                 new UnchangingMembership(),
                 channels,
-                new GroupAccess(log, log, services.pushes(), () -> Long.MAX_VALUE),
+                log,
+                new CommandAppender(log),
+                services.pushes(),
+                services.deletions(),
                 refusals.tally(),
                 (out, allowStale) -> fail("no backups"),
                 () -> fail("no diagnostics"),

@@ -5,13 +5,18 @@ import dev.quorumgate.admin.service.base.Forwarding;
 import dev.quorumgate.admin.service.base.Operators;
 import dev.quorumgate.admin.service.base.RpcBudget;
 import dev.quorumgate.admin.service.members.MembershipCalls;
+import dev.quorumgate.cluster.log.GroupsReader;
 import dev.quorumgate.cluster.model.BackupSource;
 import dev.quorumgate.cluster.model.ClusterAdmin;
 import dev.quorumgate.cluster.model.Membership;
 import dev.quorumgate.common.grpc.Deadlines;
 import dev.quorumgate.common.grpc.RpcChannels;
 import dev.quorumgate.common.grpc.SingleHop;
+import dev.quorumgate.gateway.delete.DeletionService;
+import dev.quorumgate.gateway.push.PushService;
+import dev.quorumgate.gateway.request.CommandAppender;
 import dev.quorumgate.gateway.telemetry.RefusalTally;
+import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.proto.admin.AddMemberRequest;
 import dev.quorumgate.proto.admin.AdminServiceGrpc;
 import dev.quorumgate.proto.admin.ApplyRulesReply;
@@ -116,7 +121,10 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase i
             ClusterAdmin admin,
             Membership membership,
             RpcChannels channels,
-            GroupAccess access,
+            GroupsReader reader,
+            CommandAppender appender,
+            PushService pushService,
+            DeletionService deletions,
             RefusalTally refusals,
             BackupSource backupSource,
             Supplier<HostDiagnostics> surroundings,
@@ -130,14 +138,15 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase i
         state = new StateCalls(admin, forwarding);
         verification = new Verification(admin);
         alarms = new AlarmCalls(admin, forwarding, verification);
-        groups = new GroupCalls(admin, access);
-        series = new SeriesCalls(access);
-        trash = new TrashCalls(access);
-        jobs = new JobCalls(admin, access.reader());
-        diagnosis = new DiagnoseCalls(admin, forwarding, access.reader(), surroundings);
-        rules = new RulesCalls(access, diagnosis);
-        pushes = new PushCalls(access.pushes());
-        top = new TopCalls(admin, access, new RefusedJobs(admin, forwarding, refusals));
+        NameRules names = pushService.settings().names();
+        groups = new GroupCalls(admin, reader, deletions, names);
+        series = new SeriesCalls(reader, deletions, names);
+        trash = new TrashCalls(reader, deletions);
+        jobs = new JobCalls(admin, reader);
+        diagnosis = new DiagnoseCalls(admin, forwarding, reader, surroundings);
+        rules = new RulesCalls(reader, appender, diagnosis);
+        pushes = new PushCalls(pushService);
+        top = new TopCalls(admin, reader, new RefusedJobs(admin, forwarding, refusals));
         backups = new BackupCalls(backupSource);
         members = new MembershipCalls(admin, membership, flagsOfNewNodes);
     }

@@ -5,16 +5,22 @@ import dev.quorumgate.admin.service.base.CallDeadline;
 import dev.quorumgate.admin.service.base.Errors;
 import dev.quorumgate.admin.service.base.Operators;
 import dev.quorumgate.admin.service.base.PartStream;
+import dev.quorumgate.cluster.log.GroupsReader;
 import dev.quorumgate.cluster.model.ClusterAdmin;
 import dev.quorumgate.cluster.model.RefusedException;
 import dev.quorumgate.common.grpc.FlowControlledStream;
+import dev.quorumgate.gateway.delete.DeletionService;
+import dev.quorumgate.gateway.delete.GroupDeletion;
 import dev.quorumgate.gateway.jobs.Fault;
 import dev.quorumgate.gateway.jobs.JobJudge;
 import dev.quorumgate.gateway.query.GroupPage;
 import dev.quorumgate.gateway.query.GroupQuery;
 import dev.quorumgate.gateway.query.GroupSize;
+import dev.quorumgate.gateway.query.Search;
+import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.rules.GroupRules;
 import dev.quorumgate.gateway.scrape.GroupText;
+import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.proto.admin.DeleteGroupsReply;
 import dev.quorumgate.proto.admin.DeleteGroupsRequest;
@@ -25,13 +31,11 @@ import dev.quorumgate.proto.admin.GroupSummary;
 import dev.quorumgate.proto.admin.ListGroupsRequest;
 import dev.quorumgate.proto.admin.WipeReply;
 import dev.quorumgate.proto.admin.WipeRequest;
-import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.InvalidParameterException;
-import dev.quorumgate.state.select.Selection;
 import dev.quorumgate.state.select.SelectorParser;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.Groups;
@@ -58,11 +62,15 @@ final class GroupCalls {
     private static final long TEXT_BYTES_MAX = Runtime.getRuntime().maxMemory() / 64;
 
     private final ClusterAdmin admin;
-    private final GroupAccess groups;
+    private final GroupsReader reader;
+    private final DeletionService deletions;
+    private final NameRules names;
 
-    GroupCalls(ClusterAdmin admin, GroupAccess groups) {
+    GroupCalls(ClusterAdmin admin, GroupsReader reader, DeletionService deletions, NameRules names) {
         this.admin = admin;
-        this.groups = groups;
+        this.reader = reader;
+        this.deletions = deletions;
+        this.names = names;
     }
 
     void list(ListGroupsRequest request, CallDeadline deadline, FlowControlledStream<GroupSummary> out)
@@ -101,7 +109,7 @@ final class GroupCalls {
     }
 
     private Group group(GetGroupRequest request, Groups view) {
-        GroupingKey key = GroupKeys.of(request.getLabelsList(), groups.names());
+        GroupingKey key = GroupKeys.of(request.getLabelsList(), names);
         Group group = view.byKey().get(key);
         if (group == null) {
             throw noGroup(view, key);
@@ -120,34 +128,23 @@ final class GroupCalls {
         if (request.getSelector().isEmpty()) {
             throw Errors.invalid("a selector is needed, such as {job=\"x\"}; to delete everything there is wipe");
         }
-        GroupSelector selector = selector(request.getSelector());
-        Groups view = view(deadline);
-        List<Group> matching = Selection.forCommand(selector).from(view.byKey());
-        DeleteGroupsReply.Builder reply = DeleteGroupsReply.newBuilder().setGroups(matching.size());
+        GroupDeletion deletion = new GroupDeletion(
+                new Search(selector(request.getSelector()), List.of()),
+                request.hasExpectedCount() && !request.getDryRun()
+                        ? OptionalLong.of(request.getExpectedCount())
+                        : OptionalLong.empty(),
+                /* meansAnyJob= */ true);
+        Client client = Operators.client();
+        DeleteGroupsReply.Builder reply = DeleteGroupsReply.newBuilder();
         if (request.getDryRun()) {
+            List<Group> matching =
+                    deletions.previewGroups(client, view(deadline), deletion).groups();
             matching.stream().limit(NAMED_MAX).forEach(group -> reply.addMatching(summary(group)));
-            return reply.build();
+            return reply.setGroups(matching.size()).build();
         }
-        OptionalLong expected =
-                request.hasExpectedCount() ? OptionalLong.of(request.getExpectedCount()) : OptionalLong.empty();
-        Outcome outcome = expected.orElse(matching.size()) == matching.size()
-                ? deadline.await(groups.append(
-                        Operators.current(),
-                        Command.DeleteMatching.seenAt(view.position().sequence(), selector, expected)))
-                : new Outcome.UnexpectedCount(matching.size());
-        if (outcome instanceof Outcome.UnexpectedCount unexpected) {
-            throw new RefusedException(
-                    unexpected.matching() + " groups match, which is not the expected count; nothing was deleted",
-                    Optional.empty(),
-                    "look at them again with --dry-run",
-                    false);
-        }
-        if (outcome instanceof Outcome.Rejected rejected) {
-            throw Errors.invalid(rejected.reason());
-        }
-        long deleted = outcome instanceof Outcome.Accepted accepted ? accepted.deletedGroups() : 0;
-        return reply.setGroups(deleted)
-                .setNotRestorable(Hint.NotRestorable.in(outcome))
+        Outcome.Accepted deleted = deadline.await(deletions.deleteGroups(client, view(deadline), deletion));
+        return reply.setGroups(deleted.deletedGroups())
+                .setNotRestorable(Hint.NotRestorable.in(deleted))
                 .build();
     }
 
@@ -167,18 +164,14 @@ final class GroupCalls {
                     "use --cluster-id=ID; 'quorumgate status' shows the id",
                     false);
         }
-        Outcome outcome = deadline.await(groups.append(Operators.current(), new Command.Wipe()));
-        if (outcome instanceof Outcome.Rejected rejected) {
-            throw Errors.invalid(rejected.reason());
-        }
-        long deleted = outcome instanceof Outcome.Accepted accepted ? accepted.deletedGroups() : 0;
-        return reply.setGroups(deleted)
-                .setNotRestorable(Hint.NotRestorable.in(outcome))
+        Outcome.Accepted deleted = deadline.await(deletions.wipe(Operators.client()));
+        return reply.setGroups(deleted.deletedGroups())
+                .setNotRestorable(Hint.NotRestorable.in(deleted))
                 .build();
     }
 
     private Groups view(CallDeadline deadline) throws Exception {
-        return deadline.await(groups.reader().linearizable());
+        return deadline.await(reader.linearizable());
     }
 
     private static GroupSelector selector(String text) throws InvalidParameterException {

@@ -1,11 +1,15 @@
 package dev.quorumgate.admin.service;
 
 import dev.quorumgate.admin.service.base.CallDeadline;
+import dev.quorumgate.admin.service.base.Operators;
+import dev.quorumgate.gateway.audit.Actor;
 import dev.quorumgate.gateway.push.Push;
 import dev.quorumgate.gateway.push.PushResult;
 import dev.quorumgate.gateway.push.PushService;
 import dev.quorumgate.gateway.push.RawBody;
 import dev.quorumgate.gateway.request.Client;
+import dev.quorumgate.gateway.request.RequestLine;
+import dev.quorumgate.proto.admin.AdminServiceGrpc;
 import dev.quorumgate.proto.admin.PushReply;
 import dev.quorumgate.proto.admin.PushRequest;
 import dev.quorumgate.state.command.Command;
@@ -35,19 +39,21 @@ final class PushCalls {
                                 request.getAddToTotals()))
                         : Optional.empty());
         RawBody body = RawBody.of(request.getBody().asReadOnlyByteBuffer());
-        Client client = Client.operator("quorumgate push", Client.hashOfKey(request.getIdempotencyKey()));
+        Client client = Client.operator(
+                new Actor(Operators.current().user(), "quorumgate push"),
+                RequestLine.ofGrpc(AdminServiceGrpc.getPushMethod().getFullMethodName()),
+                Client.hashOfKey(request.getIdempotencyKey()));
         return reply(deadline.await(
                 request.getDryRun() ? service.dryRun(client, push, body) : service.push(client, push, body)));
     }
 
-    private static PushReply reply(PushResult result) throws Exception {
+    private static PushReply reply(PushResult result) {
         PushReply.Builder reply = PushReply.newBuilder()
                 .setFamilies(result.size().families())
                 .setSeries(result.size().series());
         if (result instanceof PushResult.Refused refused) {
-            Optional<Exception> logFailure = refused.refusal().logFailure();
-            if (logFailure.isPresent()) {
-                throw logFailure.get(); // it is a gRPC error, as in all other calls
+            if (refused.refusal().logFailure().isPresent()) {
+                throw refused.refusal(); // it is a gRPC error, as in all other calls
             }
             return reply.setStatus(refused.reason().status())
                     .setText(refused.text())

@@ -3,9 +3,11 @@ package dev.quorumgate.admin.service;
 import dev.quorumgate.admin.service.DiagnoseCalls.MemberLogins;
 import dev.quorumgate.admin.service.base.CallDeadline;
 import dev.quorumgate.admin.service.base.Operators;
+import dev.quorumgate.cluster.log.GroupsReader;
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.gateway.jobs.CronSchedule;
 import dev.quorumgate.gateway.jobs.Schedule;
+import dev.quorumgate.gateway.request.CommandAppender;
 import dev.quorumgate.gateway.rules.IdleSettings;
 import dev.quorumgate.gateway.rules.InvalidRulesException;
 import dev.quorumgate.gateway.rules.RuleWarnings;
@@ -34,16 +36,18 @@ final class RulesCalls {
     private static final DateTimeFormatter LOCAL_TIME =
             DateTimeFormatter.ofPattern("EEE uuuu-MM-dd HH:mm xxx", Locale.ENGLISH);
 
-    private final GroupAccess groups;
+    private final GroupsReader reader;
+    private final CommandAppender appender;
     private final DiagnoseCalls diagnosis;
 
-    RulesCalls(GroupAccess groups, DiagnoseCalls diagnosis) {
-        this.groups = groups;
+    RulesCalls(GroupsReader reader, CommandAppender appender, DiagnoseCalls diagnosis) {
+        this.reader = reader;
+        this.appender = appender;
         this.diagnosis = diagnosis;
     }
 
     GetRulesReply get(CallDeadline deadline) throws Exception {
-        ActiveRules rules = deadline.await(groups.reader().linearizable()).rules();
+        ActiveRules rules = deadline.await(reader.linearizable()).rules();
         return GetRulesReply.newBuilder()
                 .setText(rules.document().text())
                 .setVersion(rules.version())
@@ -59,7 +63,7 @@ final class RulesCalls {
             return reply.addAllMistakes(String.valueOf(e.getMessage()).lines().toList())
                     .build();
         }
-        Groups view = deadline.await(groups.reader().linearizable());
+        Groups view = deadline.await(reader.linearizable());
         describe(RulesPreview.of(view, rules, Instant.now()), reply);
         review(view.rules().document(), rules, deadline, reply);
         reply.addAllWarnings(IdleSettings.of(rules, view));
@@ -73,7 +77,7 @@ final class RulesCalls {
                         .withDescription("checking the rules took too long, and nothing was changed; raise --timeout")
                         .asRuntimeException();
             }
-            deadline.await(groups.append(Operators.current(), new Command.SetRules(rules)));
+            deadline.await(appender.append(Operators.client(), new Command.SetRules(rules)));
         }
         return reply.setPreviousText(view.rules().document().text()).build();
     }

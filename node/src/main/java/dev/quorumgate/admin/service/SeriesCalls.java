@@ -2,40 +2,47 @@ package dev.quorumgate.admin.service;
 
 import dev.quorumgate.admin.service.base.CallDeadline;
 import dev.quorumgate.admin.service.base.Operators;
-import dev.quorumgate.cluster.model.RefusedException;
+import dev.quorumgate.cluster.log.GroupsReader;
+import dev.quorumgate.gateway.delete.DeletionService;
 import dev.quorumgate.gateway.query.SeriesQuery;
+import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RequestException;
+import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.proto.admin.DeleteSeriesReply;
 import dev.quorumgate.proto.admin.DeleteSeriesRequest;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.view.Groups;
-import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Deletes series of one group. */
 final class SeriesCalls {
-    private final GroupAccess groups;
+    private final GroupsReader reader;
+    private final DeletionService deletions;
+    private final NameRules names;
 
-    SeriesCalls(GroupAccess groups) {
-        this.groups = groups;
+    SeriesCalls(GroupsReader reader, DeletionService deletions, NameRules names) {
+        this.reader = reader;
+        this.deletions = deletions;
+        this.names = names;
     }
 
     DeleteSeriesReply delete(DeleteSeriesRequest request, CallDeadline deadline) throws Exception {
-        GroupingKey key = GroupKeys.of(request.getLabelsList(), groups.names());
+        GroupingKey key = GroupKeys.of(request.getLabelsList(), names);
         SeriesQuery query = SeriesQuery.of(key, request.getSelector(), request.getExact());
-        Groups view = deadline.await(groups.reader().linearizable());
-        SeriesQuery.Found found = query.find(view).orElseThrow(() -> GroupCalls.noGroup(view, key));
-        if (request.hasExpectedCount() && request.getExpectedCount() != found.count()) {
-            throw new RefusedException(
-                    found.count() + " series match, which is not the expected count; nothing was deleted",
-                    Optional.empty(),
-                    "look at them again with --dry-run",
-                    false);
+        Groups view = deadline.await(reader.linearizable());
+        OptionalLong expected =
+                request.hasExpectedCount() ? OptionalLong.of(request.getExpectedCount()) : OptionalLong.empty();
+        try {
+            return request.getDryRun()
+                    ? matching(deletions.previewSeries(Operators.client(), view, query, expected))
+                    : deleted(deadline.await(deletions.deleteSeries(Operators.client(), view, query, expected)));
+        } catch (RequestException e) {
+            throw e.reason() == Reason.NOT_FOUND ? GroupCalls.noGroup(view, key) : e; // adds advice on the options
         }
-        if (request.getDryRun() || found.count() == 0) {
-            return matching(found);
-        }
-        Outcome.SeriesChanged deleted =
-                SeriesQuery.deletedBy(deadline.await(groups.append(Operators.current(), found.deletion())));
+    }
+
+    private static DeleteSeriesReply deleted(Outcome.SeriesChanged deleted) {
         return DeleteSeriesReply.newBuilder()
                 .setSeries(deleted.series())
                 .setDeletion(deleted.series() > deleted.lost() ? deleted.deletion() : 0)
@@ -44,11 +51,9 @@ final class SeriesCalls {
     }
 
     private DeleteSeriesReply matching(SeriesQuery.Found found) {
-        DeleteSeriesReply.Builder reply = DeleteSeriesReply.newBuilder().setSeries(found.count());
-        long excess = found.bytes() - groups.trashBytesMax().getAsLong();
-        if (excess > 0) {
-            reply.setNotRestorable((long) Math.ceil((double) found.count() * excess / found.bytes()));
-        }
+        DeleteSeriesReply.Builder reply = DeleteSeriesReply.newBuilder()
+                .setSeries(found.count())
+                .setNotRestorable(deletions.notRestorable(found));
         for (SeriesQuery.Metric metric : found.metrics()) {
             reply.addMetricsBuilder()
                     .setName(metric.name())

@@ -1,6 +1,7 @@
 package dev.quorumgate.admin.service;
 
 import dev.quorumgate.admin.service.base.CallDeadline;
+import dev.quorumgate.cluster.log.GroupsReader;
 import dev.quorumgate.cluster.log.ReadUnavailableException;
 import dev.quorumgate.cluster.model.ClusterAdmin;
 import dev.quorumgate.common.tree.FirstFew;
@@ -17,19 +18,19 @@ final class TopCalls {
     static final int LIMIT_MAX = 1000;
 
     private final ClusterAdmin admin;
-    private final GroupAccess groups;
+    private final GroupsReader reader;
     private final RefusedJobs refusals;
 
-    TopCalls(ClusterAdmin admin, GroupAccess groups, RefusedJobs refusals) {
+    TopCalls(ClusterAdmin admin, GroupsReader reader, RefusedJobs refusals) {
         this.admin = admin;
-        this.groups = groups;
+        this.reader = reader;
         this.refusals = refusals;
     }
 
     private record Sized(Group group, GroupSize size) {}
 
     TopReply top(TopRequest request, CallDeadline deadline) throws ReadUnavailableException {
-        Groups view = groups.reader().latest();
+        Groups view = reader.latest();
         if (!view.isLoaded()) {
             throw new ReadUnavailableException("this node has not loaded its groups yet");
         }

@@ -3,30 +3,33 @@ package dev.quorumgate.admin.service;
 import dev.quorumgate.admin.service.base.CallDeadline;
 import dev.quorumgate.admin.service.base.Errors;
 import dev.quorumgate.admin.service.base.Operators;
-import dev.quorumgate.gateway.audit.Actor;
+import dev.quorumgate.cluster.log.GroupsReader;
+import dev.quorumgate.gateway.delete.DeletionService;
+import dev.quorumgate.gateway.delete.TrashRestore;
 import dev.quorumgate.gateway.query.Search;
 import dev.quorumgate.gateway.query.TrashQuery;
-import dev.quorumgate.gateway.query.TrashRestore;
 import dev.quorumgate.proto.admin.ListDeletionsReply;
 import dev.quorumgate.proto.admin.RestoreGroupsReply;
 import dev.quorumgate.proto.admin.RestoreGroupsRequest;
 import dev.quorumgate.proto.admin.TrashFilter;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.select.InvalidParameterException;
-import java.time.Instant;
 import java.util.OptionalLong;
 
 /** Lists and restores deleted groups and series. */
 final class TrashCalls {
 
-    private final GroupAccess groups;
+    private final GroupsReader reader;
+    private final DeletionService deletions;
 
-    TrashCalls(GroupAccess groups) {
-        this.groups = groups;
+    TrashCalls(GroupsReader reader, DeletionService deletions) {
+        this.reader = reader;
+        this.deletions = deletions;
     }
 
     ListDeletionsReply list(TrashFilter filter, CallDeadline deadline) throws Exception {
-        TrashQuery.Found found = find(query(filter), deadline);
+        TrashQuery query = query(filter);
+        TrashQuery.Found found = DeletionService.findInTrash(deadline.await(reader.linearizable()), query);
         ListDeletionsReply.Builder reply =
                 ListDeletionsReply.newBuilder().setGroups(found.groups().size()).setSeries(found.series());
         found.deletions().stream()
@@ -53,14 +56,12 @@ final class TrashCalls {
             throw Errors.invalid(
                     "select groups with --deletion, --match, --since or --all; --dry-run lists the deletions");
         }
-        TrashQuery.Found found = find(query, deadline);
-        Actor operator = Operators.current();
-        TrashRestore restore = deadline.await(TrashRestore.run(
-                found, groups.pushes().settings().rules(), command -> groups.append(operator, command)));
+        TrashRestore restore =
+                deadline.await(deletions.restore(Operators.client(), deadline.await(reader.linearizable()), query));
         Outcome.Restored result = restore.groups();
         return RestoreGroupsReply.newBuilder()
                 .setRestored(result.groups())
-                .setPushedAgain(found.pushedAgain())
+                .setPushedAgain(restore.pushedAgain())
                 .setSkipped(result.skipped())
                 .setReason(result.reason())
                 .setSeriesRestored(restore.series())
@@ -68,10 +69,6 @@ final class TrashCalls {
                 .setSeriesSkipped(restore.seriesSkipped())
                 .setSeriesReason(restore.seriesReason())
                 .build();
-    }
-
-    private TrashQuery.Found find(TrashQuery query, CallDeadline deadline) throws Exception {
-        return query.find(deadline.await(groups.reader().linearizable()), Instant.now());
     }
 
     private static TrashQuery query(TrashFilter filter) throws InvalidParameterException {

@@ -3,6 +3,7 @@ package dev.quorumgate.app.bootstrap;
 import dev.quorumgate.cluster.log.CommandLog;
 import dev.quorumgate.cluster.log.GroupsReader;
 import dev.quorumgate.common.text.Utf16;
+import dev.quorumgate.gateway.audit.Actor;
 import dev.quorumgate.gateway.push.MemoryBudget;
 import dev.quorumgate.gateway.push.Push;
 import dev.quorumgate.gateway.push.PushResult;
@@ -34,7 +35,7 @@ import org.slf4j.LoggerFactory;
 final class TakeoverPushes {
     private static final Logger logger = LoggerFactory.getLogger(TakeoverPushes.class);
 
-    private static final Client CLIENT = Client.operator("takeover");
+    private static final Client CLIENT = Client.operator(Actor.of(List.of(), "takeover"));
 
     private static final int GROUPS_AT_A_TIME = 256;
     private static final int BYTES_AT_A_TIME = 1 << 20;

@@ -6,14 +6,14 @@ import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.raft.RaftNode;
 import dev.quorumgate.common.concurrent.OwnerThread;
 import dev.quorumgate.gateway.audit.Actor;
-import dev.quorumgate.gateway.audit.AuditLog;
+import dev.quorumgate.gateway.request.Client;
+import dev.quorumgate.gateway.request.CommandAppender;
 import dev.quorumgate.gateway.rules.EmptyLabelMerger;
 import dev.quorumgate.gateway.rules.Expirer;
 import dev.quorumgate.gateway.telemetry.RuleMetrics;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ForkJoinPool;
 import java.util.function.Function;
 
 /** Starts the threads that propose commands while this node leads. */
@@ -22,15 +22,14 @@ public final class LeaderTasks {
 
     /** Runs the {@link Expirer} and the {@link EmptyLabelMerger}, and logs and counts the results of their steps. */
     public static OwnerThread startExpiry(RaftNode node, CommandLog log, RuleMetrics metrics) {
-        Actor leader = new Actor("(leader)", node.id().name());
-        Function<Command, CompletableFuture<Outcome>> appendStep =
-                step -> log.append(step).whenComplete((outcome, failure) -> {
-                    if (outcome != null) {
-                        metrics.countExpired(step, outcome);
-                    }
-                });
-        Function<Command, CompletableFuture<Outcome>> append =
-                command -> AuditLog.run(leader, command, appendStep, appendStep, ForkJoinPool.commonPool());
+        Client leader = Client.operator(new Actor("(leader)", node.id().name()));
+        CommandLog counting = (step, isWanted) -> log.append(step, isWanted).whenComplete((outcome, failure) -> {
+            if (outcome != null) {
+                metrics.countExpired(step, outcome);
+            }
+        });
+        CommandAppender appender = new CommandAppender(counting);
+        Function<Command, CompletableFuture<Outcome>> append = command -> appender.append(leader, command);
         OwnerThread thread = new OwnerThread("expiry");
         thread.every(Expirer.PAUSE_MILLIS, new Expirer(node::latest, append, () -> leads(node), System::nanoTime)::run);
         thread.every(Expirer.PAUSE_MILLIS, new EmptyLabelMerger(node::latest, append, () -> leads(node))::run);

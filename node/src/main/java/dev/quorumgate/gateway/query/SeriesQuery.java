@@ -1,13 +1,11 @@
 package dev.quorumgate.gateway.query;
 
-import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.state.command.Command;
-import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.SeriesChoice;
 import dev.quorumgate.state.command.TimeFamilies;
 import dev.quorumgate.state.select.GroupSelector;
@@ -34,6 +32,7 @@ public final class SeriesQuery {
     private static final Label NO_INSTANCE = new Label("instance", "");
 
     private final GroupingKey key;
+    private final String text;
     private final GroupSelector ofNames;
     private final GroupSelector ofLabels;
     private final Set<String> labelNames;
@@ -54,8 +53,9 @@ public final class SeriesQuery {
      */
     public record Found(long count, List<Metric> metrics, List<Series> series, long bytes, Command deletion) {}
 
-    private SeriesQuery(GroupingKey key, GroupSelector selector, boolean isExact) {
+    private SeriesQuery(GroupingKey key, String text, GroupSelector selector, boolean isExact) {
         this.key = key;
+        this.text = text;
         this.ofNames = selector.only(matcher -> matcher.name().equals(SelectorParser.METRIC_NAME));
         this.ofLabels = selector.only(matcher -> !matcher.name().equals(SelectorParser.METRIC_NAME));
         this.labelNames = ofLabels.matchers().stream().map(LabelMatcher::name).collect(Collectors.toSet());
@@ -74,7 +74,7 @@ public final class SeriesQuery {
             throw invalid("the selector needs a metric name, or a matcher that does not match the empty value, as in"
                     + " views_total or {release=\"1.0\"}");
         }
-        SeriesQuery query = new SeriesQuery(key, parsed, isExact);
+        SeriesQuery query = new SeriesQuery(key, selector, parsed, isExact);
         if (query.metricName().filter(TimeFamilies::reserves).isPresent()) {
             throw invalid(query.metricName().orElseThrow()
                     + " is kept by the gateway for each group, and is deleted only with the whole group");
@@ -82,12 +82,13 @@ public final class SeriesQuery {
         return query;
     }
 
-    /** Returns the result of {@link Found#deletion}, or throws its refusal as a {@link RequestException}. */
-    public static Outcome.SeriesChanged deletedBy(Outcome outcome) {
-        if (outcome instanceof Outcome.SeriesChanged deleted) {
-            return deleted;
-        }
-        throw RequestException.of(Outcome.Rejected.in(outcome).orElseThrow());
+    public GroupingKey key() {
+        return key;
+    }
+
+    @Override
+    public String toString() {
+        return text + " in " + key;
     }
 
     /** Returns the series that match; empty if there is no such group. */

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinPool;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -18,7 +19,7 @@ import java.util.function.BooleanSupplier;
  *
  * @param isOperator whether it uses the admin port, which has all rights, and its own limits on memory and threads
  * @param userNames the user of the password, or the names in a verified certificate; empty for an anonymous client
- * @param source its address, {@code host:port}
+ * @param actor its name and address, as the audit log shows them
  * @param idempotencyKey marks the retries of this request
  * @param isGone whether it has closed its connection; any thread may ask, and does not wait
  * @param executor continues the request after a wait. The thread that ends the wait serves all clients
@@ -26,17 +27,20 @@ import java.util.function.BooleanSupplier;
 public record Client(
         boolean isOperator,
         List<String> userNames,
-        String source,
+        Actor actor,
+        RequestLine request,
         Optional<UUID> idempotencyKey,
         BooleanSupplier isGone,
         Executor executor) {
-    /** A client of the admin port. Its own thread waits for the result, so little remains to be done after a wait. */
-    public static Client operator(String source) {
-        return operator(source, Optional.empty());
+    /** A client of the admin port, or the node itself. */
+    public static Client operator(Actor actor) {
+        return operator(actor, RequestLine.NONE, Optional.empty());
     }
 
-    public static Client operator(String source, Optional<UUID> idempotencyKey) {
-        return new Client(true, List.of(), source, idempotencyKey, () -> false, Runnable::run);
+    public static Client operator(Actor actor, RequestLine request, Optional<UUID> idempotencyKey) {
+        // Given the common pool itself, a future on a small machine starts a thread for each task.
+        Executor executor = task -> ForkJoinPool.commonPool().execute(task);
+        return new Client(true, List.of(), actor, request, idempotencyKey, () -> false, executor);
     }
 
     /** Returns a hash, so that keys of any length take the same room. */
@@ -63,7 +67,8 @@ public record Client(
                 : command;
     }
 
-    public Actor actor() {
-        return Actor.of(userNames, source);
+    /** Its address, {@code host:port}. */
+    public String source() {
+        return actor.source();
     }
 }

@@ -2,6 +2,7 @@ package dev.quorumgate.gateway.request;
 
 import dev.quorumgate.cluster.log.AbandonedException;
 import dev.quorumgate.cluster.log.CommandLog;
+import dev.quorumgate.cluster.log.CommandSteps;
 import dev.quorumgate.cluster.log.NotAppendedException;
 import dev.quorumgate.cluster.log.OutcomeUnknownException;
 import dev.quorumgate.cluster.log.StoreFullException;
@@ -9,13 +10,10 @@ import dev.quorumgate.cluster.log.TooLargeException;
 import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.common.concurrent.Moment;
 import dev.quorumgate.common.concurrent.PauseWatch;
-import dev.quorumgate.gateway.audit.AuditLog;
-import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.gateway.audit.CommandAudit;
 import dev.quorumgate.state.command.Command;
-import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.state.command.Outcome;
 import java.time.Duration;
-import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -44,14 +42,14 @@ public record CommandAppender(CommandLog log, PauseWatch pauses, Duration held) 
         this(log, PauseWatch.ofThisProcess(), HELD);
     }
 
-    /** Carries out a command with all its steps. The future completes on the client's executor, and fails with {@link RequestException}. */
+    /** Carries out a command with all its steps, and audits it. The future completes on the client's executor, and fails with {@link RequestException}. */
     public CompletableFuture<Outcome> append(Client client, Command command) {
-        return AuditLog.run(
-                        client.actor(),
-                        command,
-                        first -> appendUnlessAbandoned(client, client.signed(first)),
-                        later -> log.append(client.signed(later)),
-                        client.executor())
+        CommandAudit audit = new CommandAudit(client.actor(), command, client.executor());
+        CompletableFuture<Outcome> steps = CommandSteps.run(
+                command,
+                first -> audit.firstStep(first, appendUnlessAbandoned(client, client.signed(first))),
+                later -> audit.laterStep(later, log.append(client.signed(later))));
+        return audit.allSteps(steps)
                 .handleAsync(
                         (outcome, failure) -> {
                             if (failure != null) {
@@ -76,18 +74,6 @@ public record CommandAppender(CommandLog log, PauseWatch pauses, Duration held) 
                 CompletableFuture.delayedExecutor(END_ARRIVES_MILLIS, TimeUnit.MILLISECONDS, client.executor());
         return CompletableFuture.runAsync(() -> {}, later)
                 .thenCompose(done -> log.append(command, () -> !isGone.getAsBoolean()));
-    }
-
-    /** Deletes the group that a key means: the first of its {@linkplain GroupingKey#readings readings} that exists. */
-    public CompletableFuture<Outcome> delete(Client client, GroupingKey key) {
-        return delete(client, key.readings().iterator());
-    }
-
-    private CompletableFuture<Outcome> delete(Client client, Iterator<GroupingKey> readings) {
-        return append(client, new Command.Delete(readings.next()))
-                .thenCompose(outcome -> Hint.isGiven(Hint.NoSuchGroup.class, outcome) && readings.hasNext()
-                        ? delete(client, readings)
-                        : CompletableFuture.completedFuture(outcome));
     }
 
     private static RequestException refusal(Client client, Throwable cause) {

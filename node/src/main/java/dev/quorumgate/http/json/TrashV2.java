@@ -1,7 +1,7 @@
 package dev.quorumgate.http.json;
 
+import dev.quorumgate.gateway.delete.TrashRestore;
 import dev.quorumgate.gateway.query.TrashQuery;
-import dev.quorumgate.gateway.query.TrashRestore;
 import dev.quorumgate.state.command.Outcome;
 import java.time.ZoneOffset;
 import tools.jackson.core.JsonGenerator;
@@ -30,12 +30,12 @@ public final class TrashV2 {
         });
     }
 
-    public static JsonDocument restored(TrashRestore restore, int pushedAgain) {
+    public static JsonDocument restored(TrashRestore restore) {
         Outcome.Restored result = restore.groups();
         return JsonDocument.of(json -> {
             json.writeStartObject();
             json.writeNumberProperty("restored", result.groups());
-            json.writeNumberProperty("pushed_again", pushedAgain);
+            json.writeNumberProperty("pushed_again", restore.pushedAgain());
             json.writeNumberProperty("skipped", result.skipped());
             json.writeStringProperty("reason", result.reason());
             json.writeNumberProperty("series_restored", restore.series());

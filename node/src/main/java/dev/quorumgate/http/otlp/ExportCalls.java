@@ -2,10 +2,12 @@ package dev.quorumgate.http.otlp;
 
 import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.common.text.ControlCharacters;
+import dev.quorumgate.gateway.audit.Actor;
 import dev.quorumgate.gateway.push.RawBody;
 import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.Reason;
 import dev.quorumgate.gateway.request.RequestException;
+import dev.quorumgate.gateway.request.RequestLine;
 import dev.quorumgate.http.auth.Admission;
 import dev.quorumgate.http.push.PushMonitor;
 import dev.quorumgate.http.server.TrustedProxies;
@@ -99,7 +101,8 @@ final class ExportCalls implements ServerCallHandler<InputStream, ExportMetricsS
         return new Client(
                 false,
                 decision.userNames(),
-                origin.source(),
+                Actor.of(decision.userNames(), origin.source()),
+                RequestLine.ofGrpc(call.getMethodDescriptor().getFullMethodName()),
                 Client.hashOfKey(origin.idempotencyKey()),
                 call::isCancelled,
                 executor);

@@ -3,8 +3,6 @@ package dev.quorumgate.http.server;
 import dev.quorumgate.cluster.log.GroupsReader;
 import dev.quorumgate.cluster.log.ReadUnavailableException;
 import dev.quorumgate.common.concurrent.Futures;
-import dev.quorumgate.gateway.audit.Actor;
-import dev.quorumgate.gateway.audit.AuditLog;
 import dev.quorumgate.gateway.request.Access;
 import dev.quorumgate.gateway.request.Reason;
 import dev.quorumgate.gateway.request.RequestException;
@@ -37,13 +35,10 @@ public final class LinearizableReads {
 
     /** Answers from the groups that the client may scrape. */
     public CompletableFuture<Void> answer(Context ctx, Use use) {
-        return answer(ctx, Right.SCRAPE, use);
-    }
-
-    /** Answers from the groups for which the client has a right. */
-    public CompletableFuture<Void> answer(Context ctx, Right right, Use use) {
         return answerFromAll(
-                ctx, (groups, out) -> use.of(Access.permitted(Requests.permissions(ctx, groups), groups, right), out));
+                ctx,
+                (groups, out) ->
+                        use.of(Access.permitted(Requests.permissions(ctx, groups), groups, Right.SCRAPE), out));
     }
 
     /** Answers from the whole view, on a thread of the pool; fails with {@link RequestException} if there is no view, or no slot. */
@@ -55,27 +50,11 @@ public final class LinearizableReads {
                 .thenAcceptAsync(groups -> Answer.unchecked(() -> withSlot(ctx, groups, use)), Requests.pool(ctx));
     }
 
-    /** Like {@link #answer}, for a request that deletes or restores the groups that it finds. */
-    public <T> CompletableFuture<T> find(Context ctx, String action, Function<Groups, T> search) {
-        CompletableFuture<T> found = new CompletableFuture<>();
-        return answerFromAll(ctx, (groups, out) -> {
-                    logIfDenied(ctx, action, groups);
-                    found.complete(
-                            search.apply(Access.permitted(Requests.permissions(ctx, groups), groups, Right.DELETE)));
-                })
-                .thenCompose(done -> found);
-    }
-
-    private static void logIfDenied(Context ctx, String action, Groups groups) {
-        Permissions client = Requests.permissions(ctx, groups);
-        if (client.denialForAny(Right.DELETE).isPresent()) {
-            String query = String.valueOf(ctx.queryString());
-            AuditLog.write(
-                    Actor.of(Requests.userNames(ctx), Requests.source(ctx)),
-                    new AuditLog.Action(action, query),
-                    AuditLog.DENIED,
-                    0);
-        }
+    /** Begins a deletion or a restore from the whole view. The slot and the view are released before its result arrives. */
+    public <T> CompletableFuture<T> change(Context ctx, Function<Groups, CompletableFuture<T>> begin) {
+        CompletableFuture<CompletableFuture<T>> begun = new CompletableFuture<>();
+        return answerFromAll(ctx, (groups, out) -> begun.complete(begin.apply(groups)))
+                .thenCompose(released -> begun.join());
     }
 
     /** Returns the rights of the client by the view of this node. */

@@ -1,7 +1,9 @@
 package dev.quorumgate.http.server;
 
 import dev.quorumgate.config.NodeConfig;
+import dev.quorumgate.gateway.audit.Actor;
 import dev.quorumgate.gateway.request.Client;
+import dev.quorumgate.gateway.request.RequestLine;
 import dev.quorumgate.http.server.jetty.PeekingEndPoint;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.view.Groups;
@@ -90,7 +92,8 @@ public final class Requests {
         return new Client(
                 false,
                 userNames(ctx),
-                source(ctx),
+                Actor.of(userNames(ctx), source(ctx)),
+                new RequestLine(method(ctx), rawPath(ctx), Objects.requireNonNullElse(ctx.queryString(), "")),
                 Client.hashOfKey(header(ctx, "Idempotency-Key")),
                 PeekingEndPoint.hasClientGone(request),
                 request.getConnectionMetaData().getConnector().getExecutor());

@@ -6,10 +6,14 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.quorumgate.cluster.log.StoreFullException;
+import dev.quorumgate.gateway.request.Client;
+import dev.quorumgate.gateway.request.CommandAppender;
+import dev.quorumgate.gateway.request.RequestLine;
 import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.PushRules;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -42,12 +46,10 @@ class AuditLogTest {
     void logsTheBeginningAndTheEndOfALargeWipe() {
         CompletableFuture<Outcome> lastStep = new CompletableFuture<>();
 
-        CompletableFuture<Outcome> wipe = AuditLog.run(
-                ACTOR,
+        CompletableFuture<Outcome> wipe = append(
                 new Command.Wipe(),
-                first -> CompletableFuture.completedFuture(new Outcome.Unfinished(7, 0, Outcome.ACCEPTED)),
-                later -> lastStep,
-                Runnable::run);
+                CompletableFuture.completedFuture(new Outcome.Unfinished(7, 0, Outcome.ACCEPTED)),
+                lastStep);
         assertThat(lines()).singleElement().asString().contains("wipe", "begun");
         lastStep.complete(new Outcome.Accepted(9000, Optional.empty()));
 
@@ -60,15 +62,21 @@ class AuditLogTest {
         Command restore = Command.Restore.of(
                 IntStream.range(0, 1200).mapToObj(i -> TestPushes.key("j" + i)).toList(), PushRules.CHECKED);
 
-        CompletableFuture<Outcome> outcome = AuditLog.run(
-                ACTOR,
+        CompletableFuture<Outcome> outcome = append(
                 restore,
-                first -> CompletableFuture.completedFuture(new Outcome.Restored(500, 0, "")),
-                later -> CompletableFuture.failedFuture(new StoreFullException("the heap is full")),
-                Runnable::run);
+                CompletableFuture.completedFuture(new Outcome.Restored(500, 0, "")),
+                CompletableFuture.failedFuture(new StoreFullException("the heap is full")));
 
         assertThat(outcome).isCompletedExceptionally();
         assertThat(lines()).singleElement().asString().contains("restore", "done", "500");
+    }
+
+    private static CompletableFuture<Outcome> append(
+            Command command, CompletableFuture<Outcome> first, CompletableFuture<Outcome> second) {
+        Iterator<CompletableFuture<Outcome>> outcomes = List.of(first, second).iterator();
+        Client client =
+                new Client(true, List.of(), ACTOR, RequestLine.NONE, Optional.empty(), () -> false, Runnable::run);
+        return new CommandAppender((step, isWanted) -> outcomes.next()).append(client, command);
     }
 
     /** Other tests write to the same logger. */

@@ -3,8 +3,10 @@ package dev.quorumgate.gateway.push;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.cluster.log.GroupsReader;
+import dev.quorumgate.gateway.audit.Actor;
 import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.CommandAppender;
+import dev.quorumgate.gateway.request.RequestLine;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricCursor;
@@ -57,7 +59,14 @@ public final class ExportReplica implements GroupsReader {
     }
 
     public ExportResult export(OtlpEncoding encoding, byte[] body) {
-        Client client = new Client(false, List.of(), "host:1", Optional.empty(), () -> false, Runnable::run);
+        Client client = new Client(
+                false,
+                List.of(),
+                Actor.of(List.of(), "host:1"),
+                RequestLine.NONE,
+                Optional.empty(),
+                () -> false,
+                Runnable::run);
         return service.export(client, encoding, RawBody.of(ByteBuffer.wrap(body)))
                 .join();
     }

@@ -3,11 +3,7 @@ package dev.quorumgate.admin.service.base;
 import com.google.protobuf.Any;
 import com.google.protobuf.Message;
 import com.google.rpc.Code;
-import dev.quorumgate.cluster.log.NotAppendedException;
-import dev.quorumgate.cluster.log.OutcomeUnknownException;
 import dev.quorumgate.cluster.log.ReadUnavailableException;
-import dev.quorumgate.cluster.log.StoreFullException;
-import dev.quorumgate.cluster.log.TooLargeException;
 import dev.quorumgate.cluster.model.ChangeUnderWayException;
 import dev.quorumgate.cluster.model.Configuration;
 import dev.quorumgate.cluster.model.Member;
@@ -83,20 +79,16 @@ public final class Errors {
         if (failure instanceof NodeException refusal) {
             return of(refusal, text);
         }
-        if (failure instanceof ReadUnavailableException || failure instanceof NotAppendedException) {
+        if (failure instanceof ReadUnavailableException) {
             return status(Code.UNAVAILABLE, text, NoQuorum.getDefaultInstance());
         }
-        if (failure instanceof StoreFullException) {
-            return status(Code.RESOURCE_EXHAUSTED, "not stored: " + text, null);
-        }
-        if (failure instanceof OutcomeUnknownException || failure instanceof TimeoutException) {
+        if (failure instanceof TimeoutException) {
             return status(Code.DEADLINE_EXCEEDED, text, null);
         }
         if (failure instanceof InvalidParameterException
                 || failure instanceof MalformedPushException
                 || failure instanceof BodyTooLargeException
                 || failure instanceof LimitExceededException
-                || failure instanceof TooLargeException
                 || failure instanceof TooMuchToMatchException) {
             return status(Code.INVALID_ARGUMENT, text, null);
         }

@@ -3,6 +3,7 @@ package dev.quorumgate.admin.service.base;
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.common.tls.CertificateNames;
 import dev.quorumgate.gateway.audit.Actor;
+import dev.quorumgate.gateway.request.Client;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.Context;
@@ -30,6 +31,10 @@ public final class Operators implements ServerInterceptor {
 
     public static Actor current() {
         return CURRENT.get();
+    }
+
+    public static Client client() {
+        return Client.operator(current());
     }
 
     /** Returns a channel that names the current operator to another node. */

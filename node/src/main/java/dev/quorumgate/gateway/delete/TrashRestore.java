@@ -1,5 +1,6 @@
-package dev.quorumgate.gateway.query;
+package dev.quorumgate.gateway.delete;
 
+import dev.quorumgate.gateway.query.TrashQuery;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
@@ -10,21 +11,27 @@ import java.util.function.Function;
 /**
  * The result of restoring what a {@link TrashQuery} has found.
  *
+ * @param pushedAgain number of groups that were left out, because they have a newer push
  * @param seriesSkipped number of series in the deletions that were refused, and stay in the trash
  * @param seriesReason why the first of these deletions was refused; empty if there is none
  * @param seriesPushedAgain number of series that were not restored, because a newer push has replaced their metric
  */
 public record TrashRestore(
-        Outcome.Restored groups, long series, long seriesSkipped, String seriesReason, long seriesPushedAgain) {
+        Outcome.Restored groups,
+        int pushedAgain,
+        long series,
+        long seriesSkipped,
+        String seriesReason,
+        long seriesPushedAgain) {
     /**
      * Restores the groups first, because series need their group. Deletions of series are undone from the latest to the earliest.
      *
      * @param append carries out a command with all its steps
      */
-    public static CompletableFuture<TrashRestore> run(
+    static CompletableFuture<TrashRestore> run(
             TrashQuery.Found found, PushRules rules, Function<Command, CompletableFuture<Outcome>> append) {
-        CompletableFuture<TrashRestore> result =
-                append.apply(Command.Restore.of(found.groups(), rules)).thenApply(TrashRestore::ofGroups);
+        CompletableFuture<TrashRestore> result = append.apply(Command.Restore.of(found.groups(), rules))
+                .thenApply(outcome -> ofGroups(outcome, found.pushedAgain()));
         for (TrashQuery.SeriesDeletion deletion : found.seriesDeletions()) {
             Command command =
                     new Command.RestoreSeries(deletion.group(), deletion.id(), rules.checked(), rules.store());
@@ -34,11 +41,11 @@ public record TrashRestore(
         return result;
     }
 
-    private static TrashRestore ofGroups(Outcome outcome) {
+    private static TrashRestore ofGroups(Outcome outcome, int pushedAgain) {
         if (outcome instanceof Outcome.Rejected rejected) {
             throw RequestException.of(rejected);
         }
-        return new TrashRestore((Outcome.Restored) outcome, 0, 0, "", 0);
+        return new TrashRestore((Outcome.Restored) outcome, pushedAgain, 0, 0, "", 0);
     }
 
     private TrashRestore plus(TrashQuery.SeriesDeletion deletion, Outcome outcome) {
@@ -52,12 +59,22 @@ public record TrashRestore(
         }
         Outcome.SeriesChanged changed = (Outcome.SeriesChanged) outcome;
         return new TrashRestore(
-                groups, series + changed.series(), seriesSkipped, seriesReason, seriesPushedAgain + changed.lost());
+                groups,
+                pushedAgain,
+                series + changed.series(),
+                seriesSkipped,
+                seriesReason,
+                seriesPushedAgain + changed.lost());
     }
 
     private TrashRestore skipping(TrashQuery.SeriesDeletion deletion, long count, Outcome.Rejected refusal) {
         String reason = "deletion " + deletion.id() + " in " + deletion.group() + ": " + refusal.reason();
         return new TrashRestore(
-                groups, series, seriesSkipped + count, seriesSkipped > 0 ? seriesReason : reason, seriesPushedAgain);
+                groups,
+                pushedAgain,
+                series,
+                seriesSkipped + count,
+                seriesSkipped > 0 ? seriesReason : reason,
+                seriesPushedAgain);
     }
 }

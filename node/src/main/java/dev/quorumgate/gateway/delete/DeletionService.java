@@ -1,0 +1,181 @@
+package dev.quorumgate.gateway.delete;
+
+import dev.quorumgate.gateway.query.Search;
+import dev.quorumgate.gateway.query.SeriesQuery;
+import dev.quorumgate.gateway.query.TrashQuery;
+import dev.quorumgate.gateway.request.Access;
+import dev.quorumgate.gateway.request.Client;
+import dev.quorumgate.gateway.request.CommandAppender;
+import dev.quorumgate.gateway.request.RequestException;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Hint;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.command.PushRules;
+import dev.quorumgate.state.rules.Permissions;
+import dev.quorumgate.state.rules.Right;
+import dev.quorumgate.state.select.InvalidParameterException;
+import dev.quorumgate.state.select.SelectorParser;
+import dev.quorumgate.state.select.TooMuchToMatchException;
+import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.Groups;
+import java.time.Instant;
+import java.util.Iterator;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+
+/**
+ * Deletes and restores groups and series, for every protocol. It checks the rights and the {@link DeletionGuards}, finds what a request
+ * selects, and has the {@link CommandAppender} carry out the command.
+ *
+ * <p>The caller supplies a current view, so each port keeps its own limits on reads. No future refers to that view. A method refuses a request
+ * with {@link RequestException}, which it throws or puts in its future. Thread-safe.
+ */
+public final class DeletionService {
+    private static final String DELETE_SERIES = "delete-series";
+
+    private final CommandAppender appender;
+    private final PushRules rules;
+    private final DeletionGuards guards;
+    private final LongSupplier trashBytesMax;
+
+    /**
+     * The groups that a deletion would remove, as far as the client may see them.
+     *
+     * @param isPartial whether the client may delete groups that it may not scrape
+     */
+    public record Preview(List<Group> groups, boolean isPartial) {}
+
+    /**
+     * @param rules what restored groups are checked against
+     * @param adminApi whether clients other than operators may delete all groups by a search
+     * @param trashBytesMax the room that the trash would have now if this node were the leader
+     */
+    public DeletionService(CommandAppender appender, PushRules rules, boolean adminApi, LongSupplier trashBytesMax) {
+        this.appender = appender;
+        this.rules = rules;
+        this.guards = new DeletionGuards(adminApi);
+        this.trashBytesMax = trashBytesMax;
+    }
+
+    /** Deletes the group that a key means: the first of its {@linkplain GroupingKey#readings readings} that exists. */
+    public CompletableFuture<Outcome.Accepted> deleteGroup(Client client, GroupingKey key) {
+        return deleteFirst(client, key.readings().iterator());
+    }
+
+    private CompletableFuture<Outcome.Accepted> deleteFirst(Client client, Iterator<GroupingKey> readings) {
+        return delete(client, new Command.Delete(readings.next()))
+                .thenCompose(outcome -> Hint.isGiven(Hint.NoSuchGroup.class, outcome) && readings.hasNext()
+                        ? deleteFirst(client, readings)
+                        : CompletableFuture.completedFuture(outcome));
+    }
+
+    public CompletableFuture<Outcome.Accepted> wipe(Client client) {
+        return delete(client, new Command.Wipe());
+    }
+
+    /** Runs the checks that need no view. A caller can use it to refuse a request before it waits for a majority. */
+    public void check(Client client, GroupDeletion request, boolean isDryRun) {
+        DeletionGuards.requireNarrow(request);
+        if (!isDryRun) {
+            guards.requireConfirmed(client, request);
+        }
+    }
+
+    public Preview previewGroups(Client client, Groups view, GroupDeletion request) {
+        check(client, request, /* isDryRun= */ true);
+        Permissions rights = client.permissions(view);
+        Groups deletable = Access.permitted(rights, view, Right.DELETE);
+        Groups visible = Access.permitted(rights, deletable, Right.SCRAPE);
+        boolean isPartial = visible.byKey().size() < deletable.byKey().size();
+        return new Preview(findGroups(visible, request), isPartial);
+    }
+
+    public CompletableFuture<Outcome.Accepted> deleteGroups(Client client, Groups view, GroupDeletion request) {
+        check(client, request, /* isDryRun= */ false);
+        Groups deletable = DeletionGuards.deletable(client, view, "delete");
+        DeletionGuards.requireSight(client, deletable, request);
+        List<Group> found = findGroups(deletable, request);
+        guards.refuseWipeBySearch(client, deletable, request.search(), found);
+        return delete(client, request.command(view, found));
+    }
+
+    private static List<Group> findGroups(Groups view, GroupDeletion request) {
+        List<Group> found = request.find(view);
+        DeletionGuards.requireCount(request.expectedCount(), found.size(), "groups");
+        return found;
+    }
+
+    private CompletableFuture<Outcome.Accepted> delete(Client client, Command command) {
+        return appender.append(client, command).thenApply(outcome -> {
+            if (outcome instanceof Outcome.UnexpectedCount unexpected) {
+                throw DeletionGuards.unexpectedCount(unexpected.matching(), "groups");
+            }
+            if (outcome instanceof Outcome.Rejected rejected) {
+                throw RequestException.invalid(SelectorParser.PARAMETER, rejected.reason());
+            }
+            return (Outcome.Accepted) outcome;
+        });
+    }
+
+    public SeriesQuery.Found previewSeries(Client client, Groups view, SeriesQuery query, OptionalLong expectedCount) {
+        Permissions rights = client.permissions(view);
+        Groups deletable = Access.permitted(rights, view, Right.DELETE);
+        Access.refuse(rights.denial(Right.DELETE, query.key()));
+        Access.refuse(rights.denial(Right.SCRAPE, query.key()));
+        return findSeries(deletable, query, expectedCount);
+    }
+
+    /** Estimates for how many of these series the trash has no room. */
+    public long notRestorable(SeriesQuery.Found found) {
+        long excess = found.bytes() - trashBytesMax.getAsLong();
+        return excess > 0 ? (long) Math.ceil((double) found.count() * excess / found.bytes()) : 0;
+    }
+
+    public CompletableFuture<Outcome.SeriesChanged> deleteSeries(
+            Client client, Groups view, SeriesQuery query, OptionalLong expectedCount) {
+        Permissions rights = client.permissions(view);
+        Groups deletable = DeletionGuards.deletable(client, view, DELETE_SERIES);
+        DeletionGuards.refuseAndAudit(
+                client, rights.denial(Right.DELETE, query.key()), DELETE_SERIES, query.toString());
+        if (expectedCount.isPresent()) { // a wrong count would reveal series, and leave no trace
+            Access.refuse(rights.denial(Right.SCRAPE, query.key()));
+        }
+        SeriesQuery.Found found = findSeries(deletable, query, expectedCount);
+        if (found.count() == 0) {
+            return CompletableFuture.completedFuture(new Outcome.SeriesChanged(0, 0, 0));
+        }
+        return appender.append(client, found.deletion()).thenApply(outcome -> {
+            if (outcome instanceof Outcome.SeriesChanged deleted) {
+                return deleted;
+            }
+            throw RequestException.of(Outcome.Rejected.in(outcome).orElseThrow());
+        });
+    }
+
+    private static SeriesQuery.Found findSeries(Groups view, SeriesQuery query, OptionalLong expectedCount) {
+        try {
+            SeriesQuery.Found found = query.find(view).orElseThrow(() -> RequestException.noGroup(query.key()));
+            DeletionGuards.requireCount(expectedCount, found.count(), "series");
+            return found;
+        } catch (InvalidParameterException e) {
+            throw RequestException.of(e);
+        }
+    }
+
+    /** Lists what can be restored from the trash of a view. */
+    public static TrashQuery.Found findInTrash(Groups view, TrashQuery query) {
+        try {
+            return query.find(view, Instant.now());
+        } catch (TooMuchToMatchException e) {
+            throw RequestException.invalid(Search.PARAMETER, String.valueOf(e.getMessage()));
+        }
+    }
+
+    public CompletableFuture<TrashRestore> restore(Client client, Groups view, TrashQuery query) {
+        TrashQuery.Found found = findInTrash(DeletionGuards.deletable(client, view, "restore"), query);
+        return TrashRestore.run(found, rules, command -> appender.append(client, command));
+    }
+}

@@ -1,0 +1,5 @@
+/** Deletions and restores, for every protocol. Start at {@link dev.quorumgate.gateway.delete.DeletionService}. */
+@NullMarked
+package dev.quorumgate.gateway.delete;
+
+import org.jspecify.annotations.NullMarked;
