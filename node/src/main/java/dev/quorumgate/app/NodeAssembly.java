@@ -45,6 +45,7 @@ import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.gateway.delete.DeletionService;
 import dev.quorumgate.gateway.jobs.JobProblems;
 import dev.quorumgate.gateway.push.MemoryBudget;
+import dev.quorumgate.gateway.push.PushMonitor;
 import dev.quorumgate.gateway.push.PushService;
 import dev.quorumgate.gateway.push.PushSettings;
 import dev.quorumgate.gateway.request.CommandAppender;
@@ -385,14 +386,18 @@ final class NodeAssembly implements Closeable {
             NodeAdmin admin) {
         return new NodeServices(
                 identity.node(),
-                new PushService(pushSettings, reader, appender, MemoryBudget.ofThisProcess()),
+                new PushService(
+                        pushSettings,
+                        reader,
+                        appender,
+                        MemoryBudget.ofThisProcess(),
+                        Optional.of(new PushMonitor(metrics, refusals, identity.node()))),
                 new DeletionService(
                         appender, pushSettings.rules(), config.web().adminApi(), alarms.admission()::trashBytesMax),
                 reader,
                 node::confirmsLeadership,
                 supervisor.readiness(),
                 metrics,
-                refusals,
                 new NodeInfo(
                         build,
                         config.shownFlags().inEffect(config.web(), config.cluster()),

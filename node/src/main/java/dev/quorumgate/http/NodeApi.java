@@ -24,7 +24,6 @@ import dev.quorumgate.http.push.DeleteHandler;
 import dev.quorumgate.http.push.MultiPushHandler;
 import dev.quorumgate.http.push.PingHandler;
 import dev.quorumgate.http.push.PushHandler;
-import dev.quorumgate.http.push.PushMonitor;
 import dev.quorumgate.http.query.ApiV1Routes;
 import dev.quorumgate.http.query.GroupRoutesV2;
 import dev.quorumgate.http.query.JobRoutesV2;
@@ -70,7 +69,6 @@ public final class NodeApi {
     private final ServerLimits limits;
     private final PushSettings settings;
     private final LinearizableReads reads;
-    private final PushMonitor monitor;
     private final Admission admission;
 
     /** @param webConfig is followed from the start of the server on */
@@ -84,7 +82,6 @@ public final class NodeApi {
                 node.reader(),
                 node.readMemory(),
                 new SendingSlots(ServerLimits.API_READS_MAX, SendingSlots.SLOW_AFTER, "answers of the query API"));
-        this.monitor = new PushMonitor(node.metrics(), node.refusals(), node.nodeName());
         this.admission = new Admission(webConfig::state, node.metrics());
     }
 
@@ -103,7 +100,7 @@ public final class NodeApi {
      * @throws IOException if it cannot
      */
     public OtlpGrpcServer serveOtlp(ListenAddress address) throws IOException {
-        return new OtlpGrpcServer(address, new OtlpReceiver(node.pushes(), monitor), admission, webConfig, web);
+        return new OtlpGrpcServer(address, new OtlpReceiver(node.pushes()), admission, webConfig, web);
     }
 
     /** Registers the API with Javalin. */
@@ -156,7 +153,7 @@ public final class NodeApi {
     }
 
     private void pushes(RoutesConfig routes) {
-        PushHandler push = new PushHandler(node.pushes(), limits.bodies(), monitor);
+        PushHandler push = new PushHandler(node.pushes(), limits.bodies(), node.metrics());
         DeleteHandler delete = new DeleteHandler(settings.names(), node.deletions());
 
         for (String key : GROUPING_KEYS) {
@@ -164,7 +161,7 @@ public final class NodeApi {
             routes.post("/metrics" + key, push::post, Counted.as("push"), SAME_SITE_IF_AUTHENTICATED, CORS);
             routes.delete("/metrics" + key, delete::delete, Counted.as("delete"), SAME_SITE);
         }
-        PingHandler ping = new PingHandler(node.pushes(), limits.bodies(), monitor);
+        PingHandler ping = new PingHandler(node.pushes(), limits.bodies());
         for (String key : GROUPING_KEYS) {
             routes.get("/ping" + key, ping, Counted.as("ping"), SAME_SITE);
             routes.post("/ping" + key, ping, Counted.as("ping"), SAME_SITE);
@@ -176,7 +173,7 @@ public final class NodeApi {
     }
 
     private void otlp(RoutesConfig routes) {
-        OtlpRoutes otlp = new OtlpRoutes(new OtlpReceiver(node.pushes(), monitor), limits.bodies());
+        OtlpRoutes otlp = new OtlpRoutes(new OtlpReceiver(node.pushes()), limits.bodies());
         for (String base : OtlpAnswer.BASES) {
             routes.post(base + "metrics", otlp::metrics, Counted.as("otlp"), SAME_SITE, CORS);
             routes.post(base + "traces", OtlpRoutes.refusing("traces"), Counted.as("otlp/traces"));
@@ -195,7 +192,7 @@ public final class NodeApi {
 
     /** {@code openapi.json} describes these routes, and a test compares the two. */
     private void apiV2(RoutesConfig routes) {
-        MultiPushHandler push = new MultiPushHandler(node.pushes(), limits.bodies(), reads, monitor);
+        MultiPushHandler push = new MultiPushHandler(node.pushes(), limits.bodies(), reads);
         GroupRoutesV2 groups = new GroupRoutesV2(reads, node.deletions(), settings.names());
         SeriesRoutesV2 series = new SeriesRoutesV2(reads, node.deletions(), settings.names());
         JobRoutesV2 jobs = new JobRoutesV2(reads, node.cluster().survey());

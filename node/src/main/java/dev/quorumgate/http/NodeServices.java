@@ -7,7 +7,6 @@ import dev.quorumgate.gateway.telemetry.ClusterInfo;
 import dev.quorumgate.gateway.telemetry.NodeInfo;
 import dev.quorumgate.gateway.telemetry.NodeMetrics;
 import dev.quorumgate.gateway.telemetry.Readiness;
-import dev.quorumgate.gateway.telemetry.RefusalLog;
 import dev.quorumgate.http.server.ReadMemory;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +17,6 @@ import java.util.function.Supplier;
  *
  * @param nodeName of this node, for responses
  * @param confirmsLeadership asks a majority whether this node leads
- * @param refusals records refused pushes
  * @param maxStaleness how long scrapes may show the last confirmed view
  * @param quit stops the node soon; may be called again
  */
@@ -30,7 +28,7 @@ public record NodeServices(
         Supplier<CompletableFuture<Boolean>> confirmsLeadership,
         Readiness readiness,
         NodeMetrics metrics,
-        RefusalLog refusals,
+
         NodeInfo info,
         ClusterInfo cluster,
         Duration maxStaleness,

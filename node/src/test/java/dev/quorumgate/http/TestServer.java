@@ -20,6 +20,7 @@ import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.gateway.delete.DeletionService;
 import dev.quorumgate.gateway.jobs.JobProblems;
 import dev.quorumgate.gateway.push.MemoryBudget;
+import dev.quorumgate.gateway.push.PushMonitor;
 import dev.quorumgate.gateway.push.PushService;
 import dev.quorumgate.gateway.push.PushSettings;
 import dev.quorumgate.gateway.request.CommandAppender;
@@ -117,13 +118,12 @@ public final class TestServer implements AutoCloseable {
         PushSettings settings = PushSettings.of(push, setup.limits, new NodeConfig.Otlp(Optional.empty(), 16 << 20));
         services = new NodeServices(
                 NODE,
-                new PushService(settings, log, appender, memory),
+                new PushService(settings, log, appender, memory, Optional.of(new PushMonitor(metrics, refusals, NODE))),
                 new DeletionService(appender, settings.rules(), setup.adminApi, () -> Long.MAX_VALUE),
                 log,
                 () -> leadership.get(),
                 readiness,
                 metrics,
-                refusals,
                 new NodeInfo(build, new TreeMap<>(FLAGS), new TreeMap<>(FLAGS), STARTED_AT),
                 new ClusterInfo(
                         () -> "c-1",

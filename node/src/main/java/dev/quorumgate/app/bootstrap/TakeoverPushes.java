@@ -58,7 +58,8 @@ final class TakeoverPushes {
                 new PushSettings(NameRules.UTF8, unchecked, true, groupBytesMax, 0),
                 reader,
                 new CommandAppender(log),
-                MemoryBudget.ofThisProcess());
+                MemoryBudget.ofThisProcess(),
+                Optional.empty());
         this.progress = progress;
     }
 

@@ -27,8 +27,7 @@ public sealed interface PushResult {
     /** No push of the request was stored, unless the reason is {@link Reason#OUTCOME_UNKNOWN}. */
     record Refused(RequestException refusal, Size size) implements PushResult {
 
-        /** For a request that does not get as far as the {@link PushService}. */
-        public Refused(RequestException refusal) {
+        Refused(RequestException refusal) {
             this(refusal, Size.NONE);
         }
 

@@ -17,6 +17,7 @@ import dev.quorumgate.metrics.parse.PushBody;
 import dev.quorumgate.metrics.parse.otlp.ExportedResource;
 import dev.quorumgate.metrics.parse.otlp.OtlpEncoding;
 import dev.quorumgate.state.apply.CommandExecutor;
+import dev.quorumgate.state.apply.Transition;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.LimitExceededException;
 import dev.quorumgate.state.command.Outcome;
@@ -24,6 +25,7 @@ import dev.quorumgate.state.command.PushCommands;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Right;
 import dev.quorumgate.state.select.InvalidParameterException;
+import dev.quorumgate.state.view.Groups;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -36,7 +38,8 @@ import java.util.function.Function;
  * decompress and parse it, has {@link PushCommands} make the command, and has the {@link CommandAppender}
  * pass that to the next step of a push, the {@code Batcher}.
  *
- * <p>Each step refuses a push by throwing {@link RequestException}. Thread-safe.
+ * <p>Each step refuses a push by throwing {@link RequestException}. The {@link RefusalRecorder} gets each refusal, except those of dry runs
+ * and imports. Thread-safe.
  */
 public final class PushService {
     private final PushSettings settings;
@@ -45,13 +48,21 @@ public final class PushService {
     private final ParseLimits limits;
     private final RefusalRecorder refusals;
 
-    /** @param memory for the bodies that are parsed, and their commands */
-    public PushService(PushSettings settings, GroupsReader reader, CommandAppender appender, MemoryBudget memory) {
+    /**
+     * @param memory for the bodies that are parsed, and their commands
+     * @param monitor empty if the caller reports refusals itself
+     */
+    public PushService(
+            PushSettings settings,
+            GroupsReader reader,
+            CommandAppender appender,
+            MemoryBudget memory,
+            Optional<PushMonitor> monitor) {
         this.settings = settings;
         this.reader = reader;
         this.appender = appender;
         this.limits = new ParseLimits(memory, settings.bodyBytesMax());
-        this.refusals = new RefusalRecorder(reader, appender, settings.names());
+        this.refusals = new RefusalRecorder(reader, appender.log(), settings.names(), monitor);
     }
 
     public PushSettings settings() {
@@ -62,6 +73,12 @@ public final class PushService {
     public CompletableFuture<PushResult> push(Client client, Push push, RawBody body) {
         CompletableFuture<PushResult> result = run(client, push, body, command -> appender.append(client, command));
         return push.importedTimes().isPresent() ? result : result.thenCompose(known -> refusals.record(client, known));
+    }
+
+    /** Records a refusal that makes no job fail, such as that of a malformed path by a handler. Returns the same refusal. */
+    public RequestException refuse(Client client, RequestException refusal) {
+        refusals.recordLocally(client, refusal);
+        return refusal;
     }
 
     /** Stores the report of a run. If only its output cannot be read, the report counts, and the result is the refusal of the body. */
@@ -78,7 +95,8 @@ public final class PushService {
                         .thenCompose(bytes -> usage.parse(bytes, () -> ping.outputIn(decode(bytes, body, usage))))
                         .exceptionallyCompose(failure -> withoutOutput(refusal(failure), append)))
                 .thenCompose(append)
-                .exceptionally(failure -> refused(refusal(failure).about(key), usage));
+                .exceptionally(
+                        failure -> refused(refuse(client, refusal(failure).about(key)), usage));
     }
 
     /** Stores the ping, and then fails with the refusal of its body. */
@@ -187,9 +205,17 @@ public final class PushService {
                 .thenCompose(result -> refusals.record(client, result));
     }
 
-    /** Returns the commands that {@link #pushAll} would append, for a dry run. Fails with {@link RequestException}. */
+    /** Returns the commands that {@link #pushAll} would append, for {@link #dryRunAll}. Fails with {@link RequestException}. */
     public CompletableFuture<List<Command.Push>> prepareAll(Client client, RawBody body, PushPart.Reader parts) {
         return commands(client, body, parts, limits.usageOf(client)).thenApply(MultiPush::pushes);
+    }
+
+    /** Applies pushes to a current view, and stores nothing. */
+    public DryRun dryRunAll(Client client, Groups view, List<Command.Push> pushes) {
+        Permissions rights = client.permissions(view);
+        pushes.forEach(push -> Access.refuse(rights.denial(Right.PUSH, push.key())));
+        Transition step = CommandExecutor.tried(view, new Command.PushGroups(pushes));
+        return new DryRun(pushes, step.outcomes().get(0), view, step.next());
     }
 
     private CompletableFuture<MultiPush> commands(
@@ -228,6 +254,10 @@ public final class PushService {
      * the request is refused as a whole, or has to be repeated.
      */
     public CompletableFuture<ExportResult> export(Client client, OtlpEncoding encoding, RawBody body) {
+        return refusals.recordExport(client, storeAll(client, encoding, body));
+    }
+
+    private CompletableFuture<ExportResult> storeAll(Client client, OtlpEncoding encoding, RawBody body) {
         ParseLimits.Usage usage = limits.usageOf(client);
         return Access.current(
                         reader,
@@ -269,14 +299,11 @@ public final class PushService {
         return resources;
     }
 
-    /** The state machine records the refusal of some points. If all were refused, it may not have seen them, or have no group for them. */
     private CompletableFuture<ExportResult> store(Client client, ResourceExport resource) {
         return requireRight(client, resource.key())
                 .thenCompose(allowed -> resource.store(command -> appender.append(client, command)))
                 .exceptionally(resource::refusedAsAWhole)
-                .thenCompose(result -> result.refused().count() < result.points()
-                        ? CompletableFuture.completedFuture(result)
-                        : refusals.record(client, result.refusals().get(0)).thenApply(recorded -> result));
+                .thenCompose(result -> refusals.recordResource(client, result));
     }
 
     private static PushResult accepted(List<GroupingKey> keys, Outcome outcome, ParseLimits.Usage usage) {

@@ -1,12 +1,15 @@
 package dev.quorumgate.gateway.push;
 
+import dev.quorumgate.cluster.log.CommandLog;
 import dev.quorumgate.cluster.log.GroupsReader;
+import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.common.concurrent.Moment;
 import dev.quorumgate.common.concurrent.RateLimit;
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.CommandAppender;
 import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Command;
@@ -26,8 +29,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Replicates why a push was refused, so that its job is failing on all nodes and after restarts. A flood of bad pushes must not fill the log, so
- * repetitions are skipped, and the rate is limited for each user and job. Thread-safe.
+ * The only entrance for a refused push. It has the {@link PushMonitor} count, log and list the refusal on this node. It also replicates the
+ * reason, so that the job is failing on all nodes and after restarts. A flood of bad pushes must not fill the Raft log, so repetitions are not
+ * replicated, and the rate is limited for each user and job. Thread-safe.
  */
 final class RefusalRecorder {
     /** The answer waits for the record, so that the next push of the client comes after it. A record that is later than this is dropped. */
@@ -52,24 +56,58 @@ final class RefusalRecorder {
             Reason.GROUP_TOO_LARGE);
 
     private final GroupsReader reader;
-    private final CommandAppender appender;
+    private final CommandLog log;
     private final NameRules names;
+    private final Optional<PushMonitor> monitor;
     private final RateLimit<List<String>> ofUser = new RateLimit<>(20, 500, System::nanoTime);
     private final RateLimit<List<?>> ofJob = new RateLimit<>(2, 100, System::nanoTime);
 
-    RefusalRecorder(GroupsReader reader, CommandAppender appender, NameRules names) {
+    RefusalRecorder(GroupsReader reader, CommandLog log, NameRules names, Optional<PushMonitor> monitor) {
         this.reader = reader;
-        this.appender = appender;
+        this.log = log;
         this.names = names;
+        this.monitor = monitor;
     }
 
     /** Returns the same result, once it is recorded if it has to be. */
     CompletableFuture<PushResult> record(Client client, PushResult result) {
-        if (!(result instanceof PushResult.Refused refused) || !FAULTS.contains(refused.reason())) {
+        if (!(result instanceof PushResult.Refused refused)) {
             return CompletableFuture.completedFuture(result);
         }
-        Optional<GroupingKey> key = refused.refusal()
-                .key()
+        recordLocally(client, refused.refusal());
+        return replicate(client, refused.refusal(), result);
+    }
+
+    /** Records a refusal without making its job fail. */
+    void recordLocally(Client client, RequestException refusal) {
+        if (!client.isOperator()) {
+            monitor.ifPresent(shown -> shown.count(client, refusal));
+        }
+    }
+
+    /** Records the end of a whole export, after {@link #recordResource} for each of its resources. */
+    CompletableFuture<ExportResult> recordExport(Client client, CompletableFuture<ExportResult> export) {
+        return export.whenComplete((result, failure) -> {
+            if (failure == null) {
+                monitor.ifPresent(shown -> shown.count(client, result));
+            } else if (Futures.cause(failure) instanceof RequestException refusal) {
+                recordLocally(client, refusal);
+            }
+        });
+    }
+
+    /** The state machine records the refusal of some points. If all were refused, it may not have seen them, or have no group for them. */
+    CompletableFuture<ExportResult> recordResource(Client client, ExportResult result) {
+        return result.refused().count() < result.points()
+                ? CompletableFuture.completedFuture(result)
+                : replicate(client, result.refusals().get(0).refusal(), result);
+    }
+
+    private <T> CompletableFuture<T> replicate(Client client, RequestException refusal, T result) {
+        if (!FAULTS.contains(refusal.reason())) {
+            return CompletableFuture.completedFuture(result);
+        }
+        Optional<GroupingKey> key = refusal.key()
                 .filter(each -> (each.encoded().length <= KEY_BYTES_MAX
                                 || reader.latest().byKey().get(each) != null)
                         && PushPart.improperName(each.names(), names).isEmpty()
@@ -78,7 +116,7 @@ final class RefusalRecorder {
             return CompletableFuture.completedFuture(result);
         }
         Command.NoteRefusal note = new Command.NoteRefusal(
-                key.get(), Utf16.cut(refused.refusal().explanation(), REASON_LENGTH_MAX), client.source());
+                key.get(), Utf16.cut(refusal.explanation(), REASON_LENGTH_MAX), client.source());
         // This node may not have seen yet that a later push has ended the failure.
         CompletableFuture<Boolean> isKnown = has(reader.latest(), note)
                 ? reader.linearizable().thenApply(view -> has(view, note))
@@ -86,7 +124,7 @@ final class RefusalRecorder {
         Moment begun = Moment.now();
         return isKnown.thenCompose(known -> known || !admits(client, note)
                         ? CompletableFuture.completedFuture(Outcome.ACCEPTED)
-                        : appender.log().append(client.signed(note), () -> !begun.isPast(WAIT)))
+                        : log.append(client.signed(note), () -> !begun.isPast(WAIT)))
                 .orTimeout(WAIT.toMillis(), TimeUnit.MILLISECONDS)
                 .handleAsync((outcome, failure) -> result, client.executor());
     }

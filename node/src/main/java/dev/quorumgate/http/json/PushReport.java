@@ -1,11 +1,10 @@
 package dev.quorumgate.http.json;
 
 import dev.quorumgate.common.text.CodePointOrder;
+import dev.quorumgate.gateway.push.DryRun;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricFamily;
-import dev.quorumgate.state.apply.CommandExecutor;
-import dev.quorumgate.state.apply.Transition;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.view.Group;
@@ -38,10 +37,10 @@ public final class PushReport {
         });
     }
 
-    /** Returns the results that pushes to this view would have. The view does not change. */
-    public static JsonDocument tried(Groups view, List<Command.Push> pushes, NameRules names) {
-        Transition step = CommandExecutor.tried(view, new Command.PushGroups(pushes));
-        Outcome outcome = step.outcomes().get(0);
+    /** Returns the results that pushes would have. */
+    public static JsonDocument tried(DryRun run, NameRules names) {
+        List<Command.Push> pushes = run.pushes();
+        Outcome outcome = run.outcome();
         return JsonDocument.of(json -> {
             json.writeStartObject();
             json.writeBooleanProperty("dry_run", true);
@@ -55,12 +54,12 @@ public final class PushReport {
                     json.writeStringProperty("reason", i == rejected.position() ? rejected.reason() : "");
                 } else {
                     json.writeStringProperty("status", "accepted");
-                    writeEffect(json, view, step.next(), pushes.get(i));
+                    writeEffect(json, run.before(), run.after(), pushes.get(i));
                 }
                 json.writeEndObject();
             }
             json.writeEndArray();
-            json.writeNumberProperty("applied_index", view.position().appliedIndex());
+            json.writeNumberProperty("applied_index", run.before().position().appliedIndex());
             json.writeEndObject();
         });
     }

@@ -9,7 +9,6 @@ import dev.quorumgate.gateway.request.Reason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.gateway.request.RequestLine;
 import dev.quorumgate.http.auth.Admission;
-import dev.quorumgate.http.push.PushMonitor;
 import dev.quorumgate.http.server.TrustedProxies;
 import dev.quorumgate.metrics.parse.otlp.OtlpEncoding;
 import io.grpc.Grpc;
@@ -64,11 +63,7 @@ final class ExportCalls implements ServerCallHandler<InputStream, ExportMetricsS
             ServerCall<InputStream, ExportMetricsServiceResponse> call, Metadata headers) {
         ArrivingMessage message = ArrivingMessage.CURRENT.get();
         InetSocketAddress source = source(call, headers);
-        PushMonitor.Origin origin = new PushMonitor.Origin(
-                "gRPC",
-                "/" + call.getMethodDescriptor().getFullMethodName(),
-                source.getAddress().getHostAddress() + ":" + source.getPort(),
-                Objects.requireNonNullElse(headers.get(IDEMPOTENCY_KEY), ""));
+        String idempotencyKey = Objects.requireNonNullElse(headers.get(IDEMPOTENCY_KEY), "");
         RawBody body = new RawBody("", () -> {
             call.request(1);
             return message.bytes(executor);
@@ -76,8 +71,8 @@ final class ExportCalls implements ServerCallHandler<InputStream, ExportMetricsS
         CompletableFuture<ExportMetricsServiceResponse> response = admission
                 .decide(headers.get(AUTHORIZATION), source.getAddress()::getHostAddress, () -> certificate(call))
                 .thenComposeAsync(
-                        decision ->
-                                receiver.export(client(decision, origin, call), origin, OtlpEncoding.PROTOBUF, body),
+                        decision -> receiver.export(
+                                client(decision, source, idempotencyKey, call), OtlpEncoding.PROTOBUF, body),
                         executor);
         Futures.whenDone(response, (known, failure) -> answer(call, known, failure));
         return new ServerCall.Listener<>() {
@@ -93,7 +88,8 @@ final class ExportCalls implements ServerCallHandler<InputStream, ExportMetricsS
         };
     }
 
-    private Client client(Admission.Decision decision, PushMonitor.Origin origin, ServerCall<?, ?> call) {
+    private Client client(
+            Admission.Decision decision, InetSocketAddress source, String idempotencyKey, ServerCall<?, ?> call) {
         decision.denial().ifPresent(denial -> {
             Status status = denial == Admission.Denial.NO_PASSWORD ? Status.UNAUTHENTICATED : Status.UNAVAILABLE;
             throw status.withDescription(denial.text()).asRuntimeException();
@@ -101,9 +97,9 @@ final class ExportCalls implements ServerCallHandler<InputStream, ExportMetricsS
         return new Client(
                 false,
                 decision.userNames(),
-                Actor.of(decision.userNames(), origin.source()),
+                Actor.of(decision.userNames(), source.getAddress().getHostAddress() + ":" + source.getPort()),
                 RequestLine.ofGrpc(call.getMethodDescriptor().getFullMethodName()),
-                Client.hashOfKey(origin.idempotencyKey()),
+                Client.hashOfKey(idempotencyKey),
                 call::isCancelled,
                 executor);
     }

@@ -1,43 +1,25 @@
 package dev.quorumgate.http.otlp;
 
-import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.common.text.ControlCharacters;
 import dev.quorumgate.gateway.push.ExportResult;
-import dev.quorumgate.gateway.push.PushResult;
 import dev.quorumgate.gateway.push.PushService;
 import dev.quorumgate.gateway.push.RawBody;
 import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.RequestException;
-import dev.quorumgate.http.push.PushMonitor;
 import dev.quorumgate.metrics.parse.otlp.OtlpEncoding;
 import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceResponse;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 
 /** Passes an export to the {@link PushService}, and turns its result into the response of OTLP, over HTTP and over gRPC. Thread-safe. */
-public record OtlpReceiver(PushService service, PushMonitor monitor) {
+public record OtlpReceiver(PushService service) {
     private static final String AMBIGUOUS =
             "warning: this process cannot be distinguished from others, so its sums may be wrong after a retry or a simultaneous"
                     + " start; give each process its own service.instance.id";
 
     /** The future fails with {@link RequestException} if the export is refused as a whole. */
-    CompletableFuture<ExportMetricsServiceResponse> export(
-            Client client, PushMonitor.Origin origin, OtlpEncoding encoding, RawBody body) {
-        return service.export(client, encoding, body).handle((result, failure) -> {
-            if (failure != null) {
-                throw Futures.cause(failure) instanceof RequestException refusal
-                        ? counted(origin, refusal)
-                        : new CompletionException(Futures.cause(failure));
-            }
-            monitor.count(origin, result);
-            return response(result);
-        });
-    }
-
-    RequestException counted(PushMonitor.Origin origin, RequestException refusal) {
-        monitor.count(origin, new PushResult.Refused(refusal));
-        return refusal;
+    CompletableFuture<ExportMetricsServiceResponse> export(Client client, OtlpEncoding encoding, RawBody body) {
+        return service.export(client, encoding, body).thenApply(OtlpReceiver::response);
     }
 
     private static ExportMetricsServiceResponse response(ExportResult result) {

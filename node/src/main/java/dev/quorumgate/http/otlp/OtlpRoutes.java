@@ -1,9 +1,9 @@
 package dev.quorumgate.http.otlp;
 
 import dev.quorumgate.gateway.push.RawBody;
+import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.Reason;
 import dev.quorumgate.gateway.request.RequestException;
-import dev.quorumgate.http.push.PushMonitor;
 import dev.quorumgate.http.server.OtlpAnswer;
 import dev.quorumgate.http.server.Refusals;
 import dev.quorumgate.http.server.RequestBodies;
@@ -20,19 +20,20 @@ public record OtlpRoutes(OtlpReceiver receiver, RequestBodies bodies) {
     private static final Set<String> COMPRESSIONS = Set.of("", "identity", "gzip", "snappy");
 
     public void metrics(Context ctx) {
-        PushMonitor.Origin origin = PushMonitor.Origin.of(ctx);
+        Client client = Requests.client(ctx);
         Optional<OtlpEncoding> encoding = OtlpAnswer.encodingOf(ctx);
         RawBody body = bodies.of(ctx);
         if (encoding.isEmpty() || !COMPRESSIONS.contains(body.encoding().toLowerCase(Locale.ROOT))) {
-            throw receiver.counted(
-                    origin,
-                    new RequestException(
-                            Reason.UNSUPPORTED_TYPE,
-                            encoding.isEmpty()
-                                    ? "OTLP needs Content-Type: application/x-protobuf or application/json; the text of Prometheus goes to /metrics/job/JOB"
-                                    : "this Content-Encoding is not supported; use gzip, or none"));
+            throw receiver.service()
+                    .refuse(
+                            client,
+                            new RequestException(
+                                    Reason.UNSUPPORTED_TYPE,
+                                    encoding.isEmpty()
+                                            ? "OTLP needs Content-Type: application/x-protobuf or application/json; the text of Prometheus goes to /metrics/job/JOB"
+                                            : "this Content-Encoding is not supported; use gzip, or none"));
         }
-        ctx.future(() -> receiver.export(Requests.client(ctx), origin, encoding.get(), body)
+        ctx.future(() -> receiver.export(client, encoding.get(), body)
                 .thenAccept(response -> OtlpAnswer.send(ctx, 200, response)));
     }
 

@@ -1,8 +1,9 @@
 package dev.quorumgate.http.push;
 
+import dev.quorumgate.gateway.push.DryRun;
 import dev.quorumgate.gateway.push.PushResult;
 import dev.quorumgate.gateway.push.PushService;
-import dev.quorumgate.gateway.request.Access;
+import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.Reason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.http.json.PushReport;
@@ -12,8 +13,6 @@ import dev.quorumgate.http.server.LinearizableReads;
 import dev.quorumgate.http.server.QueryParameters;
 import dev.quorumgate.http.server.RequestBodies;
 import dev.quorumgate.http.server.Requests;
-import dev.quorumgate.state.rules.Permissions;
-import dev.quorumgate.state.rules.Right;
 import dev.quorumgate.state.select.InvalidParameterException;
 import io.javalin.http.Context;
 import io.javalin.http.Handler;
@@ -27,25 +26,24 @@ public final class MultiPushHandler implements Handler {
     private final PushService service;
     private final RequestBodies bodies;
     private final LinearizableReads reads;
-    private final PushMonitor monitor;
 
-    public MultiPushHandler(PushService service, RequestBodies bodies, LinearizableReads reads, PushMonitor monitor) {
+    public MultiPushHandler(PushService service, RequestBodies bodies, LinearizableReads reads) {
         this.service = service;
         this.bodies = bodies;
         this.reads = reads;
-        this.monitor = monitor;
     }
 
     @Override
     public void handle(Context ctx) throws InvalidParameterException {
         boolean isDryRun = QueryParameters.of(ctx, DRY_RUN).isOn(DRY_RUN);
-        ctx.future(() -> isDryRun ? dryRun(ctx) : push(ctx).thenAccept(result -> answer(ctx, result)));
-    }
-
-    private CompletableFuture<PushResult> push(Context ctx) {
-        return isJson(ctx)
-                ? service.pushAll(Requests.client(ctx), bodies.of(ctx), PushRequest::parse)
-                : CompletableFuture.completedFuture(new PushResult.Refused(notJson()));
+        Client client = Requests.client(ctx);
+        if (!isJson(ctx)) {
+            throw isDryRun ? notJson() : service.refuse(client, notJson());
+        }
+        ctx.future(() -> isDryRun
+                ? dryRun(ctx, client)
+                : service.pushAll(client, bodies.of(ctx), PushRequest::parse)
+                        .thenAccept(result -> answer(ctx, result)));
     }
 
     private void answer(Context ctx, PushResult result) {
@@ -54,23 +52,16 @@ public final class MultiPushHandler implements Handler {
             JsonAnswer.send(
                     ctx, PushReport.stored(accepted.keys(), service.settings().names()));
         } else if (result instanceof PushResult.Refused refused) {
-            monitor.count(ctx, refused);
             throw refused.refusal();
         }
     }
 
-    private CompletableFuture<Void> dryRun(Context ctx) {
-        if (!isJson(ctx)) {
-            throw notJson();
-        }
-        return service.prepareAll(Requests.client(ctx), bodies.of(ctx), PushRequest::parse)
+    private CompletableFuture<Void> dryRun(Context ctx, Client client) {
+        return service.prepareAll(client, bodies.of(ctx), PushRequest::parse)
                 .thenCompose(pushes -> reads.answerFromAll(ctx, (groups, out) -> {
-                    Permissions client = Requests.permissions(ctx, groups);
-                    pushes.forEach(push -> Access.refuse(client.denial(Right.PUSH, push.key())));
+                    DryRun run = service.dryRunAll(client, groups, pushes);
                     JsonAnswer.stream(
-                            ctx,
-                            PushReport.tried(groups, pushes, service.settings().names()),
-                            out);
+                            ctx, PushReport.tried(run, service.settings().names()), out);
                 }));
     }
 

@@ -4,6 +4,7 @@ import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.gateway.push.Ping;
 import dev.quorumgate.gateway.push.PushResult;
 import dev.quorumgate.gateway.push.PushService;
+import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.Reason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.http.server.Answer;
@@ -19,7 +20,6 @@ import io.javalin.http.Context;
 import io.javalin.http.Handler;
 import io.javalin.http.Header;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 
 /** {@code /ping/job/JOB{/NAME/VALUE}[/start|/fail|/log|/CODE]}: the report of a run, as the tools for healthchecks send it. */
@@ -29,33 +29,29 @@ public final class PingHandler implements Handler {
 
     private final PushService service;
     private final RequestBodies bodies;
-    private final PushMonitor monitor;
 
-    public PingHandler(PushService service, RequestBodies bodies, PushMonitor monitor) {
+    public PingHandler(PushService service, RequestBodies bodies) {
         this.service = service;
         this.bodies = bodies;
-        this.monitor = monitor;
     }
 
     @Override
     public void handle(Context ctx) {
         ctx.header(Header.CACHE_CONTROL, "no-store");
         ctx.header("Ping-Body-Limit", Integer.toString(Pings.OUTPUT_LENGTH_MAX));
-        ctx.future(() -> send(ctx).thenAccept(result -> {
+        Client client = Requests.client(ctx);
+        Ping ping;
+        try {
+            ping = ping(ctx);
+        } catch (RequestException malformed) {
+            throw service.refuse(client, malformed);
+        }
+        ctx.future(() -> service.ping(client, ping, bodies.of(ctx)).thenAccept(result -> {
             if (result instanceof PushResult.Refused refused) {
-                monitor.count(ctx, refused);
                 throw refused.refusal();
             }
             Answer.text(ctx, 200, "OK");
         }));
-    }
-
-    private CompletableFuture<PushResult> send(Context ctx) {
-        try {
-            return service.ping(Requests.client(ctx), ping(ctx), bodies.of(ctx));
-        } catch (RequestException malformed) {
-            return CompletableFuture.completedFuture(new PushResult.Refused(malformed));
-        }
     }
 
     /** Labels come in pairs, so an odd last part is the suffix. Parameters other than {@code rid}, such as {@code create}, have no effect here. */

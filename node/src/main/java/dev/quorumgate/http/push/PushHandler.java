@@ -3,8 +3,10 @@ package dev.quorumgate.http.push;
 import dev.quorumgate.gateway.push.Push;
 import dev.quorumgate.gateway.push.PushResult;
 import dev.quorumgate.gateway.push.PushService;
+import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.Reason;
 import dev.quorumgate.gateway.request.RequestException;
+import dev.quorumgate.gateway.telemetry.NodeMetrics;
 import dev.quorumgate.http.server.Answer;
 import dev.quorumgate.http.server.OtlpAnswer;
 import dev.quorumgate.http.server.RequestBodies;
@@ -15,6 +17,8 @@ import dev.quorumgate.state.command.Command;
 import io.javalin.http.Context;
 import io.javalin.http.Header;
 import java.util.concurrent.CompletableFuture;
+import org.eclipse.jetty.http.HttpField;
+import org.eclipse.jetty.server.Request;
 
 /**
  * PUT and POST of a group. It reads the grouping key from the path, passes the push to the {@link PushService}, and turns the result into a
@@ -26,12 +30,12 @@ public final class PushHandler {
 
     private final PushService service;
     private final RequestBodies bodies;
-    private final PushMonitor monitor;
+    private final NodeMetrics metrics;
 
-    public PushHandler(PushService service, RequestBodies bodies, PushMonitor monitor) {
+    public PushHandler(PushService service, RequestBodies bodies, NodeMetrics metrics) {
         this.service = service;
         this.bodies = bodies;
-        this.monitor = monitor;
+        this.metrics = metrics;
     }
 
     /** Replaces all metrics of the group. */
@@ -48,28 +52,30 @@ public final class PushHandler {
         long begun = System.nanoTime();
         ctx.future(() -> push(ctx, scope)
                 .thenAccept(result -> answer(ctx, result))
-                .whenComplete((done, failure) -> monitor.measure(ctx, begun)));
+                .whenComplete((done, failure) -> measure(ctx, begun)));
     }
 
     private CompletableFuture<PushResult> push(Context ctx, Command.Scope scope) {
-        GroupingKey key;
+        Client client = Requests.client(ctx);
         try {
-            key = GroupingKeyPath.parse(
-                    Requests.path(ctx),
-                    GroupingKeyPath.PUSH_BASE,
-                    service.settings().names());
+            return service.push(
+                    client, new Push(key(ctx), scope, Requests.header(ctx, Header.CONTENT_TYPE)), bodies.of(ctx));
         } catch (RequestException malformed) {
-            return CompletableFuture.completedFuture(new PushResult.Refused(malformed));
+            return CompletableFuture.failedFuture(service.refuse(client, malformed));
         }
+    }
+
+    private GroupingKey key(Context ctx) {
+        GroupingKey key = GroupingKeyPath.parse(
+                Requests.path(ctx),
+                GroupingKeyPath.PUSH_BASE,
+                service.settings().names());
         if (OtlpAnswer.encodingOf(ctx).isPresent() && key.labels().contains(OF_OTLP)) {
-            return CompletableFuture.completedFuture(
-                    new PushResult.Refused(
-                            new RequestException(
-                                    Reason.MALFORMED,
-                                    "this is a path for pushes; OTEL_EXPORTER_OTLP_ENDPOINT is the address of the gateway alone, and OTEL_SERVICE_NAME sets the job")));
+            throw new RequestException(
+                    Reason.MALFORMED,
+                    "this is a path for pushes; OTEL_EXPORTER_OTLP_ENDPOINT is the address of the gateway alone, and OTEL_SERVICE_NAME sets the job");
         }
-        Push push = new Push(key, scope, Requests.header(ctx, Header.CONTENT_TYPE));
-        return service.push(Requests.client(ctx), push, bodies.of(ctx));
+        return key;
     }
 
     private void answer(Context ctx, PushResult result) {
@@ -77,7 +83,6 @@ public final class PushHandler {
         if (result instanceof PushResult.Accepted accepted) {
             HintHeader.add(ctx, accepted.keys().get(0), accepted.hint());
         } else if (result instanceof PushResult.Refused refused) {
-            monitor.count(ctx, refused);
             // Without the check, the Pushgateway answers an inconsistent push with 202.
             // It knows no other refusals, and they must not go unnoticed.
             if (isChecked || refused.reason() != Reason.INCONSISTENT) {
@@ -85,5 +90,23 @@ public final class PushHandler {
             }
         }
         Answer.empty(ctx, isChecked ? 200 : 202);
+    }
+
+    /** Records the size and the duration of a push, whatever has happened to it, as the Pushgateway does. */
+    private void measure(Context ctx, long begunNanos) {
+        metrics.observePush(Requests.method(ctx), System.nanoTime() - begunNanos, size(ctx));
+    }
+
+    /** The approximate size of the request line, the headers and the announced body. */
+    private static long size(Context ctx) {
+        Request request = Requests.sent(ctx);
+        long bytes = Requests.method(ctx).length()
+                + (long) Requests.rawPath(ctx).length()
+                + request.getConnectionMetaData().getProtocol().length()
+                + Math.max(0, request.getLength());
+        for (HttpField header : request.getHeaders()) {
+            bytes += header.getName().length() + header.getValue().length();
+        }
+        return bytes;
     }
 }

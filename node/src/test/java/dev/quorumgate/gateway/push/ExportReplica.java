@@ -37,7 +37,8 @@ public final class ExportReplica implements GroupsReader {
                 new PushSettings(NameRules.LEGACY, PushRules.CHECKED, false, 8 << 20, senderBytesMax),
                 this,
                 new CommandAppender((command, isWanted) -> CompletableFuture.completedFuture(apply(command))),
-                new MemoryBudget(1L << 32));
+                new MemoryBudget(1L << 32),
+                Optional.empty());
     }
 
     private Outcome apply(Command command) {

@@ -9,6 +9,7 @@ import dev.quorumgate.cluster.log.NotAppendedException;
 import dev.quorumgate.cluster.log.OutcomeUnknownException;
 import dev.quorumgate.cluster.log.StoreFullException;
 import dev.quorumgate.config.NodeConfig;
+import dev.quorumgate.gateway.push.PushMonitor;
 import dev.quorumgate.gateway.telemetry.RefusalTally;
 import dev.quorumgate.http.Logs;
 import dev.quorumgate.http.RawConnection;

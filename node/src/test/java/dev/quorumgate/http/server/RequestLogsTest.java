@@ -5,10 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import dev.quorumgate.gateway.push.PushMonitor;
 import dev.quorumgate.http.Logs;
 import dev.quorumgate.http.RawConnection;
 import dev.quorumgate.http.SharedServer;
-import dev.quorumgate.http.push.PushMonitor;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;

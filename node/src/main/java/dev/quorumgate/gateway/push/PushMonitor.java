@@ -1,0 +1,69 @@
+package dev.quorumgate.gateway.push;
+
+import dev.quorumgate.cluster.model.RefusedPush;
+import dev.quorumgate.gateway.request.Client;
+import dev.quorumgate.gateway.request.RequestException;
+import dev.quorumgate.gateway.request.RequestLine;
+import dev.quorumgate.gateway.telemetry.NodeMetrics;
+import dev.quorumgate.gateway.telemetry.RefusalLog;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.command.Outcome;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/** Shows refused pushes on this node: in its metrics, its log, its list and its tally. Only {@link RefusalRecorder} calls it. Thread-safe. */
+public final class PushMonitor {
+    private static final Logger logger = LoggerFactory.getLogger(PushMonitor.class);
+
+    private final NodeMetrics metrics;
+    private final RefusalLog refusals;
+    private final String nodeName;
+
+    public PushMonitor(NodeMetrics metrics, RefusalLog refusals, String nodeName) {
+        this.metrics = metrics;
+        this.refusals = refusals;
+        this.nodeName = nodeName;
+    }
+
+    /** Counts the points of an OTLP export, and treats those that were refused like a refused push. */
+    void count(Client client, ExportResult result) {
+        metrics.countPoints(result.points(), result.refused().count(), result.forgotten());
+        result.refusals().forEach(refused -> count(client, refused.refusal()));
+    }
+
+    void count(Client client, RequestException refusal) {
+        RequestLine request = client.request();
+        String reason = refusal.text();
+        int status = refusal.reason().status();
+        metrics.countRefusedPush(
+                refusal.reason(),
+                request.path(),
+                client.idempotencyKey().map(UUID::toString).orElse(""));
+        String cause = refusal.explanation();
+        Optional<GroupingKey> key = refusal.key();
+        if (key.isPresent() && status < 500) { // an outage is not a mistake of the job
+            refusals.tally().count(key.get().job(), reason);
+        }
+        refusals.add(new RefusedPush(
+                Instant.now(),
+                nodeName,
+                client.source(),
+                request.method() + " " + request.path(),
+                key,
+                status,
+                cause,
+                1));
+        // In the words of the Pushgateway, for which people search their logs.
+        boolean isRejected = refusal.reason().isOfCluster();
+        logger.atLevel(isRejected ? Level.ERROR : Level.DEBUG)
+                .addKeyValue("method", request.method())
+                .addKeyValue("path", request.path())
+                .addKeyValue("source", client.source())
+                .addKeyValue("err", isRejected ? cause : reason)
+                .log(isRejected && status == 400 ? Outcome.Rejected.WORDS : "refused a push");
+    }
+}
