@@ -224,6 +224,25 @@ class AdminServiceTest {
     }
 
     @Test
+    void listsARefusedPushButNoDryRunOrImport() {
+        List<Label> labels = List.of(label("job", "typo"));
+        assertThat(push(labels, "m one\n", true).getStatus()).isEqualTo(400);
+        PushRequest imported = PushRequest.newBuilder()
+                .addAllLabels(labels)
+                .setBody(ByteString.copyFromUtf8("m one\n"))
+                .setPushedAtNanos(1)
+                .build();
+        assertThat(admin().push(imported).getStatus()).isEqualTo(400);
+        push(labels, "m two\n", false);
+
+        await().untilAsserted(() -> assertThat(command("job refused --job typo"))
+                .last()
+                .asString()
+                .contains("quorumgate push", "m two")
+                .containsPattern(" 400 +1 "));
+    }
+
+    @Test
     void namesOnlyTheLargest() {
         push(List.of(label("job", "small")), "m 1\n", false);
         push(List.of(label("job", "large")), "m{n=\"1\"} 1\nm{n=\"2\"} 1\nm{n=\"3\"} 1\n", false);

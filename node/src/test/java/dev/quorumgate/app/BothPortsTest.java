@@ -12,6 +12,7 @@ import dev.quorumgate.cluster.log.NotAppendedException;
 import dev.quorumgate.cluster.log.OutcomeUnknownException;
 import dev.quorumgate.cluster.log.ReadUnavailableException;
 import dev.quorumgate.cluster.log.StoreFullException;
+import dev.quorumgate.cluster.model.RefusedPush;
 import dev.quorumgate.common.grpc.RpcChannels;
 import dev.quorumgate.common.grpc.RpcServer;
 import dev.quorumgate.gateway.audit.AuditLog;
@@ -31,6 +32,8 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +43,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -189,6 +193,41 @@ class BothPortsTest {
         assertThat(List.of(overHttp, ofCommand)).containsOnly(new Effect(audit, series));
     }
 
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', textBlock = """
+            # job     | label | body  | cluster  | HTTP | gRPC            | exit | reason in the metric
+            malformed | zone  | m one | HEALTHY   | 400 | OK                 | 1 | malformed
+            timestamp | zone  | m 1 1 | HEALTHY   | 400 | OK                 | 1 | inconsistent
+            reserved  | __x   | m 1   | HEALTHY   | 400 | INVALID_ARGUMENT   | 2 | malformed
+            election  | zone  | m 1   | NO_LEADER | 503 | UNAVAILABLE        | 5 | unavailable
+            slow      | zone  | m 1   | TIMEOUT   | 504 | DEADLINE_EXCEEDED  | 8 | unknown
+            full      | zone  | m 1   | FULL      | 507 | RESOURCE_EXHAUSTED | 1 | no_space
+            """)
+    void refusedPushesAreCountedAndListed(
+            String job,
+            String label,
+            String body,
+            Cluster cluster,
+            int status,
+            Status.Code code,
+            int exitCode,
+            String reason,
+            @TempDir Path temp)
+            throws IOException {
+        prepare(cluster);
+        Path file = Files.writeString(temp.resolve("metrics"), body + "\n");
+        long before = refusedPushes(reason);
+
+        assertThat(server.post("/metrics/job/" + job + "/" + label + "/web", body + "\n")
+                        .status())
+                .isEqualTo(status);
+        assertLastRefusal(status, "POST /metrics/job/" + job + "/" + label + "/web");
+        command("push " + file + " --job " + job + " -g " + label + "=admin", exitCode);
+        assertThat(lastCode).isEqualTo(code);
+        assertLastRefusal(status, "gRPC /quorumgate.admin.v1.AdminService/Push");
+        assertThat(refusedPushes(reason)).isEqualTo(before + 2);
+    }
+
     @Test
     void aSelectorThatIsTooWideIsRefusedWithoutAQuorum() throws IOException {
         prepare(Cluster.NO_READS);
@@ -207,6 +246,23 @@ class BothPortsTest {
 
         assertThat(effect.audit.lines())
                 .containsExactly("delete denied 0 match=job=%22a%22", "delete done 2 matching {job=\"a\"}");
+    }
+
+    private static void assertLastRefusal(int status, String request) {
+        assertThat(server.refusals.entries())
+                .last()
+                .extracting(RefusedPush::status, RefusedPush::request)
+                .containsExactly(status, request);
+    }
+
+    private static long refusedPushes(String reason) throws IOException {
+        String series = "quorumgate_pushes_refused_total{reason=\"" + reason + "\"} ";
+        return server.get("/metrics?collect[]=node")
+                .text()
+                .lines()
+                .filter(line -> line.startsWith(series))
+                .mapToLong(line -> Long.parseLong(line.substring(series.length())))
+                .sum();
     }
 
     private static Effect effectOf(Cluster cluster, Executable request) throws Throwable {

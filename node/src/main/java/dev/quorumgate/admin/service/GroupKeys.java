@@ -1,6 +1,7 @@
 package dev.quorumgate.admin.service;
 
-import dev.quorumgate.admin.service.base.Errors;
+import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
@@ -13,16 +14,17 @@ final class GroupKeys {
     private GroupKeys() {}
 
     /**
-     * @throws io.grpc.StatusRuntimeException if the labels are not a valid grouping key
+     * @throws RequestException if the labels are not a valid grouping key
      */
     static GroupingKey of(List<dev.quorumgate.proto.admin.Label> labels, NameRules names) {
         if (labels.size() > GroupingKey.LABELS_MAX) {
-            throw Errors.invalid(
+            throw new RequestException(
+                    Reason.MALFORMED,
                     labels.size() + " grouping labels; at most " + GroupingKey.LABELS_MAX + " are possible");
         }
         for (dev.quorumgate.proto.admin.Label label : labels) {
             if (!names.allowsLabel(label.getName()) || label.getName().startsWith(RESERVED_PREFIX)) {
-                throw Errors.invalid("improper label name \"" + label.getName() + "\"");
+                throw new RequestException(Reason.MALFORMED, "improper label name \"" + label.getName() + "\"");
             }
         }
         try {
@@ -30,7 +32,7 @@ final class GroupKeys {
                     .map(each -> new Label(each.getName(), each.getValue()))
                     .toList());
         } catch (IllegalArgumentException e) {
-            throw Errors.invalid(String.valueOf(e.getMessage()));
+            throw new RequestException(Reason.MALFORMED, String.valueOf(e.getMessage()));
         }
     }
 

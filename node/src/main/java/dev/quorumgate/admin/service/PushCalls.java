@@ -8,7 +8,9 @@ import dev.quorumgate.gateway.push.PushResult;
 import dev.quorumgate.gateway.push.PushService;
 import dev.quorumgate.gateway.push.RawBody;
 import dev.quorumgate.gateway.request.Client;
+import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.gateway.request.RequestLine;
+import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.proto.admin.AdminServiceGrpc;
 import dev.quorumgate.proto.admin.PushReply;
 import dev.quorumgate.proto.admin.PushRequest;
@@ -27,8 +29,12 @@ final class PushCalls {
     }
 
     PushReply push(PushRequest request, CallDeadline deadline) throws Exception {
+        Client client = Client.operator(
+                new Actor(Operators.current().user(), "quorumgate push"),
+                RequestLine.ofGrpc(AdminServiceGrpc.getPushMethod().getFullMethodName()),
+                Client.hashOfKey(request.getIdempotencyKey()));
         Push push = new Push(
-                GroupKeys.of(request.getLabelsList(), service.settings().names()),
+                key(client, request),
                 request.getReplaceGroup() ? Command.Scope.GROUP : Command.Scope.NAMED_FAMILIES,
                 request.getContentType(),
                 request.hasPushedAtNanos()
@@ -39,12 +45,17 @@ final class PushCalls {
                                 request.getAddToTotals()))
                         : Optional.empty());
         RawBody body = RawBody.of(request.getBody().asReadOnlyByteBuffer());
-        Client client = Client.operator(
-                new Actor(Operators.current().user(), "quorumgate push"),
-                RequestLine.ofGrpc(AdminServiceGrpc.getPushMethod().getFullMethodName()),
-                Client.hashOfKey(request.getIdempotencyKey()));
         return reply(deadline.await(
                 request.getDryRun() ? service.dryRun(client, push, body) : service.push(client, push, body)));
+    }
+
+    private GroupingKey key(Client client, PushRequest request) {
+        try {
+            return GroupKeys.of(request.getLabelsList(), service.settings().names());
+        } catch (RequestException malformed) {
+            boolean isImport = request.hasPushedAtNanos();
+            throw request.getDryRun() || isImport ? malformed : service.refuse(client, malformed);
+        }
     }
 
     private static PushReply reply(PushResult result) {

@@ -80,9 +80,7 @@ final class RefusalRecorder {
 
     /** Records a refusal without making its job fail. */
     void recordLocally(Client client, RequestException refusal) {
-        if (!client.isOperator()) {
-            monitor.ifPresent(shown -> shown.count(client, refusal));
-        }
+        monitor.ifPresent(shown -> shown.count(client, refusal));
     }
 
     /** Records the end of a whole export, after {@link #recordResource} for each of its resources. */
