@@ -22,8 +22,17 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import dev.quorumgate.cluster.log.CommandLog;
+import dev.quorumgate.cluster.log.CommandSteps;
+import dev.quorumgate.cluster.model.RefusedPush;
+import dev.quorumgate.gateway.audit.CommandAudit;
+import dev.quorumgate.gateway.push.PushMonitor;
 import dev.quorumgate.gateway.push.PushService;
+import dev.quorumgate.gateway.query.SeriesQuery;
+import dev.quorumgate.gateway.telemetry.RefusalLog;
 import dev.quorumgate.http.NodeApi;
+import dev.quorumgate.state.apply.CommandExecutor;
+import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.ExportCommands;
 import dev.quorumgate.state.command.PushCommands;
 import io.javalin.Javalin;
@@ -285,6 +294,49 @@ class ArchitectureTest {
                 .doNotBelongToAnyOf(PushService.class, PushCommands.class, ExportCommands.class)
                 .should()
                 .callMethodWhere(target(owner(assignableTo(PushCommands.class))))
+                .check(CLASSES);
+    }
+
+    /** A port with its own way to the log or the state machine would have its own checks and audit lines. */
+    @Test
+    void thePortsRunNoCommandsThemselves() {
+        noClasses()
+                .that(resideInAnyPackage(ours("http", "admin")))
+                .should()
+                .dependOnClassesThat()
+                .belongToAnyOf(CommandLog.class, CommandSteps.class, CommandAudit.class, CommandExecutor.class)
+                .check(CLASSES);
+    }
+
+    @Test
+    void thePortsDeleteAndRestoreOnlyThroughTheDeletionService() {
+        noClasses()
+                .that(resideInAnyPackage(ours("http", "admin")))
+                .should()
+                .dependOnClassesThat()
+                .belongToAnyOf(
+                        Command.Delete.class,
+                        Command.DeleteMatching.class,
+                        Command.DeleteGroups.class,
+                        Command.Wipe.class,
+                        Command.Expire.class,
+                        Command.ChangeSeries.class,
+                        Command.Restore.class,
+                        Command.RestoreSeries.class)
+                .orShould()
+                .callMethod(SeriesQuery.Found.class, "deletion")
+                .check(CLASSES);
+    }
+
+    @Test
+    void refusedPushesHaveOneEntrance() {
+        noClasses()
+                .that()
+                .haveNameNotMatching(".*[.](RefusalRecorder|PushMonitor)")
+                .should()
+                .callMethodWhere(target(owner(assignableTo(PushMonitor.class))))
+                .orShould()
+                .callMethod(RefusalLog.class, "add", RefusedPush.class)
                 .check(CLASSES);
     }
 
