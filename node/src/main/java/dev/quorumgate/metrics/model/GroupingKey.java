@@ -25,7 +25,9 @@ public final class GroupingKey implements Comparable<GroupingKey> {
     /** Maximum number of labels. Keys are copied, compared and added to each metric, and real keys have few labels. */
     public static final int LABELS_MAX = 1000;
 
-    private static final Label NO_INSTANCE = new Label("instance", "");
+    /** The label that each series without an instance gets, so that Prometheus does not fill in the address of the gateway. */
+    public static final Label NO_INSTANCE = new Label("instance", "");
+
     private static final byte ESCAPE = 0;
     private static final byte END = 1;
     private static final byte ESCAPED_NUL = (byte) 0xFF;
@@ -126,14 +128,19 @@ public final class GroupingKey implements Comparable<GroupingKey> {
      * without an instance have {@code instance=""}, so the key without that label comes before the one without any empty label.
      */
     public List<GroupingKey> readings() {
-        List<Label> withoutInstance =
-                labels.stream().filter(label -> !label.equals(NO_INSTANCE)).toList();
         List<Label> stated =
                 labels.stream().filter(label -> !label.value().isEmpty()).toList();
-        return Stream.of(labels, withoutInstance, stated)
+        return Stream.of(labels, without(NO_INSTANCE).labels, stated)
                 .distinct()
                 .map(GroupingKey::of)
                 .toList();
+    }
+
+    /** Returns the key without this label, which must not be the job. */
+    public GroupingKey without(Label label) {
+        return labels.contains(label)
+                ? of(labels.stream().filter(each -> !each.equals(label)).toList())
+                : this;
     }
 
     /** Returns the labels as a map. */

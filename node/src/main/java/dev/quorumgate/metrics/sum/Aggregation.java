@@ -26,9 +26,6 @@ public record Aggregation(boolean isOn, Map<String, GaugeMode> gauges, Set<Strin
     /** That of OTLP exports without a rule. */
     public static final Aggregation DEFAULT = new Aggregation(true, Map.of(), Set.of());
 
-    /** Each series has this label, so that Prometheus adds none. It is the only one that may be empty. */
-    private static final Label NO_INSTANCE = new Label("instance", "");
-
     public Aggregation {
         gauges = Collections.unmodifiableMap(new TreeMap<>(gauges));
         droppedLabels = Collections.unmodifiableSet(new TreeSet<>(droppedLabels));
@@ -81,8 +78,8 @@ public record Aggregation(boolean isOn, Map<String, GaugeMode> gauges, Set<Strin
         for (Label label : pushed) {
             if (keeps(label)) {
                 kept.add(label);
-            } else if (label.name().equals(NO_INSTANCE.name())) {
-                kept.add(NO_INSTANCE);
+            } else if (label.name().equals(GroupingKey.NO_INSTANCE.name())) {
+                kept.add(GroupingKey.NO_INSTANCE);
             }
         }
         return kept;
@@ -102,7 +99,7 @@ public record Aggregation(boolean isOn, Map<String, GaugeMode> gauges, Set<Strin
         while (metric.nextLabel()) {
             int nameLength = metric.labelNameEnd() - metric.labelNameStart();
             if (metric.labelValueStart() == metric.labelValueEnd()
-                    && !NO_INSTANCE
+                    && !GroupingKey.NO_INSTANCE
                             .name()
                             .equals(new String(
                                     metric.bytes(), metric.labelNameStart(), nameLength, StandardCharsets.UTF_8))) {

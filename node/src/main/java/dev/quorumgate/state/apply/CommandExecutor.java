@@ -41,7 +41,7 @@ public final class CommandExecutor {
             throw new IllegalArgumentException(
                     "log entry " + batch.index() + " is already applied, at " + position.appliedIndex());
         }
-        EntryContext entry = new EntryContext(view, batch);
+        EntryContext entry = new EntryContext(KeyRepair.ifNeeded(view, batch), batch);
         List<Outcome> outcomes = new CommandExecutor(entry).applyAll(batch);
         return new Transition(entry.finish(), outcomes, entry.work().steps());
     }

@@ -74,6 +74,6 @@ final class EntryContext {
 
     /** Returns the view after the entry. */
     Groups finish() {
-        return groups.view(index, sequence, timeNanos, history.finish());
+        return groups.view(index, sequence, timeNanos, history.finish(), format().stored());
     }
 }

@@ -22,6 +22,7 @@ import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.Refusal;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -46,6 +47,7 @@ final class ExportExecutor {
     private final SendersDelta senders;
     private final Command.Export export;
     private final Aggregation aggregation;
+    private final List<MetricFamily> families;
     private final GroupingKey key;
 
     private RefusedPoints refused = RefusedPoints.NONE;
@@ -92,7 +94,9 @@ final class ExportExecutor {
                 new SendersDelta(entry.history(), entry.work(), export.key().job(), entry.timeNanos());
         this.export = export;
         this.aggregation = delta.aggregationOf(export.key()).orElse(Aggregation.DEFAULT);
-        this.key = totals.keyFor(export.key(), aggregation);
+        this.families = export.metrics().stream().map(Command.Points::family).toList();
+        GroupingKey ofTotals = totals.keyFor(export.key(), aggregation);
+        this.key = aggregation.droppedLabels().contains("instance") ? ofTotals : totals.fitKey(ofTotals, families);
     }
 
     static Outcome apply(EntryContext entry, Caller caller, Command.Export export) {
@@ -114,8 +118,13 @@ final class ExportExecutor {
     }
 
     private Outcome apply() {
-        export.metrics().forEach(metric -> entry.work().allowFor(metric.family(), true));
-        store(export.metrics().stream().map(Slice::of).toList());
+        families.forEach(family -> entry.work().allowFor(family, true));
+        List<Command.Points> metrics = new ArrayList<>(export.metrics());
+        if (entry.format().sortsExports()) {
+            // All parts have one sequence number, so of two colliding names the lower one is exposed.
+            metrics.sort(Comparator.comparing(metric -> metric.family().name(), CodePointOrder.INSTANCE));
+        }
+        store(metrics.stream().map(Slice::of).toList());
         cause = refused.isEmpty() ? Outcome.Cause.LIMIT : cause;
         refused = refused.plus(senders.forgotten(), FORGOTTEN);
         RefusedPoints all = export.refused().plus(refused);
@@ -129,12 +138,7 @@ final class ExportExecutor {
             if (!all.isEmpty()) {
                 entry.runs().partlyRefused(key, export.source());
             } else if (!export.isContinuation() || group.runs().problem().isEmpty()) {
-                entry.runs()
-                        .pushed(
-                                asPush(export.metrics().stream()
-                                        .map(Command.Points::family)
-                                        .toList()),
-                                key);
+                entry.runs().pushed(asPush(families), key);
             }
         }
         return refused.isEmpty() ? Outcome.ACCEPTED : new Outcome.Exported(refused, cause, senders.forgotten());
@@ -228,10 +232,10 @@ final class ExportExecutor {
         return Increments.relabelled(new Increment(family, mode, false), aggregation, totals::spend);
     }
 
-    private Command.Push asPush(List<MetricFamily> families) {
+    private Command.Push asPush(List<MetricFamily> pushed) {
         return new Command.Push(
                 key,
-                families,
+                pushed,
                 Command.Scope.NAMED_FAMILIES,
                 export.checked(),
                 export.limits(),

@@ -76,7 +76,7 @@ final class PushExecutor {
         }
         for (int i = 0; i < pushes.size(); i++) {
             if (pushes.get(i).imported().isEmpty()) {
-                entry.runs().pushed(pushes.get(i), writer.changed().get(i));
+                entry.runs().pushed(pushes.get(i), writer.changedBy(i));
             }
         }
         if (id.isPresent() && writer.hasAdded()) {

@@ -35,9 +35,9 @@ final class PushWriter {
         this.totals = entry.totals();
     }
 
-    /** Returns the group that each push has changed. It differs from the key of the push if labels were dropped. */
-    List<GroupingKey> changed() {
-        return changed;
+    /** Returns the group that the push at this position has changed. It differs from the key of the push if labels were dropped. */
+    GroupingKey changedBy(int position) {
+        return totals.afterRenaming(changed.get(position));
     }
 
     boolean hasAdded() {
@@ -88,8 +88,10 @@ final class PushWriter {
 
     private @Nullable Refusal add(Command.Push push, Aggregation aggregation, long sequence)
             throws NotAddableException {
-        GroupingKey key = totals.keyFor(push.key(), aggregation);
         Increments increments = totals.incrementsOf(push.families(), aggregation);
+        GroupingKey key = totals.fitKey(
+                totals.keyFor(push.key(), aggregation),
+                increments.all().stream().map(Increment::family).toList());
         Increment.Origin origin = push.imported().isPresent() ? Increment.Origin.TOTALS : Increment.Origin.PUSH;
         List<GroupFamily> written = new ArrayList<>();
         for (Increment increment : increments.all()) {

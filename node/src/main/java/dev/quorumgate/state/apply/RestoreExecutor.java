@@ -57,13 +57,20 @@ final class RestoreExecutor {
         if (deleted == null) {
             return "it is not in the trash";
         }
-        Group present = delta.group(key);
-        if (present != null && present.wasPushed()) {
+        GroupingKey target = wasPushed(key)
+                ? key
+                : entry.totals()
+                        .fitKey(
+                                key,
+                                deleted.families().stream()
+                                        .map(GroupFamily::family)
+                                        .toList());
+        if (wasPushed(target)) {
             return "it was pushed again after its deletion";
         }
         entry.work().excuseEarlierWork();
         delta.names().limitComparisons(true);
-        Refusal refusal = store(deleted.group(), present, sequence);
+        Refusal refusal = store(deleted.group().toBuilder().key(target).build(), sequence);
         if (refusal != null) {
             return refusal.reason();
         }
@@ -71,12 +78,13 @@ final class RestoreExecutor {
         return null;
     }
 
-    /**
-     * Stores a deleted group with its old times, and checks it like a push.
-     *
-     * @param present the record of a failure or of an expiry, if there is one under its key
-     */
-    private @Nullable Refusal store(Group old, @Nullable Group present, long sequence) {
+    private boolean wasPushed(GroupingKey key) {
+        return delta.groupOrEmpty(key, 0).wasPushed();
+    }
+
+    /** Stores a deleted group with its old times, and checks it like a push. Only the record of a failure or an expiry may exist under its key. */
+    private @Nullable Refusal store(Group old, long sequence) {
+        Group present = delta.group(old.key());
         Group restored = old.toBuilder()
                 .since(present == null ? sequence : present.since())
                 .pushSequence(entry.format().deletesInSteps() ? sequence : 0)

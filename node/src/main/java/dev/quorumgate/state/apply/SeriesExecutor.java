@@ -21,7 +21,6 @@ import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamilies;
 import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.ImportedKeys;
-import dev.quorumgate.state.view.RecentPushers;
 import dev.quorumgate.state.view.Refusal;
 import java.time.Duration;
 import java.util.List;
@@ -105,7 +104,6 @@ final class SeriesExecutor {
     }
 
     private @Nullable Refusal merge(GroupFamily stored, MetricFamily chosen, Aggregation aggregation) {
-        GroupingKey target = totals.keyFor(key, aggregation);
         PushCheck check = new PushCheck(delta, true, StoreLimits.UNLIMITED);
         MetricFamily moved = remove(stored, chosen, time -> true).family();
         if (moved.metricCount() == 0) {
@@ -113,6 +111,7 @@ final class SeriesExecutor {
         }
         try {
             Increment increment = Increments.relabelled(Increment.of(moved, aggregation), aggregation, totals::spend);
+            GroupingKey target = totals.fitKey(totals.keyFor(key, aggregation), List.of(increment.family()));
             GroupFamily sum = totals.add(delta.family(target, stored.name()), increment, Increment.Origin.TOTALS);
             return check.change(target, () -> moveTo(target, sum));
         } catch (NotAddableException e) {
@@ -129,17 +128,7 @@ final class SeriesExecutor {
         if (!target.equals(key) && entry.history().importOf(key).sequence() != 0) {
             entry.history().imported(key, ImportedKeys.Entry.ADDED); // so that a repeated import is not merged again
         }
-        Group present = delta.group(target);
-        Group next = present != null && present.wasPushed()
-                ? present
-                : delta.groupOrEmpty(target, caller.sequence()).toBuilder()
-                        .pushed(caller.sequence(), source.pushTimeNanos())
-                        .failure(present == null ? source.failure() : present.failure())
-                        .sources(RecentPushers.NONE)
-                        .renewed(source.renewedNanos())
-                        .hasExports(source.hasExports())
-                        .build();
-        delta.write(next, List.of(sum), List.of(), caller.sequence());
+        delta.write(delta.heirOf(source, target, caller.sequence()), List.of(sum), List.of(), caller.sequence());
     }
 
     private GroupFamily removeAll(GroupFamily stored) {

@@ -1,5 +1,6 @@
 package dev.quorumgate.state.apply;
 
+import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.metrics.sum.Increment;
@@ -31,11 +32,18 @@ final class SeriesRestoreExecutor {
     private static final int SERIES_MAX = 256;
     private static final int BYTES_MAX = 64 << 10;
 
+    private static final Refusal NO_GROUP =
+            new Refusal(Outcome.Cause.INCONSISTENT, "the group was deleted or has expired since; restore it first");
+
     private final EntryContext entry;
     private final Caller caller;
     private final GroupsDelta delta;
     private final Totals totals;
     private final Command.RestoreSeries command;
+
+    /** The group that gets the series. It may have been renamed since their deletion, or has to be for them. */
+    private GroupingKey key;
+
     private long restored;
     private long skipped;
 
@@ -45,17 +53,16 @@ final class SeriesRestoreExecutor {
         this.delta = entry.groups();
         this.totals = entry.totals();
         this.command = command;
+        this.key = totals.afterRenaming(command.key());
     }
 
     Outcome apply() {
         DeletedGroup deleted = entry.trash().series(command.key(), command.deletion());
-        Group group = delta.group(command.key());
         if (deleted == null) {
             return new Outcome.Rejected(Outcome.Cause.INCONSISTENT, "the series are no longer in the trash", 0);
         }
-        if (group == null || !group.wasPushed()) {
-            return new Outcome.Rejected(
-                    Outcome.Cause.INCONSISTENT, "the group was deleted or has expired since; restore it first", 0);
+        if (!hasGroup()) {
+            return NO_GROUP.ofPushAt(0);
         }
         GroupFamilies left = deleted.group().families();
         Deque<String> names = new ArrayDeque<>(left.names());
@@ -65,7 +72,12 @@ final class SeriesRestoreExecutor {
             SeriesTree series = totals.seriesOf(family);
             SeriesTree some =
                     present == null || isReplaced(family, present) ? series : series.first(SERIES_MAX, BYTES_MAX);
-            Refusal refusal = restore(family.with(some), present);
+            GroupingKey fitting = totals.fitKey(key, List.of(family.with(some).family()));
+            if (!fitting.equals(key)) {
+                key = fitting;
+                present = successorOf(family);
+            }
+            Refusal refusal = hasGroup() ? restore(family.with(some), present) : NO_GROUP;
             if (refusal != null) {
                 return refusal.ofPushAt(0);
             }
@@ -84,17 +96,21 @@ final class SeriesRestoreExecutor {
         return new Outcome.Unfinished(command.deletion(), 0, outcome());
     }
 
+    private boolean hasGroup() {
+        return delta.groupOrEmpty(key, 0).wasPushed();
+    }
+
     private Outcome outcome() {
         return new Outcome.SeriesChanged(command.deletion(), restored, skipped);
     }
 
     private Optional<Aggregation> aggregation() {
-        return delta.aggregationOfTotals(command.key());
+        return delta.aggregationOfTotals(key);
     }
 
     /** Returns the stored family of that name; null if there is none, or only an older push that the undo of an earlier deletion brought back. */
     private @Nullable GroupFamily successorOf(GroupFamily deleted) {
-        GroupFamily present = delta.family(command.key(), deleted.name());
+        GroupFamily present = delta.family(key, deleted.name());
         return present != null
                         && present.pushedAtNanos() < deleted.pushedAtNanos()
                         && aggregation().isEmpty()
@@ -120,9 +136,9 @@ final class SeriesRestoreExecutor {
             return Refusal.because(e);
         }
         restored += deleted.metricCount();
-        Group group = Objects.requireNonNull(delta.group(command.key()));
+        Group group = Objects.requireNonNull(delta.group(key));
         return new PushCheck(delta, command.checked(), command.limits())
-                .change(command.key(), () -> delta.write(group, List.of(next), List.of(), caller.sequence()));
+                .change(key, () -> delta.write(group, List.of(next), List.of(), caller.sequence()));
     }
 
     /** The present series are the later ones, so they take the part of the push. */

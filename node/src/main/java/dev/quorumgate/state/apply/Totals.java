@@ -1,6 +1,8 @@
 package dev.quorumgate.state.apply;
 
 import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Label;
+import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.metrics.sum.Increment;
@@ -10,6 +12,7 @@ import dev.quorumgate.state.command.TimeFamilies;
 import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.series.SeriesTree;
 import dev.quorumgate.state.view.EntryWork;
+import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.SharedFamily;
 import java.util.List;
@@ -19,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Computes families from single series. It reads only the series that change, so its work does not grow with the family. */
 final class Totals {
+    /** The work to decode one byte of labels. */
+    private static final long DECODED_LABEL_BYTES = 4;
+
     private final GroupsDelta delta;
     private final EntryWork work;
     private final long timeNanos;
@@ -47,6 +53,51 @@ final class Totals {
         return !delta.format().addsBySeries() || delta.tooLong(pushed).isPresent()
                 ? Optional.empty()
                 : delta.aggregationOfTotals(pushed).map(rule -> keyFor(pushed, rule));
+    }
+
+    /**
+     * Returns the key under which these series can be stored, if they are meant for the group with this key. That is the key without the labels
+     * that a series lacks, because the search for duplicates relies on the grouping labels. If the twin of that key exists, it is renamed.
+     */
+    GroupingKey fitKey(GroupingKey key, List<MetricFamily> families) {
+        if (!delta.format().fitsKeysToSeries()) {
+            return key;
+        }
+        GroupingKey fitting = key;
+        for (Label label : key.labels()) {
+            if (mayBeLacking(label) && !families.stream().allMatch(family -> allHave(family, label))) {
+                fitting = fitting.without(label);
+            }
+        }
+        if (!fitting.equals(key) && delta.group(fitting) == null) {
+            Group twin = delta.group(GroupingKey.of(TimeFamilies.labels(fitting)));
+            if (twin != null) {
+                delta.rename(twin, fitting);
+            }
+        }
+        return fitting;
+    }
+
+    /** Returns the present key of a group that {@link #fitKey} may have renamed. */
+    GroupingKey afterRenaming(GroupingKey key) {
+        return delta.format().fitsKeysToSeries() && delta.group(key) == null
+                ? key.without(GroupingKey.NO_INSTANCE)
+                : key;
+    }
+
+    /** Returns whether a total can lack this grouping label: it is that of a twin, or it becomes the bound of a bucket when untyped parts are joined. */
+    static boolean mayBeLacking(Label label) {
+        return label.equals(GroupingKey.NO_INSTANCE) || label.name().equals("le");
+    }
+
+    private boolean allHave(MetricFamily family, Label label) {
+        work.spendExcused(family.metricCount(), DECODED_LABEL_BYTES * family.byteCount());
+        for (MetricCursor series = family.cursor(); series.nextMetric(); ) {
+            if (!series.labels().contains(label)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Returns the key of the group that a push with this key changes. */

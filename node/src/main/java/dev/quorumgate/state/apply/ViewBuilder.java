@@ -121,9 +121,10 @@ public final class ViewBuilder {
     /**
      * Returns the view, if it is the one that was stored.
      *
+     * @param storedFormat see {@link Groups#storedFormat}
      * @throws IllegalStateException if records are missing, superfluous or changed; the message names them if possible
      */
-    public Groups finish(Groups.Position stored) {
+    public Groups finish(Groups.Position stored, int storedFormat) {
         for (Leaf<String, SharedFamily> leaf : delta.names().byName()) {
             for (int i = 0; i < leaf.size(); i++) {
                 for (SharedFamily.Holders holders : leaf.value(i).holders()) {
@@ -134,7 +135,7 @@ public final class ViewBuilder {
                 }
             }
         }
-        Groups view = delta.view(stored.appliedIndex(), stored.sequence(), stored.timeNanos(), history);
+        Groups view = delta.view(stored.appliedIndex(), stored.sequence(), stored.timeNanos(), history, storedFormat);
         if (view.position().stateHash() != stored.stateHash()) {
             throw new IllegalStateException("the records have the hash "
                     + Long.toHexString(view.position().stateHash()) + ", written was "

@@ -44,8 +44,7 @@ final class PushSize {
         for (Label label : key.labels()) {
             checkLength(label, "the grouping key");
         }
-        checkCount(
-                key.labels().size() + (key.has(TimeFamilies.NO_INSTANCE.name()) ? 0 : 1), "each metric of the group");
+        checkCount(key.labels().size() + (key.has(GroupingKey.NO_INSTANCE.name()) ? 0 : 1), "each metric of the group");
         for (PushedFamily family : families) {
             String where = "metric \"" + family.name() + "\"";
             for (PushedMetric metric : family.metrics()) {
@@ -83,10 +82,10 @@ final class PushSize {
     /** Counts as {@link PushCommands} will store the labels: a grouping label replaces a pushed one of its name. */
     private int countWithGroupingLabels(List<Label> pushed) {
         int count = key.labels().size();
-        boolean instance = key.has(TimeFamilies.NO_INSTANCE.name());
+        boolean instance = key.has(GroupingKey.NO_INSTANCE.name());
         for (Label label : pushed) {
             count += key.has(label.name()) ? 0 : 1;
-            instance |= label.name().equals(TimeFamilies.NO_INSTANCE.name());
+            instance |= label.name().equals(GroupingKey.NO_INSTANCE.name());
         }
         return count + (instance ? 0 : 1);
     }

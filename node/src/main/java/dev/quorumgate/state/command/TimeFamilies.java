@@ -32,9 +32,6 @@ public final class TimeFamilies {
     /** Number of these series for each group. */
     public static final long EACH = 2;
 
-    /** The label that Prometheus would fill with the address of the gateway if it were missing. */
-    static final Label NO_INSTANCE = new Label("instance", "");
-
     private static final double NANOS_PER_SECOND = 1e9;
 
     private TimeFamilies() {}
@@ -63,12 +60,12 @@ public final class TimeFamilies {
 
     /** Returns sorted labels with an empty instance, unless they have one. */
     static List<Label> withInstance(List<Label> sorted) {
-        int instance = Collections.binarySearch(sorted, NO_INSTANCE, Label.BY_NAME);
+        int instance = Collections.binarySearch(sorted, GroupingKey.NO_INSTANCE, Label.BY_NAME);
         if (instance >= 0) {
             return sorted;
         }
         List<Label> labels = new ArrayList<>(sorted);
-        labels.add(-instance - 1, NO_INSTANCE);
+        labels.add(-instance - 1, GroupingKey.NO_INSTANCE);
         return List.copyOf(labels);
     }
 

@@ -13,11 +13,14 @@ import dev.quorumgate.state.view.SharedFamily;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * Explains why a checked push that was applied to a {@link GroupsDelta} is refused: either some of it would not be exposed, or it would hide
  * data of another group. The Pushgateway refuses the same pushes. A message begins with its text, and then has the types and the
  * other group.
+ *
+ * <p>The refusal is decided already. If its cause is no longer found, the message says less; it never fails, because that would stop every node.
  */
 final class ConflictMessages {
     private final GroupsDelta groups;
@@ -34,10 +37,13 @@ final class ConflictMessages {
 
     /** Returns the conflict of a family that a group has and that is not exposed. */
     String of(GroupingKey key, MetricFamily family) {
-        SharedFamily named = byName.get(family.name());
-        if (named == null) {
-            throw new IllegalStateException("no group holds '" + family.name() + "'");
-        }
+        return Optional.ofNullable(byName.get(family.name()))
+                .flatMap(named -> cause(named, key, family))
+                .orElseGet(() -> "collected metric \"" + family.name()
+                        + "\" conflicts with another metric of this push, or with a stored one");
+    }
+
+    private Optional<String> cause(SharedFamily named, GroupingKey key, MetricFamily family) {
         GroupFamily held = groups.held(key, family.name());
         MetricType first = named.holders().get(0).type();
         boolean isOfRightType = untypedFits ? named.exposes(family.type()) : first == family.type();
@@ -46,16 +52,15 @@ final class ConflictMessages {
         }
         List<GroupingKey> twins = untypedFits ? duplicates.ofOtherTypes(named, key, held, false) : List.of();
         return twins.isEmpty()
-                ? otherType(family, contradicting(named, family.type()))
-                : collectedBefore(held, twins.get(0));
+                ? contradicting(named, family.type()).map(other -> otherType(family, other))
+                : Optional.of(collectedBefore(held, twins.get(0)));
     }
 
     /** Returns the groups that have the name with another type, preferably with one that contradicts. */
-    private SharedFamily.Holders contradicting(SharedFamily named, MetricType type) {
+    private Optional<SharedFamily.Holders> contradicting(SharedFamily named, MetricType type) {
         return named.holders().stream()
                 .filter(each -> each.type() != type)
-                .min(Comparator.comparing(each -> untypedFits && each.type().fits(type)))
-                .orElseThrow();
+                .min(Comparator.comparing(each -> untypedFits && each.type().fits(type)));
     }
 
     /** Returns the conflict of a group with a series that {@code other} exposed before. */
@@ -63,14 +68,14 @@ final class ConflictMessages {
         return collectedBefore(groups.held(key, name), other);
     }
 
-    private String sharedSeries(SharedFamily named, GroupingKey key, GroupFamily held) {
+    private Optional<String> sharedSeries(SharedFamily named, GroupingKey key, GroupFamily held) {
         for (GroupingKey duplicate : duplicates.ofSameType(named, key, held, false)) {
             GroupFamily other = groups.held(duplicate, named.name());
             if (other.heldSince() < held.heldSince()) {
-                return collectedBefore(held, duplicate);
+                return Optional.of(collectedBefore(held, duplicate));
             }
         }
-        throw new IllegalStateException("no group holds a series of '" + named.name() + "' of " + key + " for longer");
+        return Optional.empty();
     }
 
     private String collectedBefore(GroupFamily held, GroupingKey holder) {
@@ -89,15 +94,12 @@ final class ConflictMessages {
                 + exposed.type().word();
     }
 
-    private String collision(SharedFamily named) {
-        for (SharedFamily other : StoredClashes.of(named, byName)) {
-            if (StoredClashes.precedes(other, named)) {
-                MetricType type = named.type();
-                return NameClashes.describe(named.name(), type, other.name(), other.type()) + " in group "
-                        + other.exposed().get(0).byKey().firstKey();
-            }
-        }
-        throw new IllegalStateException("nothing collides with '" + named.name() + "'");
+    private Optional<String> collision(SharedFamily named) {
+        return StoredClashes.of(named, byName).stream()
+                .filter(other -> StoredClashes.precedes(other, named))
+                .findFirst()
+                .map(other -> NameClashes.describe(named.name(), named.type(), other.name(), other.type())
+                        + " in group " + other.exposed().get(0).byKey().firstKey());
     }
 
     private List<Label> firstShared(GroupFamily one, GroupFamily other) {
@@ -110,6 +112,6 @@ final class ConflictMessages {
                 return metric.labels();
             }
         }
-        throw new IllegalStateException("'" + family.name() + "' has no series in common with the other group's");
+        return List.of();
     }
 }

@@ -99,4 +99,24 @@ public final class EntryFormat {
     public PushHistory.Depth historyDepth() {
         return number >= LogFormat.BOUNDED_WORK ? PushHistory.Depth.FULL : PushHistory.Depth.OF_FORMAT_6;
     }
+
+    /** Whether each series has all labels of its grouping key. Older entries add series of any instance to a group with {@code instance=""}. */
+    public boolean fitsKeysToSeries() {
+        return number >= LogFormat.FITTING_KEYS;
+    }
+
+    /** Whether this is the first entry that {@linkplain #fitsKeysToSeries fits keys to series}, and has to repair this view. */
+    public boolean repairs(Groups view) {
+        return fitsKeysToSeries() && view.format() < LogFormat.FITTING_KEYS;
+    }
+
+    /** Whether an export stores its metrics in the order of their names. In older entries, a later metric can hide one that was just stored. */
+    public boolean sortsExports() {
+        return number >= LogFormat.FITTING_KEYS;
+    }
+
+    /** Returns the {@link Groups#storedFormat} after the entry. */
+    public int stored() {
+        return number >= LogFormat.FITTING_KEYS ? number : 0;
+    }
 }

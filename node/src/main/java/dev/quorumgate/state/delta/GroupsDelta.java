@@ -20,6 +20,7 @@ import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.state.view.History;
 import dev.quorumgate.state.view.LabelNameSets;
+import dev.quorumgate.state.view.RecentPushers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -76,7 +77,8 @@ public final class GroupsDelta {
         this.stateHash = base.position().stateHash()
                 - base.history().hash()
                 - base.rules().hash()
-                - base.backlog().hash();
+                - base.backlog().hash()
+                - base.storedFormat();
         this.rules = base.rules();
         this.seriesCount = base.seriesCount();
         this.names = new NameIndexDelta(this, base.byName());
@@ -183,14 +185,28 @@ public final class GroupsDelta {
         return group == null ? Group.empty(key, sequence) : group;
     }
 
+    /** Returns the group with this key, to which series of {@code source} are about to move. Unless it was pushed, it takes over the times. */
+    public Group heirOf(Group source, GroupingKey key, long sequence) {
+        Group present = group(key);
+        return present != null && present.wasPushed()
+                ? present
+                : groupOrEmpty(key, sequence).toBuilder()
+                        .pushed(sequence, source.pushTimeNanos())
+                        .failure(present == null ? source.failure() : present.failure())
+                        .sources(RecentPushers.NONE)
+                        .renewed(source.renewedNanos())
+                        .hasExports(source.hasExports())
+                        .build();
+    }
+
     private TreePath<GroupingKey, Group> groupSlot(GroupingKey key) {
         TreePath<GroupingKey, Group> slot = byKey.slotNear(key, lastGroup);
         lastGroup = slot;
         return slot;
     }
 
-    public Groups view(long appliedIndex, long sequence, long timeNanos, History history) {
-        long hash = stateHash + names.hashChange() + history.hash() + rules.hash() + backlog.hash();
+    public Groups view(long appliedIndex, long sequence, long timeNanos, History history, int storedFormat) {
+        long hash = stateHash + names.hashChange() + history.hash() + rules.hash() + backlog.hash() + storedFormat;
         return new Groups(
                 new Groups.Position(appliedIndex, sequence, timeNanos, hash),
                 seriesCount,
@@ -199,7 +215,8 @@ public final class GroupsDelta {
                 labelNameSets,
                 history,
                 rules,
-                backlog);
+                backlog,
+                storedFormat);
     }
 
     public Savepoint savepoint() {
@@ -325,6 +342,27 @@ public final class GroupsDelta {
             GroupFamily before = old == null ? null : old.family(time.name());
             names.put(group.key(), before, held(group.key(), time.name()), group.since());
         }
+    }
+
+    /** Gives a group another key, which must be free and give the same labels to its times. No scrape changes. */
+    public void rename(Group group, GroupingKey to) {
+        GroupingKey from = group.key();
+        Group renamed = group.toBuilder().key(to).build();
+        spendOnGroup(from, true);
+        for (GroupFamily held : group.families().all()) {
+            account(from, held, null);
+            account(to, null, held);
+            names.rename(from, to, held.metadata());
+        }
+        names.rename(from, to, TimeFamilies.PUSH_TIME);
+        names.rename(from, to, TimeFamilies.FAILURE_TIME);
+        stateHash += renamed.hash() - group.hash();
+        long series = seriesOf(group);
+        countForLimits(from, -count(group), -series);
+        countForLimits(to, count(group), series);
+        SortedTree<GroupingKey, Group> others = byKey.without(from);
+        labelNameSets = labelNameSets.without(from, others).with(to, others);
+        byKey = others.with(to, renamed);
     }
 
     /** Removes the families of a group, and keeps its times. */

@@ -1,5 +1,6 @@
 package dev.quorumgate.state.delta;
 
+import dev.quorumgate.common.tree.Leaf;
 import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.common.tree.TreePath;
 import dev.quorumgate.metrics.model.FamilyMetadata;
@@ -166,6 +167,30 @@ public final class NameIndexDelta {
     void remove(GroupingKey key, GroupFamily old) {
         SharedFamily before = named(old.name());
         putNamed(before, unclaimed(before, key, old).without(key, old.metadata().type()));
+    }
+
+    /** Follows a group to its new key. Its series stay the same, and so do their duplicates. */
+    void rename(GroupingKey from, GroupingKey to, FamilyMetadata family) {
+        spendOnHolder(from);
+        spendOnHolder(to);
+        SharedFamily before = named(family.name());
+        putNamed(
+                before,
+                before.with(to, family, before.earlierDuplicates(from), 0).without(from, family.type()));
+    }
+
+    /** Searches the duplicate series of a name again, as a node does when it loads its store. */
+    public void recount(String name) {
+        SharedFamily before = named(name);
+        SharedFamily after = before.withoutGroups();
+        for (SharedFamily.Holders holders : before.holders()) {
+            for (Leaf<GroupingKey, Integer> leaf : holders.byKey()) {
+                for (int i = 0; i < leaf.size(); i++) {
+                    after = claimed(after, leaf.key(i), groups.held(leaf.key(i), name), false, holders.since());
+                }
+            }
+        }
+        putNamed(before, after);
     }
 
     /** Restores a stored name, before the groups that have it. */

@@ -126,7 +126,7 @@ public record Group(
 
     /** A copy of a group, of which some parts are changed. */
     public static final class Builder {
-        private final GroupingKey key;
+        private GroupingKey key;
         private long since;
         private long pushSequence;
         private long pushTimeNanos;
@@ -150,6 +150,11 @@ public record Group(
             isExpired = group.isExpired;
             hasExports = group.hasExports;
             runs = group.runs;
+        }
+
+        public Builder key(GroupingKey next) {
+            key = next;
+            return this;
         }
 
         public Builder since(long sequence) {

@@ -29,7 +29,8 @@ public final class Groups {
             LabelNameSets.EMPTY,
             History.EMPTY,
             ActiveRules.NONE,
-            Backlog.NOT_KEPT);
+            Backlog.NOT_KEPT,
+            0);
 
     /**
      * The place of a view in the history.
@@ -57,7 +58,9 @@ public final class Groups {
     private final History history;
     private final ActiveRules rules;
     private final Backlog backlog;
+    private final int storedFormat;
 
+    /** @param storedFormat see {@link #storedFormat} */
     public Groups(
             Position position,
             long seriesCount,
@@ -66,7 +69,8 @@ public final class Groups {
             LabelNameSets labelNameSets,
             History history,
             ActiveRules rules,
-            Backlog backlog) {
+            Backlog backlog,
+            int storedFormat) {
         this.position = position;
         this.seriesCount = seriesCount;
         this.byKey = byKey;
@@ -75,6 +79,7 @@ public final class Groups {
         this.history = history;
         this.rules = rules;
         this.backlog = backlog;
+        this.storedFormat = storedFormat;
     }
 
     public Position position() {
@@ -120,8 +125,16 @@ public final class Groups {
         return withheld;
     }
 
-    /** Returns the highest {@link LogFormat} of the applied entries, as far as the content shows it. */
+    /** Returns the {@link #format} if it is part of the state, which is from {@link LogFormat#FITTING_KEYS} on; otherwise 0. */
+    public int storedFormat() {
+        return storedFormat;
+    }
+
+    /** Returns the highest {@link LogFormat} of the applied entries. For the older formats, that is as far as the content shows it. */
     public int format() {
+        if (storedFormat != 0) {
+            return storedFormat;
+        }
         if (backlog.isKept()) {
             return LogFormat.BOUNDED_WORK;
         }
@@ -202,7 +215,15 @@ public final class Groups {
     /** Returns the view for the time in which a node loads another one. It is empty and before the first log entry, but keeps the access rules. */
     public Groups unloaded() {
         return new Groups(
-                EMPTY.position, 0, EMPTY.byKey, EMPTY.byName, EMPTY.labelNameSets, EMPTY.history, rules, EMPTY.backlog);
+                EMPTY.position,
+                0,
+                EMPTY.byKey,
+                EMPTY.byName,
+                EMPTY.labelNameSets,
+                EMPTY.history,
+                rules,
+                EMPTY.backlog,
+                0);
     }
 
     /** Returns whether this view has the result of a log entry. */
@@ -220,6 +241,7 @@ public final class Groups {
                 labelNameSets,
                 history,
                 rules,
-                backlog);
+                backlog,
+                storedFormat);
     }
 }

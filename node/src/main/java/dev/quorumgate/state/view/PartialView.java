@@ -32,6 +32,7 @@ final class PartialView {
                 view.labelNameSets(),
                 history,
                 view.rules(),
-                view.backlog());
+                view.backlog(),
+                view.storedFormat());
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorumgate.state.view;
 
+import dev.quorumgate.common.tree.Leaf;
 import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.common.tree.TreePath;
 import dev.quorumgate.metrics.model.FamilyMetadata;
@@ -173,6 +174,32 @@ public final class SharedFamily {
             }
         }
         return twins > 0;
+    }
+
+    /** Returns whether any count of duplicates differs from 0. In format 7, one could become negative. This looks at each group. */
+    public boolean hasCountedDuplicates() {
+        for (Holders each : holders) {
+            for (Leaf<GroupingKey, Integer> leaf : each.byKey) {
+                for (int i = 0; i < leaf.size(); i++) {
+                    if (leaf.value(i) != 0) {
+                        return true;
+                    }
+                }
+            }
+        }
+        return twins != 0;
+    }
+
+    /** Returns a copy with the same types, to which the groups are added again. */
+    public SharedFamily withoutGroups() {
+        return restored(
+                        name,
+                        help,
+                        unit,
+                        holders.stream()
+                                .map(each -> Holders.none(each.type, each.since))
+                                .toList())
+                .withEarlierCollisions(earlierCollisions);
     }
 
     /** Returns the number of other groups that have had a series of this group for longer. */

@@ -18,8 +18,9 @@ import org.rocksdb.WriteOptions;
 /** The open database of one node. For one thread at a time. */
 public final class GroupStore implements Closeable {
     /** Format of the records. A store with a higher version is not opened. */
-    public static final int FORMAT_VERSION = 4;
+    public static final int FORMAT_VERSION = 5;
 
+    private static final int FORMAT_WITHOUT_LOG_FORMAT = 4;
     private static final int FORMAT_WITHOUT_BACKLOG = 3;
     private static final int FORMAT_WITHOUT_RULES = 2;
     private static final int FORMAT_WITHOUT_HISTORY = 1;
@@ -138,7 +139,7 @@ public final class GroupStore implements Closeable {
             database.put(
                     unlogged,
                     StoreKeys.meta(),
-                    StoreRecords.meta(formatOf(groups), clusterId, term, groups.position()));
+                    StoreRecords.meta(formatOf(groups), groups.storedFormat(), clusterId, term, groups.position()));
             checkpoint.createCheckpoint(target.toString());
         } catch (RocksDBException e) {
             throw new IOException("cannot write a checkpoint to '" + target + "': " + e.getMessage(), e);
@@ -151,6 +152,7 @@ public final class GroupStore implements Closeable {
             case LogFormat.READ_BY_ALL -> FORMAT_WITHOUT_HISTORY;
             case LogFormat.HISTORY -> FORMAT_WITHOUT_RULES;
             case LogFormat.RULES -> FORMAT_WITHOUT_BACKLOG;
+            case LogFormat.BOUNDED_WORK -> FORMAT_WITHOUT_LOG_FORMAT;
             default -> FORMAT_VERSION;
         };
     }

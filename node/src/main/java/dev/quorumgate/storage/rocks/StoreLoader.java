@@ -57,7 +57,8 @@ public final class StoreLoader {
             restoreGroups(builder);
             restoreOthers(builder);
         }
-        return new GroupStore.Content(builder.finish(StoreRecords.position(meta)), meta.getAppliedTerm());
+        return new GroupStore.Content(
+                builder.finish(StoreRecords.position(meta), meta.getLogFormat()), meta.getAppliedTerm());
     }
 
     private void advance() throws IOException {

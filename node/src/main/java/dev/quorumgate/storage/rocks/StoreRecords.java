@@ -30,9 +30,10 @@ final class StoreRecords {
 
     private StoreRecords() {}
 
-    static byte[] meta(int format, String clusterId, long term, Groups.Position position) {
+    static byte[] meta(int format, int logFormat, String clusterId, long term, Groups.Position position) {
         byte[] record = MetaRecord.newBuilder()
                 .setFormatVersion(format)
+                .setLogFormat(logFormat)
                 .setClusterId(clusterId)
                 .setAppliedTerm(term)
                 .setAppliedIndex(position.appliedIndex())

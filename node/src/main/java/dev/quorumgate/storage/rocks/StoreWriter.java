@@ -53,7 +53,11 @@ public final class StoreWriter implements Closeable {
     private byte[] ofThisCluster(byte[] value) throws InvalidProtocolBufferException {
         MetaRecord meta = StoreRecords.meta(value);
         return StoreRecords.meta(
-                meta.getFormatVersion(), clusterId, meta.getAppliedTerm(), StoreRecords.position(meta));
+                meta.getFormatVersion(),
+                meta.getLogFormat(),
+                clusterId,
+                meta.getAppliedTerm(),
+                StoreRecords.position(meta));
     }
 
     /** Writes everything to disk, as a store in {@code target}, which must not exist. */

@@ -41,6 +41,7 @@ public final class TestReplica {
     private Groups view = Groups.EMPTY;
     private long timeNanos = START_NANOS;
     private long trashBytesMax = Long.MAX_VALUE;
+    private int format = LogFormat.NEWEST;
     private long steps;
     private Consumer<Command> beforeLaterStep = step -> {};
 
@@ -70,6 +71,10 @@ public final class TestReplica {
 
     public void pass(Duration time) {
         timeNanos += time.toNanos();
+    }
+
+    void useFormat(int next) {
+        format = next;
     }
 
     void limitTrash(long bytes) {
@@ -129,11 +134,7 @@ public final class TestReplica {
     /** Applies one entry. */
     public List<Outcome> entry(List<Command> commands) {
         Batch batch = new Batch(
-                view.position().appliedIndex() + 1,
-                timeNanos,
-                commands,
-                LogFormat.NEWEST,
-                OptionalLong.of(trashBytesMax));
+                view.position().appliedIndex() + 1, timeNanos, commands, format, OptionalLong.of(trashBytesMax));
         long before = THREADS.getCurrentThreadAllocatedBytes();
         Transition step = CommandExecutor.apply(view, batch);
         long allocated = IS_FUZZING ? 0 : THREADS.getCurrentThreadAllocatedBytes() - before;

@@ -49,6 +49,28 @@ public final class Views {
         return lines;
     }
 
+    /** The hash of all that is stored, and all that a view derives from that. It is much quicker than {@link #dump}. */
+    public static List<Object> derived(Groups groups) {
+        List<Object> parts = new ArrayList<>(List.of(
+                groups.position(),
+                groups.format(),
+                groups.seriesCount(),
+                groups.rules().usage(),
+                groups.history().trash().bytes(),
+                groups.history().senders().bytes()));
+        groups.byKey()
+                .forEachEntry((key, group) ->
+                        parts.add(List.of(key, groups.labelNameSets().areMixedIn(key.job()))));
+        groups.byName().forEachEntry((name, named) -> {
+            parts.add(List.of(
+                    name, named.type(), named.earlierCollisions(), named.hasDuplicateSeries(), named.withheldCount()));
+            named.holders()
+                    .forEach(holders ->
+                            holders.byKey().forEachEntry((key, duplicates) -> parts.add(List.of(key, duplicates))));
+        });
+        return parts;
+    }
+
     /** The series that a scrape shows, without values: name, type, labels. */
     public static List<String> exposedSeries(Groups groups) {
         List<String> series = new ArrayList<>();
@@ -109,6 +131,6 @@ public final class Views {
                         number,
                         share.forgotten().startNanos(),
                         share.forgotten().seenNanos()));
-        return builder.finish(view.position());
+        return builder.finish(view.position(), view.storedFormat());
     }
 }

@@ -1,0 +1,47 @@
+package dev.quorumgate.state.apply;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.gateway.push.ExportReplica;
+import dev.quorumgate.gateway.scrape.ScrapeCache;
+import dev.quorumgate.metrics.model.RefusedPoints;
+import dev.quorumgate.metrics.parse.otlp.TestExports;
+import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Goal: if the gauge {@code batch.count} and the histogram {@code batch} are exported together, the answer names the one that is not stored. */
+class CollidingExportsTest {
+    private static final ExportMetricsServiceRequest BOTH = TestExports.ofProcess(
+            "p",
+            TestExports.gauge("batch.count", 7),
+            TestExports.histogram("batch", TestExports.DELTA, TestExports.buckets(List.of(1.0), List.of(1, 2))));
+    private static final String COUNT = "batch_count{instance=\"\",job=\"etl\"}";
+
+    private final ExportReplica node = new ExportReplica(1 << 20);
+
+    @Test
+    void theHistogramIsStoredAndTheGaugeIsRefused() throws IOException {
+        RefusedPoints refused = node.export(BOTH).refused();
+
+        assertThat(refused.count()).isOne();
+        assertThat(refused.text())
+                .contains("\"batch_count\" collides with previously collected histogram named \"batch\"");
+        assertThat(node.latest().withheldCount()).isZero();
+        assertThat(Samples.scraped(node.latest(), new ScrapeCache(0))).containsEntry(COUNT, 2.0);
+    }
+
+    /** The gauge gives the stored metric a type while the histogram is being checked against it. */
+    @Test
+    void anUntypedMetricThatWasThereBeforeKeepsItsName() throws IOException {
+        node.replica.run(TestRules.put(TestPushes.key("etl"), "batch_count 1\n"));
+
+        RefusedPoints refused = node.export(BOTH).refused();
+
+        assertThat(refused.count()).isOne();
+        assertThat(refused.text())
+                .contains("\"batch\" collides with previously collected metric named \"batch_count\"");
+        assertThat(Samples.scraped(node.latest(), new ScrapeCache(0))).containsEntry(COUNT, 7.0);
+    }
+}

@@ -1,0 +1,236 @@
+package dev.quorumgate.state.apply;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.Seeds;
+import dev.quorumgate.gateway.scrape.ScrapeCache;
+import dev.quorumgate.metrics.model.MetricCursor;
+import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.metrics.model.MetricType;
+import dev.quorumgate.metrics.sum.Aggregation;
+import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Hint;
+import dev.quorumgate.state.command.LogFormat;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.view.GroupFamily;
+import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.Views;
+import dev.quorumgate.storage.rocks.GroupStore;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Goal: no mix of commands stops a node, lets replicas differ, or hides an acknowledged value.
+ *
+ * <p>Method: two replicas apply a {@link MixedLog}, and one of them is loaded anew after each entry.
+ * {@code -Dmixed.seeds=N} runs the seeds below N, and {@code -Dmixed.first=N} skips them.
+ */
+class MixedModelTest {
+    private static final int ENTRIES = 250;
+    private static final int ENTRIES_BEFORE_UPGRADE = 120;
+
+    private final ScrapeCache cache = new ScrapeCache(1 << 20);
+    private Groups running = Groups.EMPTY;
+    private Groups reloaded = Groups.EMPTY;
+
+    static LongStream seeds() {
+        return LongStream.range(Long.getLong("mixed.first", 0), Long.getLong("mixed.seeds", Seeds.count(10, 300)));
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void checkedCommandsKeepEachAcknowledgedValueInTheScrape(long seed, @TempDir Path folder) throws IOException {
+        MixedLog log = new MixedLog(seed, false);
+        for (int i = 0; i < ENTRIES; i++) {
+            Batch batch = log.next(running, LogFormat.NEWEST);
+            int last = batch.commands().size() - 1;
+            Groups before = CommandExecutor.apply(
+                            running,
+                            new Batch(
+                                    batch.index(),
+                                    batch.proposedAtNanos(),
+                                    batch.commands().subList(0, last),
+                                    batch.format(),
+                                    batch.trashBytesMax()))
+                    .next();
+            Outcome outcome = applyToBoth(batch).get(last);
+
+            Map<String, Double> scrape = Samples.scraped(running, cache);
+            assertAllStoredValuesAreIn(scrape);
+            new Effect(before.rules().document(), Samples.scraped(before, cache), scrape)
+                    .assertIsThatOf(batch.commands().get(last), outcome);
+        }
+        assertThat(Views.dump(throughStore(running, folder))).isEqualTo(Views.dump(running));
+    }
+
+    /** Unchecked pushes may hide each other. */
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void uncheckedCommandsKeepTheReplicasEqualAndTheScrapeValid(long seed) throws IOException {
+        continueWith(new MixedLog(~seed, true), ENTRIES);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void anyStateOfFormat7IsSoundAfterTheUpgrade(long seed) throws IOException {
+        MixedLog log = new MixedLog(seed << 32, seed % 2 == 0);
+        for (int i = 0; i < ENTRIES_BEFORE_UPGRADE; i++) {
+            running = i % 25 == 0 ? Views.restored(running) : running;
+            running = CommandExecutor.apply(running, log.next(running, LogFormat.BOUNDED_WORK))
+                    .next();
+        }
+        reloaded = Views.restored(running);
+        continueWith(log, ENTRIES / 5);
+    }
+
+    private void continueWith(MixedLog log, int entries) throws IOException {
+        for (int i = 0; i < entries; i++) {
+            applyToBoth(log.next(running, LogFormat.NEWEST));
+            assertThat(Samples.scraped(running, cache)).isEqualTo(Samples.scraped(reloaded, new ScrapeCache(0)));
+        }
+    }
+
+    private List<Outcome> applyToBoth(Batch batch) {
+        Transition step = CommandExecutor.apply(running, batch);
+        Transition other = CommandExecutor.apply(reloaded, batch);
+        running = step.next();
+        reloaded = Views.restored(other.next());
+
+        assertThat(other.outcomes()).as("outcomes of %s", batch).isEqualTo(step.outcomes());
+        assertThat(other.steps()).as("steps of %s", batch).isEqualTo(step.steps());
+        assertThat(Views.derived(reloaded)).as("view after %s", batch).isEqualTo(Views.derived(running));
+        running.byKey()
+                .forEachEntry((key, group) -> group.families().all().forEach(held -> {
+                    for (MetricCursor series = held.family().cursor(); series.nextMetric(); ) {
+                        assertThat(series.labels().containsAll(key.labels()))
+                                .as("%s has the labels of %s after %s", held, key, batch)
+                                .isTrue();
+                    }
+                }));
+        return step.outcomes();
+    }
+
+    private void assertAllStoredValuesAreIn(Map<String, Double> scrape) throws IOException {
+        List<GroupFamily> stored = new ArrayList<>();
+        running.byKey()
+                .forEachEntry((key, group) -> stored.addAll(group.families().all()));
+        for (GroupFamily held : stored) {
+            Samples.of(held.family(), series -> series)
+                    .forEach((series, value) -> assertThat(scrape.get(series))
+                            .as("stored %s", series)
+                            .isEqualTo(value));
+        }
+    }
+
+    private static Groups throughStore(Groups view, Path folder) throws IOException {
+        try (GroupStore store = GroupStore.open(folder.resolve("live"), "c")) {
+            store.load();
+            store.checkpoint(view, 1, folder.resolve("snapshot"));
+        }
+        try (GroupStore store = GroupStore.open(folder.resolve("snapshot"), "c")) {
+            return store.load().groups();
+        }
+    }
+
+    /** The scrapes before and after one command. */
+    private record Effect(Rules rules, Map<String, Double> before, Map<String, Double> after) {
+        void assertIsThatOf(Command command, Outcome outcome) throws IOException {
+            if (command instanceof Command.Request request) {
+                assertIsThatOf(request.command(), outcome);
+            } else if (command instanceof Command.KeyedPush keyed) {
+                assertIsThatOf(keyed.push(), outcome);
+            } else if (!(outcome instanceof Outcome.Accepted
+                            || outcome instanceof Outcome.Exported
+                            || outcome instanceof Outcome.SeriesChanged)
+                    || Hint.isGiven(Hint.Repeated.class, outcome)) {
+                assertUnchangedExcept(Set.of());
+            } else if (command instanceof Command.Export export) {
+                assertExported(
+                        export,
+                        outcome instanceof Outcome.Exported some
+                                ? some.refused().count()
+                                : 0);
+            } else if (command instanceof Command.PushGroups several) {
+                assertPushed(
+                        several.pushes().get(several.pushes().size() - 1),
+                        several.pushes().size() == 1);
+            } else if (command instanceof Command.Push push
+                    && (push.imported().isEmpty() || outcome.equals(Outcome.ACCEPTED))) {
+                assertPushed(push, true);
+            }
+        }
+
+        private void assertPushed(Command.Push push, boolean isAlone) throws IOException {
+            Optional<Aggregation> sum = rules.aggregationOf(push.key())
+                    .filter(any -> push.imported().isEmpty());
+            for (MetricFamily family : push.families()) {
+                if (family.metricCount() == 0
+                        || (sum.isPresent() && family.name().endsWith("_created"))) {
+                    continue;
+                }
+                boolean counts =
+                        family.type() == MetricType.COUNTER || family.type().hasSumAndCount();
+                Samples.of(
+                                family,
+                                series -> sum.map(rule -> totalOf(series, rule)).orElse(series))
+                        .forEach((series, value) -> {
+                            assertThat(after.get(series))
+                                    .as("%s of %s", series, push)
+                                    .isNotNull();
+                            if (sum.isEmpty() || (counts && isAlone)) {
+                                assertThat(after.get(series))
+                                        .as("%s of %s", series, push)
+                                        .isEqualTo(value + (sum.isEmpty() ? 0 : before.getOrDefault(series, 0.0)));
+                            }
+                        });
+            }
+            if (sum.isPresent() && isAlone) {
+                assertThat(after.keySet().containsAll(before.keySet()))
+                        .as("%s keeps all series", push)
+                        .isTrue();
+            }
+        }
+
+        private void assertExported(Command.Export export, long refusedPoints) throws IOException {
+            Aggregation rule = rules.aggregationOf(export.key()).orElse(Aggregation.DEFAULT);
+            Set<String> exported = new HashSet<>();
+            long incomplete = 0;
+            for (Command.Points metric : export.metrics()) {
+                Set<String> totals = Samples.of(metric.family(), series -> totalOf(series, rule))
+                        .keySet();
+                incomplete += after.keySet().containsAll(totals) ? 0 : 1;
+                exported.addAll(totals);
+            }
+            assertUnchangedExcept(exported);
+            if (export.id() == 0) { // otherwise it may be a repetition
+                assertThat(incomplete).as("missing metrics of %s", export).isLessThanOrEqualTo(refusedPoints);
+            }
+        }
+
+        private void assertUnchangedExcept(Set<String> changed) {
+            before.forEach((series, value) -> {
+                if (!series.startsWith("push_") && !changed.contains(series)) {
+                    assertThat(after.get(series)).as("untouched %s", series).isEqualTo(value);
+                }
+            });
+        }
+
+        private static String totalOf(String series, Aggregation rule) {
+            String total = series.replace("env=\"\",", "");
+            total = rule.droppedLabels().contains("env") ? total.replace("env=\"x\",", "") : total;
+            return rule.droppedLabels().contains("instance") ? total.replaceFirst("\"h\\d\"", "\"\"") : total;
+        }
+    }
+}
