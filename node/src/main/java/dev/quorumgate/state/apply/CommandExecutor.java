@@ -92,16 +92,23 @@ public final class CommandExecutor {
     private Outcome applyOrTakeBack(Command command, Caller caller) {
         GroupsDelta.Savepoint groupsBefore = entry.groups().savepoint();
         History historyBefore = entry.history().savepoint();
+        Command inner = command instanceof Command.Request request ? request.command() : command;
         Outcome outcome;
         try {
-            entry.work().beginCommand();
+            entry.work()
+                    .beginCommand(
+                            inner instanceof Command.PushGroups several
+                                    ? several.pushes().size()
+                                    : 1);
             entry.work().spend(COMMAND_STEPS, 0);
             outcome = CommandDispatcher.execute(entry, caller, command);
-            if (hasEffect(command, outcome)) {
+            if (hasEffect(inner, outcome)) {
                 return outcome;
             }
         } catch (EntryWork.ExceededException e) {
-            outcome = entry.work().isLight() ? new Outcome.Deferred() : Refusal.TOO_MUCH_WORK.ofPushAt(0);
+            outcome = entry.work().isLight()
+                    ? new Outcome.Deferred()
+                    : Refusal.because(e, entry.work()).ofPushAt(0);
         }
         entry.groups().restore(groupsBefore);
         entry.history().restore(historyBefore);
@@ -109,8 +116,7 @@ public final class CommandExecutor {
     }
 
     /** A refused push has an effect, because it records its failure. */
-    private static boolean hasEffect(Command command, Outcome outcome) {
-        Command inner = command instanceof Command.Request request ? request.command() : command;
+    private static boolean hasEffect(Command inner, Outcome outcome) {
         boolean isOfSeries = inner instanceof Command.ChangeSeries || inner instanceof Command.RestoreSeries;
         return !(outcome instanceof Outcome.Deferred)
                 && !Outcome.Rejected.isDenial(outcome)

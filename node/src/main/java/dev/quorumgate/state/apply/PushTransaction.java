@@ -19,8 +19,6 @@ import org.jspecify.annotations.Nullable;
  * push is taken back.
  */
 final class PushTransaction {
-    /** Each family takes work when its group is replaced or deleted, and a deletion cannot be refused. This belongs to the format of the log. */
-    static final int FAMILIES_MAX = 50_000;
 
     private final EntryContext entry;
     private final GroupsDelta delta;
@@ -53,12 +51,13 @@ final class PushTransaction {
     Refusal apply(List<GroupFamily> written) {
         Group old = delta.groupOrEmpty(push.key(), sequence);
         int stored = old.families().size();
-        if (entry.format().limitsMetricNames() && stored + push.families().size() > FAMILIES_MAX) {
+        int limit = entry.format().metricNamesMax(push.families().size());
+        if (stored + push.families().size() > limit) {
             long families = familiesAfter(old.families());
-            if (families > Math.max(FAMILIES_MAX, stored)) {
+            if (families > Math.max(limit, stored)) {
                 return new Refusal(
                         Outcome.Cause.TOO_LARGE,
-                        "the group would have " + families + " metric names, and the limit is " + FAMILIES_MAX
+                        "the group would have " + families + " metric names, and the limit is " + limit
                                 + "; use labels instead of names, or spread the metrics over several groups");
             }
         }

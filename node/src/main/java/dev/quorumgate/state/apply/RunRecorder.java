@@ -10,6 +10,7 @@ import dev.quorumgate.state.rules.FailureCondition;
 import dev.quorumgate.state.runs.RefusedGroups;
 import dev.quorumgate.state.runs.Run;
 import dev.quorumgate.state.runs.Runs;
+import dev.quorumgate.state.view.EntryWork;
 import dev.quorumgate.state.view.Group;
 import java.util.List;
 import java.util.Objects;
@@ -76,7 +77,7 @@ final class RunRecorder {
                             .noneMatch(family -> family.name().equals(condition.metric()));
             for (MetricFamily family : push.families()) {
                 if (family.name().equals(condition.metric())) {
-                    delta.work().spend(SERIES_STEPS * family.metricCount(), 0);
+                    delta.work().spend(EntryWork.Kind.RULES, SERIES_STEPS * family.metricCount(), 0);
                     Optional<FailureCondition.Match> match = condition.firstIn(family);
                     if (match.isPresent()) {
                         return Optional.of(Run.ofPush(

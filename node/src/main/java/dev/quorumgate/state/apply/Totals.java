@@ -91,7 +91,7 @@ final class Totals {
     }
 
     private boolean allHave(MetricFamily family, Label label) {
-        work.spendExcused(family.metricCount(), DECODED_LABEL_BYTES * family.byteCount());
+        work.spendExcused(EntryWork.Kind.TOTALS, family.metricCount(), DECODED_LABEL_BYTES * family.byteCount());
         for (MetricCursor series = family.cursor(); series.nextMetric(); ) {
             if (!series.labels().contains(label)) {
                 return false;
@@ -142,7 +142,9 @@ final class Totals {
         }
         SeriesTree tree = family.tree();
         long reading = delta.renewal() == 0 ? 0 : delta.rules().clock().readingOf(family);
-        return tree != null ? tree : SeriesTree.of(family.family(), reading, steps -> work.spendExcused(steps, 0));
+        return tree != null
+                ? tree
+                : SeriesTree.of(family.family(), reading, steps -> work.spendExcused(EntryWork.Kind.TOTALS, steps, 0));
     }
 
     GroupFamily compact(GroupFamily family) {
@@ -150,6 +152,6 @@ final class Totals {
     }
 
     void spend(long steps) {
-        work.spend(steps, 0);
+        work.spend(EntryWork.Kind.TOTALS, steps, 0);
     }
 }

@@ -85,7 +85,7 @@ final class DuplicateSeries extends DuplicateSearch {
         }
 
         List<GroupingKey> run() {
-            work.spendExcused(READ_STEPS, 0);
+            work.spendExcused(EntryWork.Kind.COMPARISONS, READ_STEPS, 0);
             String job = key.job();
             holders.visitFrom(
                     GroupingKey.ofJob(job), (other, duplicates) -> other.job().equals(job) && visit(other));
@@ -128,9 +128,9 @@ final class DuplicateSeries extends DuplicateSearch {
 
         private void spend(long bytes, boolean canFail) {
             if (canFail) {
-                work.spend(0, bytes);
+                work.spend(EntryWork.Kind.COMPARISONS, 0, bytes);
             } else {
-                work.spendExcused(0, bytes);
+                work.spendExcused(EntryWork.Kind.COMPARISONS, 0, bytes);
             }
         }
     }

@@ -5,6 +5,7 @@ import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.runs.PushHistory;
 import dev.quorumgate.state.view.EntryWork;
 import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.WorkAllowance;
 
 /**
  * The rules by which one log entry is applied. Each method names one thing that a {@link LogFormat} has changed, and says what older entries do.
@@ -13,6 +14,9 @@ import dev.quorumgate.state.view.Groups;
 public final class EntryFormat {
     /** For building a view from stored records, which nothing may refuse or pause. */
     public static final EntryFormat UNBOUNDED = new EntryFormat(LogFormat.IMPORTS, true, false);
+
+    private static final int METRIC_NAMES_MAX = 500_000;
+    private static final int METRIC_NAMES_MAX_OF_FORMAT_7 = 50_000;
 
     private final int number;
     private final boolean untypedFits;
@@ -45,6 +49,11 @@ public final class EntryFormat {
     /** Whether {@link EntryWork} has limits. Older entries only count their work, and keep no backlog. */
     public boolean boundsWork() {
         return number >= LogFormat.BOUNDED_WORK;
+    }
+
+    /** Returns the work that the size of a command permits. Format 7 refuses large requests whose work is in proportion to their size. */
+    WorkAllowance workAllowance() {
+        return number >= LogFormat.FITTING_KEYS ? WorkAllowance.PROPORTIONAL : WorkAllowance.OF_FORMAT_7;
     }
 
     /** Whether a large deletion pauses, and spares the groups that are pushed meanwhile. Older entries delete at once. */
@@ -80,9 +89,15 @@ public final class EntryFormat {
         return number >= LogFormat.BOUNDED_WORK;
     }
 
-    /** Whether the metric names of a group are limited. Older entries take any number. */
-    public boolean limitsMetricNames() {
-        return number >= LogFormat.BOUNDED_WORK;
+    /**
+     * Returns how many metric names a group may have after a push with this number. Each name takes work when its group is replaced or deleted,
+     * and a deletion cannot be refused. Format 7 has a lower limit, also for a single push, and older entries have none.
+     */
+    public int metricNamesMax(int pushed) {
+        if (number >= LogFormat.FITTING_KEYS) {
+            return Math.max(pushed, METRIC_NAMES_MAX);
+        }
+        return number >= LogFormat.BOUNDED_WORK ? METRIC_NAMES_MAX_OF_FORMAT_7 : Integer.MAX_VALUE;
     }
 
     /** Whether the search for duplicate series counts as work. Older entries have their own limit, in {@link LegacyDuplicateSearch}. */

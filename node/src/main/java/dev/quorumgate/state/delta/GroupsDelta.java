@@ -69,7 +69,7 @@ public final class GroupsDelta {
 
     public GroupsDelta(Groups base, EntryFormat format) {
         this.format = format;
-        this.work = new EntryWork(format.boundsWork());
+        this.work = new EntryWork(format.boundsWork(), format.workAllowance());
         this.matching = new CountedMatching(work);
         this.backlog = format.boundsWork() && !base.backlog().isKept() ? Backlog.EMPTY : base.backlog();
         this.byKey = base.byKey();

@@ -75,7 +75,10 @@ public final class SendersDelta {
         Open sender = senders.computeIfAbsent(stream.sender(), any -> open(stream));
         tried.put(stream.sender(), sender);
         byte[] known = sender.latest(stream.id());
-        work.spend(POINT_STEPS + (fields.length + (known == null ? 0 : known.length)) / DECODED_BYTES_PER_STEP, 0);
+        work.spend(
+                EntryWork.Kind.SENDERS,
+                POINT_STEPS + (fields.length + (known == null ? 0 : known.length)) / DECODED_BYTES_PER_STEP,
+                0);
         Metric value = decode(fields);
         if (known == null && sender.before.hasReturned()) {
             // Its gains count from this value on, unless a higher one may have counted before.
@@ -101,7 +104,9 @@ public final class SendersDelta {
         Sender known = history.senders().byId().get(stream.sender());
         // This is the work to write it again.
         work.spend(
-                SENDER_STEPS + (known == null ? 0 : known.values().size() / 4), known == null ? 0 : 3 * known.bytes());
+                EntryWork.Kind.SENDERS,
+                SENDER_STEPS + (known == null ? 0 : known.values().size() / 4),
+                known == null ? 0 : 3 * known.bytes());
         return new Open(
                 known != null
                         ? known
@@ -153,13 +158,14 @@ public final class SendersDelta {
             }
         }
         if (export.id() != 0) {
-            work.spendExcused(SENDER_STEPS, 0);
+            work.spendExcused(EntryWork.Kind.SENDERS, SENDER_STEPS, 0);
             next = next.with(new Sender(export.id(), share, 0, timeNanos, false, StreamValues.NONE));
         }
         while (next.bytes() > Math.max(export.senderBytesMax(), Math.max(0, bytesBefore - EXTRA_FREED_BYTES))) {
             long bytes = next.bytes();
             next = next.withoutOne(timeNanos);
-            work.spendExcused(SENDER_STEPS + next.shares().size() / 8, bytes - next.bytes());
+            work.spendExcused(
+                    EntryWork.Kind.SENDERS, SENDER_STEPS + next.shares().size() / 8, bytes - next.bytes());
         }
         history.setSenders(next);
     }

@@ -29,10 +29,11 @@ public final class CountedMatching implements Matching {
 
     @Override
     public boolean matches(GroupSelector selector, GroupingKey key) {
-        work.spendExcused(0, LABEL_BYTES);
+        work.spendExcused(EntryWork.Kind.RULES, 0, LABEL_BYTES);
         for (LabelMatcher matcher : selector.cheapestFirst()) {
             String value = matcher.valueIn(key);
-            work.spendExcused(0, LABEL_BYTES * key.labels().size() + value.length() / 4);
+            work.spendExcused(
+                    EntryWork.Kind.RULES, 0, LABEL_BYTES * key.labels().size() + value.length() / 4);
             if (!(matcher.operator().hasPattern() ? matchesPattern(matcher, value) : matcher.matches(value))) {
                 return false;
             }
@@ -41,13 +42,16 @@ public final class CountedMatching implements Matching {
     }
 
     private boolean matchesPattern(LabelMatcher matcher, String value) {
-        work.spendExcused(1, 0);
+        work.spendExcused(EntryWork.Kind.RULES, 1, 0);
         Map<String, Boolean> results = known.computeIfAbsent(matcher, any -> new HashMap<>());
         Boolean before = results.get(value);
         if (before != null) {
             return before;
         }
-        work.spendExcused(PATTERN_STEPS + matcher.programSize() * (value.length() + 1L) / INSTRUCTIONS_PER_STEP, 0);
+        work.spendExcused(
+                EntryWork.Kind.RULES,
+                PATTERN_STEPS + matcher.programSize() * (value.length() + 1L) / INSTRUCTIONS_PER_STEP,
+                0);
         boolean matches = matcher.matches(value);
         if (remembered < Selection.REMEMBERED_MAX) {
             results.put(value, matches);

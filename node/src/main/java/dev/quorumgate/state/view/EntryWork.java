@@ -2,25 +2,23 @@ package dev.quorumgate.state.view;
 
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.state.command.LogFormat;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
 
 /**
  * Counts the work of one log entry, and limits it. A step takes up to a tenth of a microsecond. The count decides which commands are applied, so
  * it belongs to the format of the log. Entries before {@link LogFormat#BOUNDED_WORK} are only counted. For one thread.
  *
- * <p>A command that begins while the entry has done little may use {@link #COMMAND_STEPS}, and is refused if it needs more. After that, the entry
- * admits only light commands, so that small pushes pass a queue of expensive ones. The others are deferred to a later entry.
+ * <p>A command that begins while the entry has done little may use {@link #COMMAND_STEPS} and its {@link WorkAllowance}, and is refused if it needs more.
+ * After that, the entry admits only light commands, so that small pushes pass a queue of expensive ones. The others are deferred to a later entry.
  */
 public final class EntryWork {
     /** The work after which an entry admits only light commands, and after which a command for many groups pauses. */
     public static final long SLICE_STEPS = 200_000;
 
     public static final long COMMAND_STEPS = 700_000;
-
-    /** The most that a command may use in addition, because it is large itself. */
-    private static final long ALLOWED_STEPS_MAX = 800_000;
-
-    private static final long ALLOWED_FAMILY_STEPS = 30;
-    private static final long BYTES_PER_ALLOWED_STEP = 16;
 
     private static final long LIGHT_COMMAND_STEPS = 5_000;
     private static final long LIGHT_COMMANDS_STEPS = 150_000;
@@ -31,6 +29,7 @@ public final class EntryWork {
     private static final long UNLIMITED = Long.MAX_VALUE / 2;
 
     private final boolean isBounded;
+    private final WorkAllowance allowance;
     private long total;
     private long totalOfLightCommands;
 
@@ -39,18 +38,38 @@ public final class EntryWork {
     private long spent;
     private long excused;
     private long limit = UNLIMITED;
+    private long allowedForRules;
+    private boolean hasSeveralGroups;
+    private final long[] spentByKind = new long[Kind.values().length];
+
+    /** The purpose of some work. A refusal names it. */
+    public enum Kind {
+        GROUPS,
+        RULES,
+        COMPARISONS,
+        TOTALS,
+        SENDERS
+    }
 
     /** The command needs more work than it may use. Its effects must be taken back. */
     public static final class ExceededException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        private ExceededException() {
+        private final Kind kind;
+
+        private ExceededException(Kind kind) {
             super(null, null, false, false);
+            this.kind = kind;
+        }
+
+        Kind kind() {
+            return kind;
         }
     }
 
-    public EntryWork(boolean isBounded) {
+    public EntryWork(boolean isBounded, WorkAllowance allowance) {
         this.isBounded = isBounded;
+        this.allowance = allowance;
     }
 
     /** Returns the work of the entry so far. */
@@ -58,12 +77,16 @@ public final class EntryWork {
         return total / STEP_BYTES;
     }
 
-    public void beginCommand() {
+    /** @param pushes the number of groups that the command stores together; 1 for other commands */
+    public void beginCommand(int pushes) {
         if (isLight) {
             totalOfLightCommands += spent;
         }
         isLight = isBounded && steps() >= SLICE_STEPS;
         spent = 0;
+        hasSeveralGroups = pushes > 1;
+        allowedForRules = isLight ? 0 : allowance.rulesPerFurtherGroup() * (pushes - 1) * STEP_BYTES;
+        Arrays.fill(spentByKind, 0);
         excused = 0;
         if (isLight) {
             limit = Math.min(
@@ -71,6 +94,7 @@ public final class EntryWork {
         } else {
             limit = isBounded ? COMMAND_STEPS * STEP_BYTES : UNLIMITED;
         }
+        allow(allowance.perFurtherGroup() * (pushes - 1));
     }
 
     /** Returns whether the command has only the limit of a light one. If it exceeds that, it is deferred instead of refused. */
@@ -89,9 +113,12 @@ public final class EntryWork {
      * @param isAdded whether the family is added to a total, for which each value is decoded
      */
     public void allowFor(MetricFamily family, boolean isAdded) {
-        long steps = ALLOWED_FAMILY_STEPS + family.byteCount() / (isAdded ? 1 : BYTES_PER_ALLOWED_STEP);
+        allow(allowance.stepsFor(family, isAdded));
+    }
+
+    private void allow(long steps) {
         if (isBounded && !isLight) {
-            limit = Math.min(limit + steps * STEP_BYTES, (COMMAND_STEPS + ALLOWED_STEPS_MAX) * STEP_BYTES);
+            limit = Math.min(limit + steps * STEP_BYTES, (COMMAND_STEPS + allowance.stepsMax()) * STEP_BYTES);
         }
     }
 
@@ -111,18 +138,32 @@ public final class EntryWork {
      *
      * @throws ExceededException if the command exceeds its limit
      */
-    public void spend(long steps, long bytes) {
+    public void spend(Kind kind, long steps, long bytes) {
         long more = steps * STEP_BYTES + bytes;
-        if (spent + more - excused > limit) {
-            throw new ExceededException(); // before the work is done, so it is not counted
+        spentByKind[kind.ordinal()] += more;
+        if (spent + more - excused > limit + Math.min(spentByKind[Kind.RULES.ordinal()], allowedForRules)) {
+            // This is before the work is done, so it is not counted.
+            throw new ExceededException(hasSeveralGroups ? largestKind() : kind);
         }
         spent += more;
         total += more;
     }
 
+    public void spend(long steps, long bytes) {
+        spend(Kind.GROUPS, steps, bytes);
+    }
+
     /** Like {@link #spend}, for work that is no reason to refuse a command. Another limit bounds it, such as that on the size of a group. */
-    public void spendExcused(long steps, long bytes) {
+    public void spendExcused(Kind kind, long steps, long bytes) {
         excused += isLight ? 0 : steps * STEP_BYTES + bytes;
-        spend(steps, bytes);
+        spend(kind, steps, bytes);
+    }
+
+    public void spendExcused(long steps, long bytes) {
+        spendExcused(Kind.GROUPS, steps, bytes);
+    }
+
+    private Kind largestKind() {
+        return Collections.max(List.of(Kind.values()), Comparator.comparingLong(kind -> spentByKind[kind.ordinal()]));
     }
 }

@@ -5,11 +5,6 @@ import dev.quorumgate.state.command.Outcome;
 
 /** Why a push is refused. {@code reason} is the text for the client. */
 public record Refusal(Outcome.Cause cause, String reason) {
-    public static final Refusal TOO_MUCH_WORK = new Refusal(
-            Outcome.Cause.TOO_LARGE,
-            "the request needs so much work that it would delay all other pushes; send fewer groups or series at a time, such as half of them. The work grows"
-                    + " with the number of metric names, the number of series that are added up and the size of their metric, the regular expressions in the"
-                    + " rules, and the other groups of the job that could have the same series");
 
     /** Returns the outcome of a command whose push at this position is refused. Other commands have the position 0. */
     public Outcome.Rejected ofPushAt(int position) {
@@ -26,6 +21,22 @@ public record Refusal(Outcome.Cause cause, String reason) {
         if (work.isLight()) {
             throw exceeded;
         }
-        return TOO_MUCH_WORK;
+        return new Refusal(
+                Outcome.Cause.TOO_LARGE,
+                "the request needs so much work that it would delay all other pushes: " + causeOf(exceeded.kind()));
+    }
+
+    private static String causeOf(EntryWork.Kind kind) {
+        return switch (kind) {
+            case GROUPS ->
+                "the groups that it writes or replaces have too many metric names; send fewer groups at a time";
+            case RULES ->
+                "matching it against the rules takes too long; send fewer groups at a time, or use fewer regular expressions in the rules";
+            case COMPARISONS ->
+                "its series have the grouping labels of too many other groups of the job, and are compared with each; send fewer series at a time, or give them other labels or another job";
+            case TOTALS ->
+                "the totals that it adds to have too many buckets or series; send fewer groups or series at a time";
+            case SENDERS -> "its process has exported too many cumulative series; use fewer attributes, or send deltas";
+        };
     }
 }

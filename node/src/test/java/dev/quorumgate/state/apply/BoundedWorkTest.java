@@ -16,6 +16,7 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.metrics.model.PushedFamily;
 import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.PushRules;
 import dev.quorumgate.state.select.GroupSelector;
@@ -34,11 +35,13 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Goal: no entry holds the apply thread for long, whatever is stored. Method: {@link TestReplica} counts the work of each entry. */
 class BoundedWorkTest {
     private static final Command AGGREGATE = TestRules.set("rules: [{match: '{job=\"sum\"}', aggregate: true}]");
+    private static final int NAMES = 50_000;
     private static final GroupingKey SUM = key("sum");
 
     private final TestReplica replica = new TestReplica();
@@ -100,7 +103,7 @@ class BoundedWorkTest {
         replica.store(List.of(
                 put(key("a"), gauge("f", 100_000, "instance")),
                 put(key("a", "zone", "eu"), gauge("f", 200_000)),
-                put(key("names"), names("n", PushTransaction.FAMILIES_MAX)),
+                put(key("names"), names("n", NAMES)),
                 new Command.PushGroups(pushes(groups(1000, i -> key("many", "i", "i" + i), names("n", 50))))));
         replica.run(new Command.Delete(key("names")));
 
@@ -120,7 +123,7 @@ class BoundedWorkTest {
 
         assertThat(replica.run(put(key("a", labels.toArray(String[]::new)), names)))
                 .isEqualTo(Outcome.ACCEPTED);
-        replica.run(put(key("a"), names("m", PushTransaction.FAMILIES_MAX)));
+        replica.run(put(key("a"), names("m", NAMES)));
         assertThat(replica.run(put(key("a", labels.toArray(String[]::new)), names("m", 20_000))))
                 .isEqualTo(Outcome.ACCEPTED);
     }
@@ -151,16 +154,27 @@ class BoundedWorkTest {
     }
 
     @Test
-    void aGroupCannotGrowBeyondWhatOneEntryCanDelete() {
-        replica.run(put(key("a"), names("n", PushTransaction.FAMILIES_MAX)));
+    void inFormat7AGroupCannotGrowBeyond50000Names() {
+        replica.useFormat(LogFormat.BOUNDED_WORK);
+        assertCannotGrowBeyond(NAMES);
+    }
+
+    @Tag("long")
+    @Test
+    void aGroupCannotGrowBeyond500000Names() {
+        replica.expectLargeRequests();
+        assertCannotGrowBeyond(500_000);
+    }
+
+    private void assertCannotGrowBeyond(int names) {
+        replica.run(put(key("a"), names("n", names)));
 
         Outcome more = replica.run(post(key("a"), gauge("another", 1)));
         Outcome same = replica.run(post(key("a"), gauge("n7", 2)));
 
         assertThat(more).isInstanceOfSatisfying(Outcome.Rejected.class, rejected -> {
             assertThat(rejected.cause()).isEqualTo(Outcome.Cause.TOO_LARGE);
-            assertThat(rejected.reason())
-                    .contains("would have " + (PushTransaction.FAMILIES_MAX + 1) + " metric names");
+            assertThat(rejected.reason()).contains("would have " + (names + 1) + " metric names");
         });
         assertThat(same).isEqualTo(Outcome.ACCEPTED);
     }

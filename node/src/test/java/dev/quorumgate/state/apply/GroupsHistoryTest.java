@@ -107,7 +107,7 @@ class GroupsHistoryTest {
                             batch.index(),
                             batch.proposedAtNanos(),
                             batch.commands(),
-                            LogFormat.BOUNDED_WORK,
+                            LogFormat.NEWEST,
                             batch.trashBytesMax()));
             unbounded = expected.next();
             bounded = step.next();

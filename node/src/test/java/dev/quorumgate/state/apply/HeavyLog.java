@@ -48,6 +48,7 @@ public final class HeavyLog {
     /** Returns entries for this view. The last ones leave work in the backlog. */
     public static List<Batch> batches(Groups start) {
         HeavyLog log = new HeavyLog();
+        log.replica.expectLargeRequests();
         log.replica.continueWith(start);
         log.replica.pass(Duration.ofNanos(start.position().timeNanos() - TestReplica.START_NANOS));
         log.clear();
@@ -77,16 +78,16 @@ public final class HeavyLog {
         replica.entry(List.of(
                 put(SUM, nativeHistogram("n", 45, 10_000)), put(SUM, classicHistogram("h", 100, 12)), addition));
 
-        // Each of these small additions decodes a large total. The position of the refusal shows the limit.
-        Command.Push expensive = (Command.Push) put(SUM, nativeHistogram("n", 1, 1));
-        replica.run(new Command.PushGroups(Collections.nCopies(1000, expensive)));
+        // Each of these small additions decodes a large total. The steps until the refusal show the limit.
+        Command.Push expensive = (Command.Push) put(SUM, nativeHistogram("n", 45, 1));
+        replica.run(new Command.PushGroups(Collections.nCopies(20, expensive)));
         replica.run(TestRules.set("rules: [{match: '{job=\"sum\"}', aggregate: true}]"));
         for (Command large : List.of(
                 put(key("plain"), names("n", 5000)),
                 put(key("plain"), nativeHistogram("n", 150, 10_000)),
                 put(SUM, nativeHistogram("o", 90, 10_000)))) {
             List<Command.Push> pushes = new ArrayList<>(List.of((Command.Push) large));
-            pushes.addAll(Collections.nCopies(999, expensive));
+            pushes.addAll(Collections.nCopies(20, expensive));
             replica.run(new Command.PushGroups(pushes));
         }
     }

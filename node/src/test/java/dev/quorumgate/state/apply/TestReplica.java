@@ -26,7 +26,7 @@ import java.util.function.Consumer;
 public final class TestReplica {
     static final long START_NANOS = Duration.ofDays(10_000).toNanos();
 
-    /** A slice, the largest command, and light commands after it. */
+    /** A slice, a large command, and light commands after it. */
     private static final long STEPS_MAX = 1_900_000;
 
     private static final long ALLOCATED_BYTES_PER_STEP = 200;
@@ -42,6 +42,7 @@ public final class TestReplica {
     private long timeNanos = START_NANOS;
     private long trashBytesMax = Long.MAX_VALUE;
     private int format = LogFormat.NEWEST;
+    private long stepsMax = STEPS_MAX;
     private long steps;
     private Consumer<Command> beforeLaterStep = step -> {};
 
@@ -75,6 +76,11 @@ public final class TestReplica {
 
     void useFormat(int next) {
         format = next;
+    }
+
+    /** Admits the work of requests of many megabytes. */
+    void expectLargeRequests() {
+        stepsMax = 10 * STEPS_MAX;
     }
 
     void limitTrash(long bytes) {
@@ -138,7 +144,7 @@ public final class TestReplica {
         long before = THREADS.getCurrentThreadAllocatedBytes();
         Transition step = CommandExecutor.apply(view, batch);
         long allocated = IS_FUZZING ? 0 : THREADS.getCurrentThreadAllocatedBytes() - before;
-        assertThat(step.steps()).as("steps of entry %d", batch.index()).isLessThanOrEqualTo(STEPS_MAX);
+        assertThat(step.steps()).as("steps of entry %d", batch.index()).isLessThanOrEqualTo(stepsMax);
         assertThat(allocated)
                 .as("bytes that entry %d allocates in %d steps", batch.index(), step.steps())
                 .isLessThan(ALLOCATED_BYTES_OF_ANY_ENTRY + ALLOCATED_BYTES_PER_STEP * step.steps());

@@ -19,6 +19,7 @@ import dev.quorumgate.state.apply.TestRules;
 import dev.quorumgate.state.apply.Transition;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Hint;
+import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.PushLimits;
 import dev.quorumgate.state.command.PushRules;
@@ -270,7 +271,8 @@ class CommandCodecTest {
         byte[] entry = LogEntry.newBuilder().setFormatVersion(99).build().toByteArray();
 
         assertThatThrownBy(() -> CommandCodec.decode(4711, ByteBuffer.wrap(entry)))
-                .hasMessage("log entry 4711 has format 99, this node reads up to 7; upgrade it, its data is intact");
+                .hasMessage("log entry 4711 has format 99, this node reads up to " + LogFormat.NEWEST
+                        + "; upgrade it, its data is intact");
     }
 
     @Test

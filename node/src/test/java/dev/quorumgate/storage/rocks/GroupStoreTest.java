@@ -236,7 +236,8 @@ class GroupStoreTest {
             assertThatThrownBy(store::load)
                     .isInstanceOf(NewerFormatException.class)
                     .hasMessage("the store in '" + folder.resolve("checkpoint")
-                            + "' has format 99, this program reads up to 4; upgrade it, the data is intact");
+                            + "' has format 99, this program reads up to " + GroupStore.FORMAT_VERSION
+                            + "; upgrade it, the data is intact");
         }
     }
 
