@@ -3,6 +3,7 @@ package dev.quorumgate.clustertests.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import dev.quorumgate.cluster.recovery.SurvivingFolders;
 import dev.quorumgate.clustertests.harness.Answer;
 import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.Cli;
@@ -20,6 +21,8 @@ import dev.quorumgate.clustertests.harness.Waiting;
 import dev.quorumgate.clustertests.harness.shipped.ComposedCluster;
 import dev.quorumgate.clustertests.history.PushLoad;
 import dev.quorumgate.clustertests.history.Scenario;
+import dev.quorumgate.state.command.LogFormat;
+import dev.quorumgate.storage.rocks.GroupStore;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -83,15 +86,22 @@ class UpgradeTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("versions")
     void opensTheDataOfAnEarlierVersion(Path version, TestRun run) throws Exception {
-        NodeProcess node = node(run, unpacked(version, run));
+        Path data = unpacked(version, run);
+        // A running node records the newest format at once, which changes the hash.
+        try (SurvivingFolders folder = SurvivingFolders.take(List.of(data))) {
+            assertThat("%016x".formatted(folder.plan().best().contents().hash()))
+                    .isEqualTo(
+                            Files.readString(version.resolve("data-hash.txt")).strip());
+        }
+        NodeProcess node = node(run, data);
 
         node.start();
         Waiting.until("the node is ready", gateway::isReady);
 
         Answer scrape = scrape();
         assertThat(scrape.text()).isEqualTo(Files.readString(version.resolve("data-scrape.txt")));
-        assertThat(scrape.header("Quorumgate-State-Hash"))
-                .isEqualTo(Files.readString(version.resolve("data-hash.txt")).strip());
+        assertThat(node.log().says("the cluster uses log format " + LogFormat.NEWEST))
+                .isTrue();
         assertThat(gateway.push("/job/new", "new 1\n").status()).isEqualTo(200);
         Answer written = scrape();
         assertThat(node.stop()).isZero();
@@ -113,7 +123,8 @@ class UpgradeTest {
         assertThat(node.log().lines())
                 .anySatisfy(line -> assertThat(line)
                         .contains("this node stops: cannot apply log entry ")
-                        .contains("has format 99, this node reads up to 7; upgrade it, its data is intact"));
+                        .contains("has format 99, this node reads up to " + LogFormat.NEWEST
+                                + "; upgrade it, its data is intact"));
     }
 
     @Test
@@ -125,7 +136,10 @@ class UpgradeTest {
         node.start();
 
         assertRefuses(
-                node, "the store in '", "has format 99, this program reads up to 4; upgrade it, the data is intact");
+                node,
+                "the store in '",
+                "has format 99, this program reads up to " + GroupStore.FORMAT_VERSION
+                        + "; upgrade it, the data is intact");
         assertThat(node.log().lines()).last().asString().doesNotContain("damaged", "copy its newest folder");
     }
 

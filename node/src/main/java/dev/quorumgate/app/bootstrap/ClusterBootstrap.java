@@ -141,16 +141,19 @@ public final class ClusterBootstrap {
         Optional<Members> founders = founders().or(() -> foundersIn(members));
         if (founders.isEmpty()) {
             startRaft(start);
+            FormatWait.await(node, client, false);
             return;
         }
         FirstStart firstStart = new FirstStart(founders.get(), handshake, client);
-        if (own.get().founded()) {
+        boolean isReturning = own.get().founded();
+        if (isReturning) {
             firstStart.requireKnown(name -> isFounder(name, members));
         } else {
             firstStart.await(progress);
         }
         startRaft(start);
         keepGreeting(firstStart, node);
+        FormatWait.await(node, client, !isReturning);
     }
 
     /** Reads the founders from the log, because with {@code --cluster.join} the flags do not name them. */

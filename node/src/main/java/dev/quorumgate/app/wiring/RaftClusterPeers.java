@@ -62,6 +62,16 @@ final class RaftClusterPeers implements ClusterPeers {
     }
 
     @Override
+    public int recordedFormat() {
+        return node.recordedFormat();
+    }
+
+    @Override
+    public void recordFormat() {
+        node.recordFormat();
+    }
+
+    @Override
     public CompletableFuture<?> transferLeadership(NodeId next, Duration timeout) {
         return node.transferLeadership(next, timeout);
     }

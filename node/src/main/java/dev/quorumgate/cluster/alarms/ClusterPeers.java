@@ -27,6 +27,12 @@ public interface ClusterPeers {
     /** All members, including this node if it is one. */
     List<Member> members();
 
+    /** The highest log format of the entries that this node has applied. */
+    int recordedFormat();
+
+    /** Appends an entry if all members read a higher format than the recorded one. */
+    void recordFormat();
+
     /** Transfers leadership to another voter. Completes when that is done, and fails otherwise. */
     CompletableFuture<?> transferLeadership(NodeId next, Duration timeout);
 

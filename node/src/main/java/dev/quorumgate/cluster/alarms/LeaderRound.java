@@ -4,8 +4,10 @@ import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.model.ForeignMembership;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NodeReport;
+import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.common.concurrent.OwnerThread;
+import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.storage.folder.NodeId;
 import java.io.Closeable;
 import java.time.Clock;
@@ -213,11 +215,21 @@ public final class LeaderRound implements Closeable {
                 .filter(report -> report.entryBytesMax() > 0)
                 .min(Comparator.comparing(NodeReport::entryBytesMax));
         List<NodeReport> answers = answering().map(Known::report).toList();
-        boolean isComplete = answers.size() == peers.voters().size() - 1;
+        boolean isComplete =
+                answers.size() == peers.voters().size() - 1 && answers.stream().noneMatch(this::mayBeRolledBack);
         admission.limitEntries(new PushAdmission.EntryLimit(
                 smallest.map(NodeReport::entryBytesMax).orElse(Integer.MAX_VALUE),
                 smallest.map(LeaderRound::name).orElse(self.name()),
                 isComplete ? commonFormat(answers, nonVoters) : 0));
+        peers.recordFormat();
+    }
+
+    /**
+     * An upgraded voter answers before it has opened its data. If that fails, it needs the old version and the old format.
+     * A new cluster does not wait for this, because it would refuse its first requests.
+     */
+    private boolean mayBeRolledBack(NodeReport voter) {
+        return voter.role() == RaftStatus.Role.NONE && peers.recordedFormat() > LogFormat.READ_BY_ALL;
     }
 
     /** A member without a vote takes pushes too, and would stop at an entry that it cannot read. */

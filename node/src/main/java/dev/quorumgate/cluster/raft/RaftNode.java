@@ -24,11 +24,13 @@ import dev.quorumgate.cluster.raft.base.WriteAdmission;
 import dev.quorumgate.cluster.raft.read.LeaderSearch;
 import dev.quorumgate.cluster.raft.snapshot.PinnedSnapshot;
 import dev.quorumgate.cluster.raft.write.Batcher;
+import dev.quorumgate.cluster.raft.write.FormatRecorder;
 import dev.quorumgate.cluster.raft.write.LeaderPath;
 import dev.quorumgate.common.concurrent.Moment;
 import dev.quorumgate.proto.peer.IsMemberReply;
 import dev.quorumgate.proto.peer.JoinReply;
 import dev.quorumgate.proto.peer.JoinRequest;
+import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.storage.codec.CommandCodec;
 import dev.quorumgate.storage.codec.Proposal;
@@ -257,6 +259,25 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
     @Override
     public CompletableFuture<Long> mark() {
         return ifRunning(raft -> raft.markers.append(), NotLeaderException::new);
+    }
+
+    /** The highest {@link LogFormat} of the entries that this node has applied. */
+    public int recordedFormat() {
+        return running()
+                .map(raft -> raft.stateMachine.commonFormat().recorded())
+                .orElse(LogFormat.READ_BY_ALL);
+    }
+
+    /** Like {@link FormatRecorder#record}. */
+    public void recordFormat() {
+        running().ifPresent(raft -> raft.formatRecorder.record());
+    }
+
+    /** If this node leads, asks the members for their formats now instead of within a second. */
+    public void askForFormats() {
+        if (leads()) {
+            admission.askOthers();
+        }
     }
 
     /** The view at the last mark; empty if there was none recently. */

@@ -24,6 +24,7 @@ import dev.quorumgate.cluster.raft.snapshot.SnapshotRequests;
 import dev.quorumgate.cluster.raft.workaround.CommitIndexRequests;
 import dev.quorumgate.cluster.raft.workaround.ConnectionWatch;
 import dev.quorumgate.cluster.raft.write.EntryAppender;
+import dev.quorumgate.cluster.raft.write.FormatRecorder;
 import dev.quorumgate.cluster.raft.write.LeaderChecks;
 import dev.quorumgate.cluster.raft.write.Markers;
 import dev.quorumgate.common.concurrent.OwnerThread;
@@ -61,6 +62,7 @@ final class RunningRaft implements Closeable {
     final Division division;
     final EntryAppender appender;
     final Markers markers;
+    final FormatRecorder formatRecorder;
     final ReadIndexRounds rounds;
     final LeaderSearch search;
     final ReadBarrier barrier;
@@ -91,6 +93,7 @@ final class RunningRaft implements Closeable {
         LeaderChecks checks = new LeaderChecks(division, format, admission, settings.entryBytesMax());
         this.appender = new EntryAppender(division, checks::refusal, stateMachine.results(), format::sharesEntries);
         this.markers = new Markers(division);
+        this.formatRecorder = new FormatRecorder(format, markers);
         this.rounds = new ReadIndexRounds(division, link, TERM_TIMEOUT);
         this.search = new LeaderSearch(division, rounds, link);
         this.barrier = new ReadBarrier(
