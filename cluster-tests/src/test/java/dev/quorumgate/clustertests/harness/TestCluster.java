@@ -199,6 +199,20 @@ public final class TestCluster {
         nodes.replaceAll((label, node) -> node.equals(old) ? coming : node);
     }
 
+    /** Replaces a stopped first member by one that runs another program, with the same address and data. It is not started. */
+    public ClusterNode withProgram(ClusterNode old, Program program) {
+        ClusterNode coming = plan.program(program)
+                .node(
+                        old.name(),
+                        freeLabel(old.name()),
+                        old.name(),
+                        old.address(),
+                        old.storage(),
+                        List.of("--cluster.initial-members=" + members()));
+        exchange(old, coming);
+        return coming;
+    }
+
     /** The command line, with the endpoints of all running nodes. */
     public Cli cli() {
         return Cli.of(

@@ -1,0 +1,186 @@
+package dev.quorumgate.clustertests.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+
+import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.ClusterNode;
+import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.Exposition;
+import dev.quorumgate.clustertests.harness.Gateway;
+import dev.quorumgate.clustertests.harness.OlderBuild;
+import dev.quorumgate.clustertests.harness.Program;
+import dev.quorumgate.clustertests.harness.TestCluster;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.state.command.LogFormat;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * Goal: an upgrade from the last version of log format 7 fails no request, counts each once, and ends in the newest format.
+ *
+ * <p>Method: a client for each kind of write sends to all nodes in turn, and never retries. Like a load balancer, the
+ * test takes a node out of service before it stops it.
+ */
+@Tag("long")
+@ClusterTest
+@Timeout(value = 20, unit = TimeUnit.MINUTES) // the first run builds the older version
+class RollingUpgradeTest {
+    private static final String LAST_OF_FORMAT_7 = "c7911ca1";
+    private static final String NEWEST_FORMAT = "the cluster uses log format " + LogFormat.NEWEST;
+    private static final int REQUESTS_EACH_PHASE = 40;
+    private static final int DELTA = 1;
+    private static final int CUMULATIVE = 2;
+    private static final String EXPORT = """
+            {"resourceMetrics": [{
+              "resource": {"attributes": [{"key": "service.name", "value": {"stringValue": "%1$s"}}]},
+              "scopeMetrics": [{"metrics": [{"name": "%1$s", "sum": {
+                "isMonotonic": true, "aggregationTemporality": %2$d,
+                "dataPoints": [{"asInt": "%3$d", "startTimeUnixNano": "%4$d", "timeUnixNano": "%5$d"}]}}]}]}]}
+            """;
+
+    private final List<Client> clients = new ArrayList<>();
+    private volatile List<ClusterNode> inService = List.of();
+    private volatile boolean isEnding;
+
+    @Test
+    void failsNoRequestAndKeepsExactTotals(TestRun run) throws Exception {
+        TestCluster cluster = startWithRules(run, older(run));
+        inService = cluster.all();
+        run.atEnd(() -> isEnding = true);
+        long start = nowNanos();
+        Client pushes = client((gateway, n) -> gateway.push("/job/plain", "plain " + n + "\n"));
+        Client sums = client((gateway, n) -> gateway.pushAdd("/job/sum", "# TYPE sum_total counter\nsum_total 1\n"));
+        Client pings = client((gateway, n) -> gateway.get("/ping/job/cron/" + n % 256));
+        Client deltas = client((gateway, n) -> export(gateway, "delta", DELTA, 1, nowNanos()));
+        Client cumulatives = client((gateway, n) -> export(gateway, "cumulative", CUMULATIVE, n, start));
+
+        for (ClusterNode node : cluster.all()) {
+            inService = cluster.except(node);
+            awaitMoreRequests();
+            ClusterNode upgraded = restart(cluster, node, Program.QUORUMGATE);
+            inService = cluster.all();
+            awaitMoreRequests();
+            // So both versions lead members of the other one.
+            cluster.cli().require("leader", "transfer", upgraded.name());
+            awaitMoreRequests();
+            cluster.cli().require("verify");
+        }
+        cluster.all().forEach(node -> node.log().awaitSaying(NEWEST_FORMAT));
+        awaitMoreRequests();
+        isEnding = true;
+        for (Client client : clients) {
+            client.task().get();
+        }
+
+        Exposition scrape = Exposition.parse(cluster.awaitEqualStates().text());
+        assertThat(scrape.valueOf("plain")).isEqualTo(pushes.count());
+        assertThat(scrape.valueOf("sum_total")).isEqualTo(sums.count());
+        assertThat(scrape.valueOf("quorumgate_last_run_exit_code")).isEqualTo(pings.count() % 256);
+        assertThat(scrape.valueOf("delta_total")).isEqualTo(deltas.count());
+        assertThat(scrape.valueOf("cumulative_total")).isEqualTo(cumulatives.count());
+        run.note("acknowledged requests of each client: "
+                + clients.stream().map(Client::count).toList());
+    }
+
+    @Test
+    void canGoBackUntilTheLastVoterAndThenNeedsNoWrite(TestRun run) throws Exception {
+        Program older = older(run);
+        TestCluster cluster = startWithRules(run, older);
+        restart(cluster, cluster.node("n1"), Program.QUORUMGATE);
+        restart(cluster, cluster.node("n2"), Program.QUORUMGATE);
+        cluster.cli().require("leader", "transfer", "n1");
+        assertThat(cluster.node("n1").gateway().get("/ping/job/cron").status()).isEqualTo(200);
+
+        restart(cluster, cluster.node("n2"), older);
+        cluster.awaitEqualStates();
+        restart(cluster, cluster.node("n2"), Program.QUORUMGATE);
+        restart(cluster, cluster.node("n3"), Program.QUORUMGATE);
+
+        cluster.all().forEach(node -> node.log().awaitSaying(NEWEST_FORMAT));
+        cluster.awaitEqualStates();
+    }
+
+    private static Program older(TestRun run) throws Exception {
+        Program older = OlderBuild.orThisOne(run, LAST_OF_FORMAT_7);
+        assumeFalse(older == Program.QUORUMGATE, "there is no older version");
+        return older;
+    }
+
+    private static TestCluster startWithRules(TestRun run, Program program) throws Exception {
+        TestCluster cluster = run.cluster().program(program).start();
+        Waiting.until(
+                "the cluster has format 7",
+                () -> cluster.node("n1").gateway().get("/ping/job/cron").status() == 200);
+        cluster.cli().applyRules("rules: [{match: 'job=\"sum\"', aggregate: true}]");
+        return cluster;
+    }
+
+    private static ClusterNode restart(TestCluster cluster, ClusterNode node, Program program) throws Exception {
+        assertThat(node.process().stop()).isZero();
+        ClusterNode next = cluster.withProgram(node, program);
+        next.start();
+        TestCluster.awaitReady(next);
+        return next;
+    }
+
+    private static Answer export(Gateway gateway, String name, int temporality, int value, long startNanos)
+            throws Exception {
+        return gateway.post(
+                "/v1/metrics", "application/json", EXPORT.formatted(name, temporality, value, startNanos, nowNanos()));
+    }
+
+    private static long nowNanos() {
+        return ChronoUnit.NANOS.between(Instant.EPOCH, Instant.now());
+    }
+
+    private interface Request {
+        Answer send(Gateway gateway, int number) throws Exception;
+    }
+
+    private record Client(AtomicInteger acknowledged, Future<?> task) {
+        int count() {
+            return acknowledged.get();
+        }
+    }
+
+    private Client client(Request request) {
+        AtomicInteger acknowledged = new AtomicInteger();
+        FutureTask<Integer> task = new FutureTask<>(() -> {
+            for (int number = 1; !isEnding; number++) {
+                List<ClusterNode> nodes = inService;
+                Answer answer = request.send(nodes.get(number % nodes.size()).gateway(), number);
+                assertThat(answer.status()).as("%s", answer).isEqualTo(200);
+                assertThat(answer.text()).doesNotContain("rejectedDataPoints");
+                acknowledged.set(number);
+            }
+            return acknowledged.get();
+        });
+        new Thread(task, "client").start();
+        Client client = new Client(acknowledged, task);
+        clients.add(client);
+        return client;
+    }
+
+    private void awaitMoreRequests() throws Exception {
+        for (Client client : clients) {
+            int goal = client.count() + REQUESTS_EACH_PHASE;
+            Waiting.until(
+                    "more requests are acknowledged",
+                    () -> client.count() >= goal || client.task().isDone());
+            if (client.task().isDone()) {
+                client.task().get(); // throws its failure
+            }
+        }
+    }
+}
