@@ -1,5 +1,6 @@
 package dev.quorumgate.cluster.recovery;
 
+import dev.quorumgate.cluster.raft.base.NodeFaults;
 import dev.quorumgate.cluster.raft.logfile.LogCheck;
 import dev.quorumgate.cluster.raft.logfile.OfflineRaft;
 import dev.quorumgate.storage.folder.DataFolder;
@@ -21,10 +22,13 @@ public final class DataCheck {
             return; // the node waits to join, and has no data
         }
         LogCheck.dryRun(folder.path(), identity.clusterId(), identity.id());
-        try (Replay replay = Replay.of(OfflineRaft.in(folder.path(), identity.clusterId()), identity.clusterId())) {
-            if (!replay.damage().isEmpty()) {
-                throw new IOException(replay.damage().get(0) + ". " + DataLayout.SNAPSHOT_REMEDY);
-            }
+        Replay replay = Replay.of(OfflineRaft.in(folder.path(), identity.clusterId()), identity.clusterId());
+        if (!replay.damage().isEmpty()) {
+            throw new IOException(replay.damage().get(0) + ". " + DataLayout.SNAPSHOT_REMEDY);
+        }
+        ApplyFaults faults = replay.faults();
+        if (!faults.isEmpty()) {
+            throw new IOException(faults.first() + ". " + NodeFaults.remedyForABug(folder.path()));
         }
     }
 }

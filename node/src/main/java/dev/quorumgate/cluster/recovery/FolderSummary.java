@@ -22,6 +22,7 @@ import java.util.OptionalLong;
  * @param configuration the members, according to this folder
  * @param contents the data that would be stored if all entries were committed
  * @param damage a sentence for each thing that is damaged or missing
+ * @param faults what {@code contents} lacks because it cannot be applied
  */
 public record FolderSummary(
         Path folder,
@@ -31,7 +32,8 @@ public record FolderSummary(
         LogPosition last,
         Configuration configuration,
         Contents contents,
-        List<String> damage) {
+        List<String> damage,
+        ApplyFaults faults) {
     public FolderSummary {
         damage = List.copyOf(damage);
     }
@@ -62,23 +64,23 @@ public record FolderSummary(
                 .mapToLong(snapshot -> snapshot.at().index())
                 .findFirst();
         OptionalLong term = raft.term();
-        try (Replay replay = Replay.of(raft, identity.clusterId())) {
-            List<String> damage = new ArrayList<>(missing(identity, term, replay.last()));
-            long proven = raft.lastProven(identity.id());
-            if (replay.last().index() < proven && replay.damage().isEmpty()) {
-                damage.add(OfflineRaft.endMissing(replay.last().index(), proven));
-            }
-            damage.addAll(replay.damage());
-            return new FolderSummary(
-                    folder,
-                    identity,
-                    term,
-                    snapshotIndex,
-                    replay.last(),
-                    replay.configuration(),
-                    Contents.of(replay.groups()),
-                    damage);
+        Replay replay = Replay.storable(raft, identity.clusterId());
+        List<String> damage = new ArrayList<>(missing(identity, term, replay.last()));
+        long proven = raft.lastProven(identity.id());
+        if (replay.last().index() < proven && replay.damage().isEmpty()) {
+            damage.add(OfflineRaft.endMissing(replay.last().index(), proven));
         }
+        damage.addAll(replay.damage());
+        return new FolderSummary(
+                folder,
+                identity,
+                term,
+                snapshotIndex,
+                replay.last(),
+                replay.configuration(),
+                Contents.of(replay.groups()),
+                damage,
+                replay.faults());
     }
 
     /** Returns why the folder may lack votes or data of its node. */

@@ -10,6 +10,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -49,7 +50,7 @@ final class FolderSwap {
         return folder.resolveSibling(folder.getFileName() + suffix);
     }
 
-    /** Returns the old folder that was moved aside when {@code folder} was exchanged, if there is one. */
+    /** Returns the old folder that was moved aside when {@code folder} was last exchanged, if there is one. */
     static Optional<Path> copyOf(Path folder) throws IOException {
         Path parent = folder.toAbsolutePath().normalize().getParent();
         if (parent == null || !Files.isDirectory(parent)) {
@@ -57,22 +58,25 @@ final class FolderSwap {
         }
         try (Stream<Path> siblings = Files.list(parent)) {
             return siblings.filter(each -> each.getFileName().toString().startsWith(folder.getFileName() + COPY))
-                    .sorted()
-                    .findFirst();
+                    .max(Comparator.naturalOrder());
+        }
+    }
+
+    /** Refuses an exchange that was done before. */
+    void requireFirst() throws IOException {
+        Optional<Path> before = copyOf(folder);
+        if (before.isPresent()) {
+            throw new RefusedForSafetyException("'" + folder + "' was recovered before: there is '" + before.get()
+                    + "'. To repeat the recovery, replace the folder by that copy");
         }
     }
 
     /**
      * Checks in advance whether the exchange is possible.
      *
-     * @throws RefusedForSafetyException if it was done before, or the folder cannot be moved
+     * @throws RefusedForSafetyException if the folder cannot be moved
      */
     void requirePossible() throws IOException {
-        Optional<Path> before = copyOf(folder);
-        if (before.isPresent()) {
-            throw new RefusedForSafetyException("'" + folder + "' was recovered before: there is '" + before.get()
-                    + "'. To repeat the recovery, replace the folder by that copy");
-        }
         if (folder.equals(parent) || !deviceOf(folder).equals(deviceOf(parent))) {
             throw cannotBeMoved("it is the root of a disk");
         }

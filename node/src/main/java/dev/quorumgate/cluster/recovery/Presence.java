@@ -55,6 +55,10 @@ public record Presence(List<Answer> answers, String leader) {
 
     /** Returns why no new cluster is needed, and what to do instead; empty if a new cluster is needed. */
     public Optional<String> objection(RecoveryPlan plan) {
+        if (!plan.best().faults().isEmpty() && leader.isEmpty() && !reasons().isEmpty()) {
+            return Optional.of("not all nodes are stopped: " + reasons()
+                    + ". Stop them, and keep their service manager from starting them again");
+        }
         if (!leader.isEmpty() || plan.isMajority(ids(answering()))) {
             return Optional.of("the cluster is running: " + reasons()
                     + (leader.isEmpty() ? "" : "; a majority follows " + leader)
@@ -69,7 +73,7 @@ public record Presence(List<Answer> answers, String leader) {
                     + ". If the nodes use TLS, give --tls-ca-file, --tls-cert-file and --tls-key-file");
         }
         Set<NodeId> together = new HashSet<>(listening);
-        together.addAll(ids(plan.intact()));
+        together.addAll(plan.startable());
         return !listening.isEmpty() && plan.isMajority(together)
                 ? Optional.of("with the nodes of these folders the cluster has a majority again: " + reasons()
                         + ". Start these nodes; then nothing is lost")

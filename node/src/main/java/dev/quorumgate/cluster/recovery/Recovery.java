@@ -76,6 +76,9 @@ public final class Recovery {
             throw new RefusedForSafetyException("'" + folder() + "' has no data for a new cluster: "
                     + String.join("; ", plan.best().damage()));
         }
+        if (plan.best().faults().isEmpty()) { // otherwise a client may have repeated its request after a recovery
+            exchange.requireFirst();
+        }
         exchange.requirePossible();
     }
 
@@ -110,8 +113,8 @@ public final class Recovery {
         Path checkpoint = folder().resolve("recovering");
         Path unfinished = exchange.beside(".recovered.qgb.part");
         WorkingCopy.delete(checkpoint);
-        try (Replay replay = Replay.of(raft, clusterId);
-                FileOutputStream out = new FileOutputStream(unfinished.toFile())) {
+        Replay replay = plan.best().faults().isEmpty() ? Replay.of(raft, clusterId) : Replay.storable(raft, clusterId);
+        try (FileOutputStream out = new FileOutputStream(unfinished.toFile())) {
             requireAsPlanned(replay);
             replay.checkpoint(checkpoint);
             try (ReadOnlyStore store = ReadOnlyStore.open(checkpoint, folder())) {

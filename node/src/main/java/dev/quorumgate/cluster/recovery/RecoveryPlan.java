@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
  * The content of a possible new cluster, and the data that would be lost.
  *
  * @param surveys all folders, in the given order
- * @param best the folder with the longest log; if several are equally long, the one whose node has the first name
+ * @param best the folder with the longest log; if several are equally long, the one with the least to skip, then by the name of its node
  * @param configuration the members according to the best folder; if its configuration is damaged, according to the folder with
  *     the latest one
  * @param intact voters whose folder is there and undamaged; if voters are being exchanged, of those before and after the change
@@ -32,6 +32,7 @@ public record RecoveryPlan(
         requireOneCluster(surveys);
         FolderSummary best = surveys.stream()
                 .max(Comparator.comparing(FolderSummary::last)
+                        .thenComparing(survey -> survey.faults().skipped().size(), Comparator.reverseOrder())
                         .thenComparing(survey -> survey.identity().node(), Comparator.reverseOrder()))
                 .orElseThrow(() -> new RefusedForSafetyException("no data folder was given"));
         Configuration configuration = best.damage().isEmpty()
@@ -92,7 +93,16 @@ public record RecoveryPlan(
 
     /** Returns whether it is sufficient to start the nodes of these folders. */
     public boolean isMajorityHere() {
-        return isMajority(intactIds());
+        return isMajority(startable());
+    }
+
+    /** Returns the intact voters that can apply their logs. There are none if they would receive an entry that fails. */
+    Set<NodeId> startable() {
+        return surveys.stream()
+                .filter(survey -> survey.faults().isEmpty() && best.faults().isEmpty())
+                .map(survey -> survey.identity().id())
+                .filter(intactIds()::contains)
+                .collect(Collectors.toSet());
     }
 
     /** Returns whether these members are a majority of the voters; false if the voters are unknown. */
@@ -106,6 +116,13 @@ public record RecoveryPlan(
 
     /** Returns a sentence about the data that would be lost. */
     public String loss() {
+        int skipped = best.faults().skipped().size();
+        return skipped == 0
+                ? lossOfEntries()
+                : "what cannot be applied (" + skipped + " listed as skipped); apart from that, " + lossOfEntries();
+    }
+
+    private String lossOfEntries() {
         if (configuration.voters().isEmpty()) {
             return "it is unknown what is missing: no folder has a list of the members";
         }

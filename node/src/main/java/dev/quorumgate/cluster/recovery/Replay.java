@@ -4,48 +4,42 @@ import dev.quorumgate.cluster.model.Configuration;
 import dev.quorumgate.cluster.model.LogPosition;
 import dev.quorumgate.cluster.raft.logfile.OfflineLog;
 import dev.quorumgate.cluster.raft.logfile.OfflineRaft;
+import dev.quorumgate.cluster.raft.logfile.PartialEntry;
 import dev.quorumgate.cluster.raft.ratis.SnapshotFolder;
 import dev.quorumgate.common.text.FileFailure;
 import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.storage.rocks.CorruptStoreException;
-import dev.quorumgate.storage.rocks.GroupStore;
 import dev.quorumgate.storage.rocks.NewerFormatException;
-import dev.quorumgate.storage.rocks.WorkingCopy;
-import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * The data that a node would have if all entries of its log were committed. It is created like at a start of the node: from the
- * newest usable snapshot and the log after it. The only folder that changes is that of the open database, which each start
- * creates again and which is deleted afterwards.
+ * newest usable snapshot and the log after it. Commands that cannot be applied are skipped and listed. Neither the snapshots
+ * nor the log change.
  */
-final class Replay implements Closeable, OfflineLog.Entries {
-    private final Path live;
-    private final GroupStore store;
-    private final List<String> damage;
-    private Groups groups;
-    private LogPosition last;
-    private Configuration configuration;
+final class Replay implements OfflineLog.Entries {
+    /** A check writes and loads the whole state, so it is too slow for each entry. */
+    private static final int ENTRIES_PER_CHECK = 64;
 
-    private Replay(
-            Path live,
-            GroupStore store,
-            Groups groups,
-            LogPosition last,
-            Configuration configuration,
-            List<String> damage) {
-        this.live = live;
+    private final ScratchStore store;
+    private final SkippingExecutor executor;
+    private final int pendingMax;
+    private final List<Batch> pending = new ArrayList<>();
+    private final List<String> damage = new ArrayList<>();
+    private Groups groups = Groups.EMPTY;
+    private LogPosition last = LogPosition.START;
+    private Configuration configuration = Configuration.NONE;
+
+    private Replay(ScratchStore store, SkippingExecutor.Check check, int pendingMax) {
         this.store = store;
-        this.groups = groups;
-        this.last = last;
-        this.configuration = configuration;
-        this.damage = damage;
+        this.executor = new SkippingExecutor(CommandExecutor::apply, check);
+        this.pendingMax = pendingMax;
     }
 
     /**
@@ -55,35 +49,53 @@ final class Replay implements Closeable, OfflineLog.Entries {
      *     read for another reason than damage; the message has the reason
      */
     static Replay of(OfflineRaft raft, String clusterId) throws IOException {
-        Configuration applied = raft.appliedConfiguration().orElse(Configuration.NONE);
-        List<String> damage = new ArrayList<>();
-        Replay replay = opened(raft, clusterId, applied, damage);
+        return new Replay(new ScratchStore(raft.live(), clusterId), view -> {}, 1).read(raft);
+    }
+
+    /** Like {@link #of}, and also skips the commands that leave a state that cannot be stored and loaded again. */
+    static Replay storable(OfflineRaft raft, String clusterId) throws IOException {
+        Replay replay = of(raft, clusterId);
+        ScratchStore store = replay.store;
         try {
-            raft.log().read(replay.last, replay).ifPresent(damage::add);
+            replay.groups = store.reload(replay::releaseGroups);
             return replay;
-        } catch (IOException | RuntimeException e) {
-            replay.close();
-            throw e;
+        } catch (CorruptStoreException | RuntimeException | StackOverflowError | AssertionError e) {
+            return new Replay(store, view -> store.reload(() -> view), ENTRIES_PER_CHECK).read(raft);
+        } catch (IOException e) {
+            return of(raft, clusterId); // a nearly full disk must not prevent a plan; a recovery checks what it writes
         }
     }
 
-    private static Replay opened(OfflineRaft raft, String clusterId, Configuration applied, List<String> damage)
-            throws IOException {
-        for (SnapshotFolder snapshot : raft.snapshots()) {
-            Optional<GroupStore> store = Optional.empty();
+    private Groups releaseGroups() {
+        Groups released = groups;
+        groups = Groups.EMPTY;
+        return released;
+    }
+
+    private Replay read(OfflineRaft raft) throws IOException {
+        configuration = raft.appliedConfiguration().orElse(Configuration.NONE);
+        loadNewestUsable(raft.snapshots());
+        raft.log().read(last, this).ifPresent(damage::add);
+        applyPending();
+        groups = groups.at(last.index());
+        return this;
+    }
+
+    private void loadNewestUsable(List<SnapshotFolder> snapshots) throws IOException {
+        for (SnapshotFolder snapshot : snapshots) {
             try {
-                store = Optional.of(open(raft.live(), Optional.of(snapshot.path()), clusterId));
-                Groups groups = store.get().load().groups();
-                requireIndex(snapshot, groups);
-                return new Replay(raft.live(), store.get(), groups, snapshot.at(), applied, damage);
+                Groups loaded = store.load(snapshot.path());
+                requireIndex(snapshot, loaded);
+                groups = loaded;
+                last = snapshot.at();
+                return;
             } catch (CorruptStoreException e) {
-                store.ifPresent(GroupStore::close);
                 damage.add("snapshot '" + snapshot.path() + "' is unusable: " + e.getMessage());
+            } catch (RuntimeException | StackOverflowError | AssertionError e) {
+                damage.add("snapshot '" + snapshot.path() + "' is unusable: " + e);
             } catch (NewerFormatException e) {
-                store.ifPresent(GroupStore::close);
                 throw e; // an older snapshot would only be a guess about the data of a newer version
             } catch (IOException e) {
-                store.ifPresent(GroupStore::close);
                 throw new IOException(
                         "cannot read snapshot '" + snapshot.path() + "': " + FileFailure.describe(e)
                                 + "; its content is unknown. Solve that problem, or use a copy of the folder; if the"
@@ -91,8 +103,6 @@ final class Replay implements Closeable, OfflineLog.Entries {
                         e);
             }
         }
-        GroupStore empty = open(raft.live(), Optional.empty(), clusterId);
-        return new Replay(raft.live(), empty, empty.load().groups(), LogPosition.START, applied, damage);
     }
 
     /** RocksDB treats a folder without its main files as a new and empty store. */
@@ -103,9 +113,8 @@ final class Replay implements Closeable, OfflineLog.Entries {
         }
     }
 
-    private static GroupStore open(Path live, Optional<Path> snapshot, String clusterId) throws IOException {
-        WorkingCopy.make(snapshot, live);
-        return GroupStore.open(live, clusterId);
+    ApplyFaults faults() throws IOException {
+        return executor.faults(groups, Instant.now());
     }
 
     /** Returns the data as of {@link #last}. */
@@ -134,8 +143,12 @@ final class Replay implements Closeable, OfflineLog.Entries {
     }
 
     @Override
-    public void batch(LogPosition at, Batch batch) {
-        groups = CommandExecutor.apply(groups, batch).next();
+    public void batch(LogPosition at, PartialEntry entry) throws IOException {
+        entry.unreadable().forEach(each -> executor.add(Skipped.of(entry.batch(), each.kind(), each.fault())));
+        pending.add(entry.batch());
+        if (pending.size() == pendingMax) {
+            applyPending();
+        }
         last = at;
     }
 
@@ -147,13 +160,11 @@ final class Replay implements Closeable, OfflineLog.Entries {
 
     @Override
     public void other(LogPosition at) {
-        groups = groups.at(at.index());
         last = at;
     }
 
-    @Override
-    public void close() throws IOException {
-        store.close();
-        WorkingCopy.delete(live);
+    private void applyPending() throws IOException {
+        groups = executor.apply(groups, pending);
+        pending.clear();
     }
 }

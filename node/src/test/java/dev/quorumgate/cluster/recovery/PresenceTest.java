@@ -65,7 +65,8 @@ class PresenceTest {
                 new LogPosition(1, 9),
                 members,
                 new FolderSummary.Contents(0, 0, 0),
-                List.of());
+                List.of(),
+                ApplyFaults.NONE);
         return new RecoveryPlan(
                 List.of(survey),
                 survey,

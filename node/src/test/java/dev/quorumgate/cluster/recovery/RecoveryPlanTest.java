@@ -146,7 +146,8 @@ class RecoveryPlanTest {
                 new LogPosition(term, index),
                 new Configuration(1, members(voters.toArray(String[]::new)), List.of()),
                 new FolderSummary.Contents(1, 2, 3),
-                damage);
+                damage,
+                ApplyFaults.NONE);
     }
 
     private static List<Member> members(String... names) {
@@ -169,7 +170,8 @@ class RecoveryPlanTest {
                 survey.last(),
                 configuration,
                 survey.contents(),
-                survey.damage());
+                survey.damage(),
+                ApplyFaults.NONE);
     }
 
     private static FolderSummary withIdentity(FolderSummary survey, DataFolder.Identity identity) {
@@ -181,7 +183,8 @@ class RecoveryPlanTest {
                 survey.last(),
                 survey.configuration(),
                 survey.contents(),
-                survey.damage());
+                survey.damage(),
+                ApplyFaults.NONE);
     }
 
     private static Stream<String> names(List<Member> members) {

@@ -9,6 +9,7 @@ import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.admin.cli.output.Report;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.Members;
+import dev.quorumgate.cluster.recovery.ApplyFaults;
 import dev.quorumgate.cluster.recovery.Presence;
 import dev.quorumgate.cluster.recovery.Recovery;
 import dev.quorumgate.cluster.recovery.RecoveryPlan;
@@ -60,6 +61,11 @@ public final class RecoverApplyVerb extends Verb {
     @Option(names = "--yes", description = "Confirm. Without this flag, nothing changes.")
     private boolean isMeant;
 
+    @Option(
+            names = "--skip-failed",
+            description = "Leave out the commands in the log that cannot be applied. 'recover plan' lists them.")
+    private boolean skipsFailed;
+
     @Mixin
     private VoterCheck voterCheck = new VoterCheck();
 
@@ -88,7 +94,9 @@ public final class RecoverApplyVerb extends Verb {
         recovery.requirePossible();
         Presence presence = voterCheck.of(plan);
         requireSense(plan, presence);
-        if (force.isDryRun() || !isMeant) {
+        ApplyFaults faults = plan.best().faults();
+        boolean lacksConsent = !faults.isEmpty() && !skipsFailed;
+        if (force.isDryRun() || !isMeant || lacksConsent) {
             show(RecoveryReport.of(plan, presence)
                     .fact("file", Cell.of(recovery.file().toString()))
                     .fact("copy", Cell.of(recovery.copy().toString()))
@@ -96,7 +104,10 @@ public final class RecoverApplyVerb extends Verb {
             say(
                     force.isDryRun()
                             ? "nothing was changed: this is a dry run"
-                            : "nothing was changed; to " + "confirm, add --yes");
+                            : "nothing was changed; to confirm, "
+                                    + (lacksConsent
+                                            ? "give --yes and --skip-failed, which drops what is listed as skipped"
+                                            : "add --yes"));
             return force.isDryRun() ? ExitCode.DONE : ExitCode.REFUSED;
         }
         presence.answers().forEach(answer -> say(answer.voter().name() + " " + answer.text()));
@@ -113,7 +124,12 @@ public final class RecoverApplyVerb extends Verb {
                 .fact("new_cluster_id", Cell.of(done.restore().clusterId().toString()))
                 .fact("start_command", Cell.of(start.toString()));
         addCommandsForTheOthers(report, done.restore());
+        RecoveryReport.addSkipped(report, faults);
         show(report);
+        if (!faults.isEmpty()) {
+            say("what is listed as skipped was left out. The same request can stop the new cluster, so stop its client"
+                    + " before you start the nodes");
+        }
         if (start.flags().stream().noneMatch(flag -> flag.startsWith("--web.config.file="))) {
             BackupReport.neededUsers(done.restore()).ifPresent(this::say);
         }
@@ -137,6 +153,11 @@ public final class RecoverApplyVerb extends Verb {
         Optional<String> objection = presence.objection(plan);
         if (objection.isPresent()) {
             throw new RefusedForSafetyException(objection.get() + anyway);
+        }
+        Optional<String> remaining = plan.best().faults().remaining();
+        if (remaining.isPresent()) {
+            throw new RefusedForSafetyException(
+                    plan.best().faults().first() + ". " + RecoveryReport.stopsAgain(remaining.get()) + anyway);
         }
         if (!plan.best().damage().isEmpty()) {
             throw new RefusedForSafetyException("the best folder is incomplete: "

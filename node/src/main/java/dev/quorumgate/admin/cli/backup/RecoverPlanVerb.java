@@ -24,7 +24,8 @@ import picocli.CommandLine.Parameters;
                     + "the folders are running.",
             "When a majority of the members is gone for good, copy the folders of those that are left to one "
                     + "machine, or look at"
-                    + " the only one where it is."
+                    + " the only one where it is.",
+            "If the nodes stop at a log entry that cannot be applied, it lists the commands that fail."
         })
 public final class RecoverPlanVerb extends Verb {
     @Parameters(paramLabel = "DIR", arity = "1..*", description = "Data folders of stopped nodes of one cluster.")
@@ -41,6 +42,9 @@ public final class RecoverPlanVerb extends Verb {
             show(RecoveryReport.of(plan, presence));
             if (plan.isMajorityHere()) {
                 say("a majority of the voters is here; it is better to just start these nodes again");
+            }
+            if (!plan.best().faults().isEmpty()) {
+                say(RecoveryReport.advice(plan.best().faults()));
             }
             presence.objection(plan).ifPresent(this::say);
             return ExitCode.DONE;

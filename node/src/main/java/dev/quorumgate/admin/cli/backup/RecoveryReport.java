@@ -3,13 +3,18 @@ package dev.quorumgate.admin.cli.backup;
 import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.admin.cli.output.Report;
 import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.recovery.ApplyFaults;
 import dev.quorumgate.cluster.recovery.FolderSummary;
 import dev.quorumgate.cluster.recovery.Presence;
 import dev.quorumgate.cluster.recovery.RecoveryPlan;
+import dev.quorumgate.cluster.recovery.Skipped;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 
 /** Writes a recovery plan. */
 final class RecoveryReport {
+    private static final String MANUAL = "see 'An entry cannot be applied' in docs/operating/recovery.md";
+
     private RecoveryReport() {}
 
     static Report of(RecoveryPlan plan, Presence presence) {
@@ -56,7 +61,44 @@ final class RecoveryReport {
         for (Presence.Answer answer : presence.answers()) {
             voters.row(Cell.of(answer.voter().name()), Cell.of(answer.voter().adminAddress()), Cell.of(answer.text()));
         }
+        addSkipped(report, best.faults());
         return report;
+    }
+
+    static void addSkipped(Report report, ApplyFaults faults) {
+        Report.Section skipped = report.section("skipped")
+                .number("index", "SKIPPED IN ENTRY")
+                .column("time")
+                .column("kind")
+                .column("groups")
+                .column("source")
+                .column("users")
+                .column("error");
+        for (Skipped each : faults.skipped()) {
+            skipped.row(
+                    Cell.of(each.index()),
+                    Cell.of(each.time().truncatedTo(ChronoUnit.MILLIS).toString()),
+                    Cell.of(each.kind()),
+                    list(each.groups(), " "),
+                    Cell.of(each.source()),
+                    list(each.users(), ", "),
+                    Cell.of(each.error()));
+        }
+        faults.remaining().ifPresent(error -> report.fact("remaining_error", Cell.of(error)));
+    }
+
+    /** Returns the next step for a log with faults. */
+    static String advice(ApplyFaults faults) {
+        return faults.first() + ". "
+                + faults.remaining()
+                        .map(RecoveryReport::stopsAgain)
+                        .orElse(
+                                "To keep everything except what is listed as skipped, run 'quorumgate recover apply' with"
+                                        + " --skip-failed and --yes; " + MANUAL);
+    }
+
+    static String stopsAgain(String error) {
+        return "A recovered cluster would stop again at its next entry: " + error + "; " + MANUAL;
     }
 
     private static Cell names(List<Member> members) {

@@ -158,15 +158,21 @@ public final class GroupStateMachine extends BaseStateMachine {
             return CompletableFuture.completedFuture(Message.EMPTY);
         } catch (IOException | RuntimeException | Error fault) {
             logger.error("cannot apply log entry {}", index, fault);
-            faults.report(
-                    NodeFaults.Fault.CANNOT_APPLY,
-                    "cannot apply log entry " + index + ": " + fault.getMessage()
-                            + "; the log in '" + DataLayout.raft(settings.storage())
-                            + "' is intact, see the log above for the cause");
+            faults.report(NodeFaults.Fault.CANNOT_APPLY, "cannot apply log entry " + index + ": " + explain(fault));
             // Thrown, not returned in the future. Ratis stops the division on an exception, but only logs a failed
             // future. The index would still advance, and this replica would silently differ.
             throw new IllegalStateException("cannot apply log entry " + index, fault);
         }
+    }
+
+    private String explain(Throwable fault) {
+        String intact = "; the log in '" + DataLayout.raft(settings.storage()) + "' is intact. ";
+        if (fault instanceof OutOfMemoryError) {
+            return fault + intact + "Start this node with more memory";
+        }
+        return (fault instanceof IOException ? fault.getMessage() : fault.toString())
+                + intact
+                + NodeFaults.remedyForABug(settings.storage());
     }
 
     public SnapshotPins pins() {

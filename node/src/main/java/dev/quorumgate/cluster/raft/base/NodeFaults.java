@@ -1,5 +1,7 @@
 package dev.quorumgate.cluster.raft.base;
 
+import java.nio.file.Path;
+
 /**
  * Handles faults after which this node cannot continue. Ratis then leaves a process that still seems to run, so the implementation must end
  * it. Called on threads of Ratis: must return at once, and may be called more than once.
@@ -23,4 +25,10 @@ public interface NodeFaults {
      * @param detail what happened and what to do
      */
     void report(Fault fault, String detail);
+
+    /** Returns the advice for a fault of the state machine, which is likely to hit all members. */
+    static String remedyForABug(Path storage) {
+        return "If this happens on all members, stop them and run: quorumgate recover plan " + storage
+                + "; see 'An entry cannot be applied' in docs/operating/recovery.md";
+    }
 }

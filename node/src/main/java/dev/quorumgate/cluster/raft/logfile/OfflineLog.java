@@ -3,9 +3,7 @@ package dev.quorumgate.cluster.raft.logfile;
 import dev.quorumgate.cluster.model.Configuration;
 import dev.quorumgate.cluster.model.LogPosition;
 import dev.quorumgate.cluster.raft.ratis.LogSegmentFile;
-import dev.quorumgate.cluster.raft.ratis.RatisEntries;
 import dev.quorumgate.common.text.FileFailure;
-import dev.quorumgate.state.command.Batch;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +25,7 @@ public final class OfflineLog {
 
     /** Receives each entry, in the order of the log. */
     public interface Entries {
-        void batch(LogPosition at, Batch batch) throws IOException;
+        void batch(LogPosition at, PartialEntry entry) throws IOException;
 
         void configuration(LogPosition at, Configuration members) throws IOException;
 
@@ -106,7 +104,7 @@ public final class OfflineLog {
 
     private static void pass(LogPosition at, LogEntryProto entry, Entries entries) throws IOException {
         switch (entry.getLogEntryBodyCase()) {
-            case STATEMACHINELOGENTRY -> entries.batch(at, RatisEntries.decode(entry));
+            case STATEMACHINELOGENTRY -> entries.batch(at, PartialEntry.of(entry));
             case CONFIGURATIONENTRY -> entries.configuration(at, OfflineRaft.configuration(entry));
             case METADATAENTRY, LOGENTRYBODY_NOT_SET -> entries.other(at);
         }

@@ -1,5 +1,6 @@
 package dev.quorumgate.cluster.raft.snapshot;
 
+import dev.quorumgate.cluster.raft.base.NodeFaults;
 import dev.quorumgate.cluster.raft.base.RaftSettings;
 import dev.quorumgate.common.text.ByteCount;
 import dev.quorumgate.storage.folder.DataLayout;
@@ -79,7 +80,9 @@ public final class SnapshotWriter {
             content = store.open(checkpoints.newestFolder());
         } catch (CorruptStoreException e) {
             throw new IOException(
-                    "snapshot '" + origin + "' is unusable: " + e.getMessage() + ". " + DataLayout.SNAPSHOT_REMEDY, e);
+                    "snapshot '" + origin + "' is unusable: " + e.getMessage() + ". " + DataLayout.SNAPSHOT_REMEDY
+                            + ". " + NodeFaults.remedyForABug(settings.storage()),
+                    e);
         }
         SnapshotInfo newest = checkpoints.getLatestSnapshot();
         TermIndex expected = newest == null ? TermIndex.INITIAL_VALUE : newest.getTermIndex();

@@ -1,0 +1,211 @@
+package dev.quorumgate.clustertests.members;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Cli;
+import dev.quorumgate.clustertests.harness.ClusterNode;
+import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.FaultyBuild;
+import dev.quorumgate.clustertests.harness.Folders;
+import dev.quorumgate.clustertests.harness.Gateway;
+import dev.quorumgate.clustertests.harness.NodeAddress;
+import dev.quorumgate.clustertests.harness.TestCluster;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.Waiting;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Goal: after a bug of the state machine has stopped all nodes, the procedure of the manual brings the data back, and says what
+ * it left out.
+ *
+ * <p>Method: the nodes and {@code recover} run a {@link FaultyBuild}, before and after the recovery.
+ */
+@ClusterTest
+class FailedEntryTest {
+    private static final int REFUSED = 6;
+    private static final int CANNOT_APPLY = 10;
+    private static final String THROWS = "if (next.hasJob(\"bad\")) throw new IllegalStateException(\"a bug\");";
+    private static final String AGING_FAILS = """
+            if (view.hasJob("old") && next.position().timeNanos() > view.position().timeNanos()) {
+                throw new StackOverflowError();
+            }
+            """;
+    private static final String WRONG_HASH = """
+            if (next.hasJob("bad") && !view.hasJob("bad")) {
+                try {
+                    var at = next.position();
+                    var field = Groups.class.getDeclaredField("position");
+                    field.setAccessible(true);
+                    field.set(next, new Groups.Position(at.appliedIndex(), at.sequence(), at.timeNanos(), 1));
+                } catch (ReflectiveOperationException e) {
+                    throw new LinkageError("Groups has changed", e);
+                }
+            }
+            """;
+
+    @Test
+    void skipsTheFailedPushOnlyWithConsent(TestRun run) throws Exception {
+        FaultyBuild build = FaultyBuild.with(run, THROWS);
+        TestCluster cluster = run.cluster().nodes(1).program(build).start();
+        ClusterNode node = cluster.node("n1");
+        String folder = node.storage().toString();
+        push(node, "before");
+        Instant sent = Instant.now().truncatedTo(ChronoUnit.MILLIS);
+        stopWithAPush(node, "bad");
+        assertThat(node.log().lines()).last().asString().contains("a bug", "quorumgate recover plan " + folder);
+
+        Cli.Result refused = build.run("recover", "apply", folder, "--yes");
+        assertThat(refused.exitCode()).as("%s", refused).isEqualTo(REFUSED);
+        assertThat(refused.out()).containsPattern("push +\\{job=\"bad\"} +127.0.0.1:.*a bug");
+        assertThat(refused.err()).contains("nothing was changed", "--skip-failed");
+        JsonObject skipped = onlySkipped(recover(build, node));
+
+        assertThat(node.log().says("cannot apply log entry " + skipped.get("index") + ":"))
+                .isTrue();
+        assertThat(Instant.parse(skipped.get("time").getAsString())).isBetween(sent, Instant.now());
+        assertThat(skipped.get("kind").getAsString()).isEqualTo("push");
+        assertThat(skipped.get("groups").getAsString()).isEqualTo("{job=\"bad\"}");
+        assertThat(skipped.get("error").getAsString()).isEqualTo("java.lang.IllegalStateException: a bug");
+        assertServes(cluster, "before");
+    }
+
+    @Tag("long")
+    @Test
+    void recoversThreeMembersAgainAfterTheClientRepeatsItsPush(TestRun run) throws Exception {
+        FaultyBuild build = FaultyBuild.with(run, THROWS);
+        TestCluster cluster = run.cluster().program(build).start();
+        for (String job : List.of("first", "second")) {
+            ClusterNode leader = cluster.leader();
+            push(leader, job);
+            stopWithAPush(leader, "bad");
+            for (ClusterNode node : cluster.all()) {
+                node.process().end();
+            }
+            Cli.Result plan = build.run(Stream.concat(
+                            Stream.of("recover", "plan"),
+                            cluster.all().stream().map(node -> node.storage().toString()))
+                    .toArray(String[]::new));
+            assertThat(plan.err())
+                    .contains("cannot be applied", "--skip-failed")
+                    .doesNotContain("just start");
+
+            JsonObject done = recover(build, leader, "--members", cluster.members());
+            for (ClusterNode other : cluster.except(leader)) {
+                Folders.delete(other.storage());
+                cluster.restore(other, Path.of(done.get("file").getAsString()));
+            }
+
+            assertServes(cluster, "first", job);
+        }
+    }
+
+    @Tag("long")
+    @Test
+    void skipsAPushWhoseStateCannotBeLoadedAndKeepsLaterOnes(TestRun run) throws Exception {
+        FaultyBuild build = FaultyBuild.with(run, WRONG_HASH);
+        TestCluster cluster = run.cluster().nodes(1).program(build).start();
+        ClusterNode node = cluster.node("n1");
+        for (String job : List.of("before", "bad", "later")) {
+            push(node, job);
+        }
+        assertThat(node.process().stop()).isZero();
+        node.start();
+        assertThat(node.process().awaitExit()).isEqualTo(1);
+        assertThat(node.log().says("quorumgate recover plan")).isTrue();
+        String clusterId = clusterId(build, node);
+
+        assertThat(build.run("recover", "apply", node.storage().toString(), "--yes", "--force", clusterId)
+                        .exitCode())
+                .isEqualTo(REFUSED);
+        JsonObject skipped = onlySkipped(recover(build, node, "--force", clusterId));
+
+        assertThat(skipped.get("groups").getAsString()).isEqualTo("{job=\"bad\"}");
+        assertServes(cluster, "before", "later");
+    }
+
+    @Tag("long")
+    @Test
+    void theGroupsCanBeImportedIfEachEntryFails(TestRun run) throws Exception {
+        FaultyBuild build = FaultyBuild.with(run, AGING_FAILS);
+        TestCluster cluster = run.cluster().nodes(1).program(build).start();
+        ClusterNode node = cluster.node("n1");
+        push(node, "old");
+        stopWithAPush(node, "innocent");
+
+        Cli.Result refused = build.run("recover", "apply", node.storage().toString(), "--yes", "--skip-failed");
+        assertThat(refused.exitCode()).isEqualTo(REFUSED);
+        assertThat(refused.err()).contains("would stop again", "StackOverflowError");
+        JsonObject done = recover(build, node, "--force", clusterId(build, node));
+
+        assertThat(onlySkipped(done).get("kind").getAsString()).isEqualTo("entry_time");
+        assertServes(cluster, "old", "innocent");
+        NodeAddress address = NodeAddress.onLoopback();
+        run.node(
+                        "empty",
+                        List.of(
+                                "--web.listen-address=" + address.http(),
+                                "--cluster.listen-address=" + address.raft(),
+                                "--admin.listen-address=" + address.admin(),
+                                "--storage.path=" + run.folder("empty")))
+                .start();
+        Gateway empty = new Gateway(address.httpUri());
+        Waiting.until("the new cluster is ready", empty::isReady);
+        Cli.of(run, List.of(address.admin())).require("import", node.gateway().url());
+        assertThat(empty.scrapePushed().text()).contains(series("old"), series("innocent"));
+    }
+
+    private static void push(ClusterNode node, String job) throws Exception {
+        assertThat(node.gateway().push("/job/" + job, "m 1\n").status()).isEqualTo(200);
+    }
+
+    private static void stopWithAPush(ClusterNode node, String job) throws Exception {
+        CompletableFuture<Answer> answer = node.gateway().pushAsync("/job/" + job, "m 1\n");
+        assertThat(node.process().awaitExit()).isEqualTo(CANNOT_APPLY);
+        assertThat(answer.thenApply(Answer::status).exceptionally(failure -> 0).get())
+                .isNotEqualTo(200);
+    }
+
+    private static String clusterId(FaultyBuild build, ClusterNode node) throws Exception {
+        return build.run("recover", "plan", node.storage().toString(), "-o", "json")
+                .json()
+                .get("cluster_id")
+                .getAsString();
+    }
+
+    private static JsonObject recover(FaultyBuild build, ClusterNode node, String... flags) throws Exception {
+        Cli.Result result = build.run(Stream.concat(
+                        Stream.of(
+                                "recover", "apply", node.storage().toString(), "--skip-failed", "--yes", "-o", "json"),
+                        Stream.of(flags))
+                .toArray(String[]::new));
+        assertThat(result.exitCode()).as("%s", result).isZero();
+        return result.json();
+    }
+
+    private static JsonObject onlySkipped(JsonObject report) {
+        assertThat(report.getAsJsonArray("skipped")).hasSize(1);
+        return report.getAsJsonArray("skipped").get(0).getAsJsonObject();
+    }
+
+    private static void assertServes(TestCluster cluster, String... jobs) throws IOException {
+        cluster.startAll();
+        cluster.awaitAllReady();
+        assertThat(cluster.awaitEqualStates().text())
+                .contains(Stream.of(jobs).map(FailedEntryTest::series).toList())
+                .doesNotContain("job=\"bad\"");
+    }
+
+    private static String series(String job) {
+        return "m{instance=\"\",job=\"" + job + "\"} 1\n";
+    }
+}

@@ -1,0 +1,186 @@
+package dev.quorumgate.cluster.recovery;
+
+import dev.quorumgate.cluster.raft.logfile.PartialEntry;
+import dev.quorumgate.state.apply.Transition;
+import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.storage.codec.OutcomeCodec;
+import dev.quorumgate.storage.rocks.CorruptStoreException;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BiFunction;
+
+/**
+ * Applies log entries, and skips the commands at which the state machine fails. That is a pure function, so a failed
+ * attempt has no effect, and further attempts can find the command by bisection. For one thread.
+ */
+final class SkippingExecutor {
+    private final BiFunction<Groups, Batch, Transition> stateMachine;
+    private final Check check;
+    private final List<Skipped> skipped = new ArrayList<>();
+
+    /** A further condition for the result of an entry. */
+    interface Check {
+        /** Throws {@link CorruptStoreException} or an unchecked exception if the view is at fault. */
+        void accept(Groups view) throws IOException;
+    }
+
+    /** An attempt has failed because of a bug, which is the cause. */
+    private static final class BugException extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        BugException(Throwable cause) {
+            super(cause);
+        }
+
+        Throwable fault() {
+            return Objects.requireNonNull(getCause());
+        }
+    }
+
+    SkippingExecutor(BiFunction<Groups, Batch, Transition> stateMachine, Check check) {
+        this.stateMachine = stateMachine;
+        this.check = check;
+    }
+
+    /**
+     * Returns the view after the entries. If nothing fails, only that view is checked.
+     *
+     * @throws IOException if an entry fails whatever is skipped, or the disk fails
+     */
+    Groups apply(Groups view, List<Batch> entries) throws IOException {
+        if (entries.isEmpty()) {
+            return view;
+        }
+        try {
+            return attempt(view, entries);
+        } catch (BugException e) {
+            int half = entries.size() / 2;
+            return half == 0
+                    ? applyInPart(view, entries.get(0))
+                    : apply(apply(view, entries.subList(0, half)), entries.subList(half, entries.size()));
+        }
+    }
+
+    /** Adds a command that was left out before its entry came here. */
+    void add(Skipped command) {
+        skipped.add(command);
+    }
+
+    /** Returns what was skipped. If there is anything, it also tries the work that a leader would begin with. */
+    ApplyFaults faults(Groups last, Instant now) throws IOException {
+        if (skipped.isEmpty()) {
+            return ApplyFaults.NONE;
+        }
+        Batch next = new Batch(
+                last.position().appliedIndex() + 1,
+                ChronoUnit.NANOS.between(Instant.EPOCH, now),
+                List.copyOf(last.backlog().nextSteps()));
+        return new ApplyFaults(skipped, faultOf(last, next).map(Throwable::toString));
+    }
+
+    private Groups applyInPart(Groups view, Batch entry) throws IOException {
+        Batch rest = entry;
+        Optional<Throwable> withoutCommands = faultOf(view, firstCommands(entry, 0));
+        if (withoutCommands.isPresent()) {
+            // Each entry drops what has become too old. Nothing becomes old while the time stands still.
+            rest = changed(entry, view.position().timeNanos(), entry.commands());
+            skipped.add(Skipped.of(entry, Skipped.ENTRY_TIME, withoutCommands.get()));
+        }
+        int unusedNumbers = 0;
+        while (true) {
+            try {
+                return useSequenceNumbers(attempt(view, List.of(rest)), rest, unusedNumbers);
+            } catch (BugException e) {
+                int count = fewestFailingCommands(view, rest);
+                if (count == 0 || rest.commands().get(count - 1).equals(PartialEntry.NO_COMMAND)) {
+                    throw new IOException(
+                            "log entry " + entry.index() + " cannot be applied, even without its commands: " + e.fault()
+                                    + ". Keep the folder for a version that corrects this, and restore a backup meanwhile",
+                            e);
+                }
+                List<Command> commands = new ArrayList<>(rest.commands());
+                Command failed = commands.set(count - 1, PartialEntry.NO_COMMAND);
+                skipped.add(Skipped.of(
+                        entry, failed, faultOf(view, firstCommands(rest, count)).orElse(e.fault())));
+                unusedNumbers += furtherSequenceNumbers(failed);
+                rest = changed(rest, rest.proposedAtNanos(), commands);
+            }
+        }
+    }
+
+    private int fewestFailingCommands(Groups view, Batch entry) throws IOException {
+        int low = 0;
+        int high = entry.commands().size();
+        while (low < high) {
+            int middle = (low + high) / 2;
+            if (faultOf(view, firstCommands(entry, middle)).isPresent()) {
+                high = middle;
+            } else {
+                low = middle + 1;
+            }
+        }
+        return high;
+    }
+
+    /** Later entries name deletions and views by their sequence numbers, so these must not shift. */
+    private Groups useSequenceNumbers(Groups view, Batch entry, int count) throws BugException, IOException {
+        Batch filler = new Batch(
+                entry.index(),
+                entry.proposedAtNanos(),
+                Collections.nCopies(count, PartialEntry.NO_COMMAND),
+                entry.format(),
+                entry.trashBytesMax());
+        return count == 0 ? view : attempt(view.at(entry.index() - 1), List.of(filler));
+    }
+
+    private static int furtherSequenceNumbers(Command command) {
+        Command inner = command instanceof Command.Request request ? request.command() : command;
+        if (inner instanceof Command.PushGroups groups) {
+            return groups.pushes().size();
+        }
+        return inner instanceof Command.Restore restore ? restore.keys().size() : 0;
+    }
+
+    private Optional<Throwable> faultOf(Groups view, Batch entry) throws IOException {
+        try {
+            attempt(view, List.of(entry));
+            return Optional.empty();
+        } catch (BugException e) {
+            return Optional.of(e.fault());
+        }
+    }
+
+    /** A lack of memory or a missing class is no fault of a command, so these errors end the recovery. */
+    private Groups attempt(Groups view, List<Batch> entries) throws BugException, IOException {
+        try {
+            Groups next = view;
+            for (Batch entry : entries) {
+                Transition step = stateMachine.apply(next, entry);
+                OutcomeCodec.encode(step.outcomes()); // a node also stops if this fails
+                next = step.next();
+            }
+            check.accept(next);
+            return next;
+        } catch (CorruptStoreException | RuntimeException | StackOverflowError | AssertionError e) {
+            throw new BugException(e);
+        }
+    }
+
+    private static Batch firstCommands(Batch entry, int count) {
+        List<Command> commands = new ArrayList<>(entry.commands());
+        Collections.fill(commands.subList(count, commands.size()), PartialEntry.NO_COMMAND);
+        return changed(entry, entry.proposedAtNanos(), commands);
+    }
+
+    private static Batch changed(Batch entry, long timeNanos, List<Command> commands) {
+        return new Batch(entry.index(), timeNanos, commands, entry.format(), entry.trashBytesMax(), entry.origins());
+    }
+}

@@ -1,0 +1,152 @@
+package dev.quorumgate.cluster.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.apply.CommandExecutor;
+import dev.quorumgate.state.apply.TestRules;
+import dev.quorumgate.state.apply.Transition;
+import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.LogFormat;
+import dev.quorumgate.state.view.Groups;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Goal: a recovery skips the commands that fail, and nothing else.
+ *
+ * <p>Method: the real state machine behind a wrapper that throws.
+ */
+class SkippingExecutorTest {
+    private static final GroupingKey BAD = GroupingKey.ofJob("bad");
+    private static final Runnable BUG = () -> {
+        throw new IllegalStateException("a bug");
+    };
+
+    @Test
+    void keepsTheOtherCommandsOfEachBatchAndAddsARepeatedBatchOnce() throws Exception {
+        Command ofAlice = new Command.Request(push("bad"), List.of("alice"), Optional.empty());
+        List<Command> commands = List.of(ofAlice, push("sum"), push("sum"), push("bad"), push("sum"));
+        List<Batch.Origin> origins = List.of(new Batch.Origin("n1", 1, 2), new Batch.Origin("n2", 1, 3));
+        Batch rules = entry(1, TestRules.set("rules: [{match: 'job=\"sum\"', aggregate: true}]"));
+        SkippingExecutor executor = failingWith(BUG);
+
+        Groups view = executor.apply(
+                Groups.EMPTY,
+                List.of(
+                        rules,
+                        new Batch(2, 2, commands, LogFormat.NEWEST, OptionalLong.empty(), origins),
+                        new Batch(3, 3, commands, LogFormat.NEWEST, OptionalLong.empty(), origins),
+                        entry(4, push("later"))));
+
+        Groups expected = failingWith(BUG)
+                .apply(
+                        Groups.EMPTY,
+                        List.of(rules, entry(2, push("other"), push("sum"), push("sum"), push("other"), push("sum"))));
+        GroupingKey sum = GroupingKey.ofJob("sum");
+        assertThat(view.digest(sum)).isNotZero().isEqualTo(expected.digest(sum));
+        assertThat(view.hasJob("later")).isTrue();
+        ApplyFaults faults = executor.faults(view, Instant.EPOCH);
+        assertThat(faults.remaining()).isEmpty();
+        assertThat(faults.skipped()).extracting(Skipped::users).containsExactly(List.of("alice"), List.of());
+        assertThat(faults.skipped()).allSatisfy(each -> {
+            assertThat(each.index()).isEqualTo(2);
+            assertThat(each.time()).isEqualTo(Instant.EPOCH.plusNanos(2));
+            assertThat(each.kind()).isEqualTo("push");
+            assertThat(each.groups()).containsExactly("{job=\"bad\"}");
+            assertThat(each.error()).isEqualTo("java.lang.IllegalStateException: a bug");
+        });
+    }
+
+    @Test
+    void skipsAPushOfSeveralGroupsAsAWholeAndKeepsLaterSequenceNumbers() throws Exception {
+        Batch entry = entry(1, new Command.PushGroups(List.of(push("good"), push("bad"))));
+        SkippingExecutor executor = failingWith(BUG);
+
+        Groups view = executor.apply(Groups.EMPTY, List.of(entry));
+
+        assertThat(view.hasJob("good")).isFalse();
+        assertThat(view.position().sequence())
+                .isEqualTo(CommandExecutor.apply(Groups.EMPTY, entry)
+                        .next()
+                        .position()
+                        .sequence());
+        assertThat(executor.faults(view, Instant.EPOCH).skipped())
+                .flatExtracting(Skipped::groups)
+                .containsExactly("{job=\"good\"}", "{job=\"bad\"}");
+    }
+
+    @Test
+    void skipsForAStackOverflowButNotForALackOfMemory() throws Exception {
+        List<Batch> log = List.of(entry(1, push("bad"), push("good")));
+        SkippingExecutor overflowing = failingWith(() -> {
+            throw new StackOverflowError();
+        });
+        SkippingExecutor tooSmall = failingWith(() -> {
+            throw new OutOfMemoryError();
+        });
+
+        assertThat(overflowing.apply(Groups.EMPTY, log).hasJob("good")).isTrue();
+        assertThatThrownBy(() -> tooSmall.apply(Groups.EMPTY, log)).isInstanceOf(OutOfMemoryError.class);
+    }
+
+    @Test
+    void skipsNothingForAFailingDisk() {
+        SkippingExecutor executor = new SkippingExecutor(CommandExecutor::apply, view -> {
+            throw new IOException("no space");
+        });
+
+        assertThatThrownBy(() -> executor.apply(Groups.EMPTY, List.of(entry(1, push("good")))))
+                .hasMessage("no space");
+    }
+
+    @Test
+    void keepsTheCommandsOfAnEntryThatFailsBecauseOfItsTime() throws Exception {
+        SkippingExecutor executor = failingIf(view -> view.position().timeNanos() >= 2, BUG);
+
+        Groups view = executor.apply(Groups.EMPTY, List.of(entry(1, push("a")), entry(2, push("b"))));
+
+        assertThat(view.byKey().size()).isEqualTo(2);
+        ApplyFaults faults = executor.faults(view, Instant.EPOCH.plusNanos(3));
+        assertThat(faults.skipped()).extracting(Skipped::kind).containsExactly(Skipped.ENTRY_TIME);
+        assertThat(faults.remaining()).isPresent();
+    }
+
+    @Test
+    void givesUpIfNoEntryCanBeApplied() {
+        assertThatThrownBy(() -> failingIf(view -> true, BUG).apply(Groups.EMPTY, List.of(entry(1, push("a")))))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("log entry 1 cannot be applied, even without its commands");
+    }
+
+    private static SkippingExecutor failingWith(Runnable fault) {
+        return failingIf(view -> view.byKey().get(BAD) != null, fault);
+    }
+
+    private static SkippingExecutor failingIf(Predicate<Groups> isBad, Runnable fault) {
+        return new SkippingExecutor(
+                (view, entry) -> {
+                    Transition step = CommandExecutor.apply(view, entry);
+                    if (isBad.test(step.next())) {
+                        fault.run();
+                    }
+                    return step;
+                },
+                view -> {});
+    }
+
+    private static Batch entry(long index, Command... commands) {
+        return new Batch(index, index, List.of(commands));
+    }
+
+    private static Command.Push push(String job) {
+        return (Command.Push) TestRules.put(GroupingKey.ofJob(job), "# TYPE runs_total counter\nruns_total 1\n");
+    }
+}
