@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
@@ -15,10 +16,13 @@ import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.Waiting;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -91,18 +95,17 @@ class FailedEntryTest {
             for (ClusterNode node : cluster.all()) {
                 node.process().end();
             }
-            Cli.Result plan = build.run(Stream.concat(
-                            Stream.of("recover", "plan"),
-                            cluster.all().stream().map(node -> node.storage().toString()))
-                    .toArray(String[]::new));
+            Cli.Result plan = runFromTheManual("recover plan", build, cluster, leader);
             assertThat(plan.err())
                     .contains("cannot be applied", "--skip-failed")
                     .doesNotContain("just start");
 
-            JsonObject done = recover(build, leader, "--members", cluster.members());
+            assertThat(runFromTheManual("recover apply", build, cluster, leader).out())
+                    .contains("{job=\"bad\"}");
             for (ClusterNode other : cluster.except(leader)) {
                 Folders.delete(other.storage());
-                cluster.restore(other, Path.of(done.get("file").getAsString()));
+                Files.copy(backupOf(leader), backupOf(other), StandardCopyOption.REPLACE_EXISTING);
+                runFromTheManual("backup restore", build, cluster, other);
             }
 
             assertServes(cluster, "first", job);
@@ -162,6 +165,40 @@ class FailedEntryTest {
         Waiting.until("the new cluster is ready", empty::isReady);
         Cli.of(run, List.of(address.admin())).require("import", node.gateway().url());
         assertThat(empty.scrapePushed().text()).contains(series("old"), series("innocent"));
+    }
+
+    /** Runs a command of the procedure, with the paths and addresses of a node. */
+    private static Cli.Result runFromTheManual(String verb, FaultyBuild build, TestCluster cluster, ClusterNode node)
+            throws Exception {
+        String procedure = Files.readString(Build.root().resolve("docs/operating/recovery.md"))
+                .split("## An entry cannot be applied", 2)[1];
+        String line = procedure
+                .lines()
+                .map(String::strip)
+                .filter(each -> each.startsWith("quorumgate " + verb))
+                .findFirst()
+                .orElseThrow();
+        Map<String, String> here = Map.of(
+                "/var/lib/quorumgate",
+                node.storage().toString(),
+                "quorumgate.recovered.qgb",
+                backupOf(node).toString(),
+                "n2",
+                node.name(),
+                "n1=host1:9191:9192,n2=host2:9191:9192,n3=host3:9191:9192",
+                cluster.members());
+        String[] arguments = Stream.of(line.split(" "))
+                .skip(1)
+                .map(word -> here.getOrDefault(word, word))
+                .toArray(String[]::new);
+        assertThat(arguments).noneMatch(word -> word.contains("host1"));
+        Cli.Result result = build.run(arguments);
+        assertThat(result.exitCode()).as("%s", result).isZero();
+        return result;
+    }
+
+    private static Path backupOf(ClusterNode node) {
+        return Path.of(node.storage() + ".recovered.qgb");
     }
 
     private static void push(ClusterNode node, String job) throws Exception {
