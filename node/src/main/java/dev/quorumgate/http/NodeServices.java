@@ -28,7 +28,6 @@ public record NodeServices(
         Supplier<CompletableFuture<Boolean>> confirmsLeadership,
         Readiness readiness,
         NodeMetrics metrics,
-
         NodeInfo info,
         ClusterInfo cluster,
         Duration maxStaleness,

@@ -29,7 +29,6 @@ import java.util.stream.Collectors;
 public final class SeriesQuery {
     private static final int METRICS_NAMED_MAX = 100;
     private static final int SERIES_NAMED_MAX = 20;
-    private static final Label NO_INSTANCE = new Label("instance", "");
 
     private final GroupingKey key;
     private final String text;
@@ -153,7 +152,7 @@ public final class SeriesQuery {
         for (Label label : labels) {
             if (labelNames.contains(label.name())) {
                 named++;
-            } else if (!group.has(label.name()) && !label.equals(NO_INSTANCE)) {
+            } else if (!group.has(label.name()) && !label.equals(GroupingKey.NO_INSTANCE)) {
                 return false;
             }
         }

@@ -194,7 +194,7 @@ public final class NodeMetrics {
         gauge(
                 "quorumgate_store_withheld_families",
                 "Stored families that scrapes leave out, because they contradict earlier ones. Only after pushes"
-                        + " without the consistency check.",
+                        + " without the consistency check, or from before log format 8.",
                 view,
                 Groups::withheldCount);
         gauge(

@@ -45,12 +45,14 @@ public final class Increments {
     /**
      * Returns the increments of a push.
      *
+     * @param mayJoin whether untyped parts may become a histogram, whose series have no label {@code le}
      * @param storedTypes finds the type with which any group has a name
      * @param work see {@link Increment#addTo}
      */
     public static Increments of(
             List<MetricFamily> pushed,
             Aggregation aggregation,
+            boolean mayJoin,
             Function<String, Optional<MetricType>> storedTypes,
             LongConsumer work)
             throws NotAddableException {
@@ -62,7 +64,7 @@ public final class Increments {
             increments.add(family, owners.get(family.name()));
         }
         for (UntypedParts parts : UntypedParts.in(families)) {
-            increments.join(parts, storedTypes);
+            increments.join(parts, mayJoin, storedTypes);
         }
         increments.byName.replaceAll((name, increment) -> relabelled(increment, aggregation, work));
         return increments;
@@ -119,7 +121,7 @@ public final class Increments {
         return CreationTimes.areOf(owner, gauge);
     }
 
-    private void join(UntypedParts parts, Function<String, Optional<MetricType>> storedTypes)
+    private void join(UntypedParts parts, boolean mayJoin, Function<String, Optional<MetricType>> storedTypes)
             throws NotAddableException {
         List<Increment> each = parts.families().stream()
                 .map(family -> Objects.requireNonNull(byName.get(family.name())))
@@ -135,7 +137,7 @@ public final class Increments {
                         name,
                         "has no type, so it keeps its last value; declare it as a counter to add it up, or as a gauge");
             }
-        } else if (byName.containsKey(parts.name()) || parts.collideWith(storedTypes)) {
+        } else if (!mayJoin || byName.containsKey(parts.name()) || parts.collideWith(storedTypes)) {
             each.forEach(part -> byName.put(part.family().name(), new Increment(part.family(), GaugeMode.SUM, false)));
         } else {
             for (MetricFamily family : parts.families()) {

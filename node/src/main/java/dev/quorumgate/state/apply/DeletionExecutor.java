@@ -239,6 +239,9 @@ final class DeletionExecutor {
 
     private void moveToTrash(Group group) {
         entry.history().deleted(group.key());
+        if (group.isRenamed()) {
+            entry.history().deleted(Totals.twinOf(group.key())); // an import knows it by that key
+        }
         result = result.plusOne(entry.trash().add(group, result.id()));
     }
 

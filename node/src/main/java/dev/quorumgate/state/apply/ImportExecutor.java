@@ -36,7 +36,7 @@ final class ImportExecutor {
         this.delta = entry.groups();
         this.push = push;
         this.times = push.imported().orElseThrow().notAfter(entry.timeNanos());
-        this.group = delta.group(push.key());
+        this.group = delta.group(delta.presentKey(push.key()));
         this.earlierImport = entry.history().importOf(push.key()).sequence();
     }
 
@@ -113,7 +113,8 @@ final class ImportExecutor {
 
     /** Returns whether the imported counts are, or are to be, mixed with others. */
     private boolean meetsTotals(GroupingKey keyOfTotals) {
-        if (!keyOfTotals.equals(push.key()) && (times.addsToTotals() || earlierImport == ImportedKeys.Entry.ADDED)) {
+        if (!keyOfTotals.equals(delta.presentKey(push.key()))
+                && (times.addsToTotals() || earlierImport == ImportedKeys.Entry.ADDED)) {
             return true;
         }
         return group != null && group.wasPushed() && (earlierImport == 0 || group.pushSequence() != earlierImport);

@@ -53,7 +53,7 @@ final class KeyRepair {
     }
 
     private void repair(GroupingKey key, String name) {
-        GroupingKey current = entry.totals().afterRenaming(key);
+        GroupingKey current = delta.presentKey(key);
         GroupFamily held = Objects.requireNonNull(delta.family(current, name));
         GroupingKey fitting = entry.totals().fitKey(current, List.of(held.family()));
         if (!fitting.equals(key)) {

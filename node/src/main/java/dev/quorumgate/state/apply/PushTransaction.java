@@ -49,7 +49,7 @@ final class PushTransaction {
     /** Like {@link #apply()}, if the families of the push are already in the form in which they are stored. */
     @Nullable
     Refusal apply(List<GroupFamily> written) {
-        Group old = delta.groupOrEmpty(push.key(), sequence);
+        Group old = delta.groupOrEmpty(delta.presentKey(push.key()), sequence);
         int stored = old.families().size();
         int limit = entry.format().metricNamesMax(push.families().size());
         if (stored + push.families().size() > limit) {
@@ -61,7 +61,7 @@ final class PushTransaction {
                                 + "; use labels instead of names, or spread the metrics over several groups");
             }
         }
-        return new PushCheck(delta, push.checked(), push.limits()).change(push.key(), () -> replaceGroup(old, written));
+        return new PushCheck(delta, push.checked(), push.limits()).change(old.key(), () -> replaceGroup(old, written));
     }
 
     private long familiesAfter(GroupFamilies stored) {

@@ -37,7 +37,7 @@ final class PushWriter {
 
     /** Returns the group that the push at this position has changed. It differs from the key of the push if labels were dropped. */
     GroupingKey changedBy(int position) {
-        return totals.afterRenaming(changed.get(position));
+        return delta.presentKey(changed.get(position));
     }
 
     boolean hasAdded() {
@@ -88,10 +88,10 @@ final class PushWriter {
 
     private @Nullable Refusal add(Command.Push push, Aggregation aggregation, long sequence)
             throws NotAddableException {
-        Increments increments = totals.incrementsOf(push.families(), aggregation);
+        GroupingKey ofTotals = totals.keyFor(push.key(), aggregation);
+        Increments increments = totals.incrementsOf(ofTotals, push.families(), aggregation);
         GroupingKey key = totals.fitKey(
-                totals.keyFor(push.key(), aggregation),
-                increments.all().stream().map(Increment::family).toList());
+                ofTotals, increments.all().stream().map(Increment::family).toList());
         Increment.Origin origin = push.imported().isPresent() ? Increment.Origin.TOTALS : Increment.Origin.PUSH;
         List<GroupFamily> written = new ArrayList<>();
         for (Increment increment : increments.all()) {

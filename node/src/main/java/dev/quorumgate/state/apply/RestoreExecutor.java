@@ -57,11 +57,12 @@ final class RestoreExecutor {
         if (deleted == null) {
             return "it is not in the trash";
         }
-        GroupingKey target = wasPushed(key)
-                ? key
+        GroupingKey present = delta.presentKey(key);
+        GroupingKey target = wasPushed(present)
+                ? present
                 : entry.totals()
                         .fitKey(
-                                key,
+                                present,
                                 deleted.families().stream()
                                         .map(GroupFamily::family)
                                         .toList());

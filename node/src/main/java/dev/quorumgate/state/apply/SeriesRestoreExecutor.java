@@ -53,7 +53,7 @@ final class SeriesRestoreExecutor {
         this.delta = entry.groups();
         this.totals = entry.totals();
         this.command = command;
-        this.key = totals.afterRenaming(command.key());
+        this.key = delta.presentKey(command.key());
     }
 
     Outcome apply() {

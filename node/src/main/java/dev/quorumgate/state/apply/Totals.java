@@ -12,7 +12,6 @@ import dev.quorumgate.state.command.TimeFamilies;
 import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.series.SeriesTree;
 import dev.quorumgate.state.view.EntryWork;
-import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.SharedFamily;
 import java.util.List;
@@ -24,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 final class Totals {
     /** The work to decode one byte of labels. */
     private static final long DECODED_LABEL_BYTES = 4;
+
+    private static final String BOUND = "le";
 
     private final GroupsDelta delta;
     private final EntryWork work;
@@ -44,7 +45,7 @@ final class Totals {
         if (key.has("instance") || delta.group(key) != null) {
             return key;
         }
-        GroupingKey twin = GroupingKey.of(TimeFamilies.labels(key));
+        GroupingKey twin = twinOf(key);
         return delta.group(twin) == null ? key : twin;
     }
 
@@ -69,25 +70,22 @@ final class Totals {
                 fitting = fitting.without(label);
             }
         }
-        if (!fitting.equals(key) && delta.group(fitting) == null) {
-            Group twin = delta.group(GroupingKey.of(TimeFamilies.labels(fitting)));
-            if (twin != null) {
-                delta.rename(twin, fitting);
-            }
+        if (fitting.equals(key) || delta.group(fitting) != null) {
+            return fitting;
         }
-        return fitting;
+        GroupingKey withoutInstance = fitting.without(GroupingKey.NO_INSTANCE);
+        Optional.ofNullable(delta.group(twinOf(withoutInstance))).ifPresent(delta::rename);
+        return withoutInstance;
     }
 
-    /** Returns the present key of a group that {@link #fitKey} may have renamed. */
-    GroupingKey afterRenaming(GroupingKey key) {
-        return delta.format().fitsKeysToSeries() && delta.group(key) == null
-                ? key.without(GroupingKey.NO_INSTANCE)
-                : key;
+    /** Returns the key with an empty instance, unless it has an instance. */
+    static GroupingKey twinOf(GroupingKey key) {
+        return GroupingKey.of(TimeFamilies.labels(key));
     }
 
-    /** Returns whether a total can lack this grouping label: it is that of a twin, or it becomes the bound of a bucket when untyped parts are joined. */
+    /** Returns whether a total can lack this grouping label: it is that of a twin, or format 7 has made it the bound of a bucket. */
     static boolean mayBeLacking(Label label) {
-        return label.equals(GroupingKey.NO_INSTANCE) || label.name().equals("le");
+        return label.equals(GroupingKey.NO_INSTANCE) || label.name().equals(BOUND);
     }
 
     private boolean allHave(MetricFamily family, Label label) {
@@ -102,13 +100,15 @@ final class Totals {
 
     /** Returns the key of the group that a push with this key changes. */
     GroupingKey targetOf(GroupingKey pushed) {
-        return keyFor(pushed).orElse(pushed);
+        return keyFor(pushed).orElseGet(() -> delta.presentKey(pushed));
     }
 
-    Increments incrementsOf(List<MetricFamily> pushed, Aggregation aggregation) throws NotAddableException {
+    Increments incrementsOf(GroupingKey key, List<MetricFamily> pushed, Aggregation aggregation)
+            throws NotAddableException {
         return Increments.of(
                 pushed,
                 aggregation,
+                !(delta.format().fitsKeysToSeries() && key.has(BOUND)),
                 name -> Optional.ofNullable(delta.names().byName().get(name)).map(SharedFamily::type),
                 this::spend);
     }

@@ -179,6 +179,15 @@ public final class GroupsDelta {
         return groupSlot(key).value();
     }
 
+    /** Returns the key under which a group is stored. That is the given one, unless the group was {@linkplain #rename renamed}. */
+    public GroupingKey presentKey(GroupingKey key) {
+        if (!key.labels().contains(GroupingKey.NO_INSTANCE) || group(key) != null) {
+            return key;
+        }
+        Group twin = group(key.without(GroupingKey.NO_INSTANCE));
+        return twin != null && twin.isRenamed() ? twin.key() : key;
+    }
+
     /** Returns the stored group, or an empty one that the command with this sequence number would create. */
     public Group groupOrEmpty(GroupingKey key, long sequence) {
         Group group = group(key);
@@ -344,9 +353,10 @@ public final class GroupsDelta {
         }
     }
 
-    /** Gives a group another key, which must be free and give the same labels to its times. No scrape changes. */
-    public void rename(Group group, GroupingKey to) {
+    /** Removes {@code instance=""} from the key of a group. The new key must be free. No scrape changes. */
+    public void rename(Group group) {
         GroupingKey from = group.key();
+        GroupingKey to = from.without(GroupingKey.NO_INSTANCE);
         Group renamed = group.toBuilder().key(to).build();
         spendOnGroup(from, true);
         for (GroupFamily held : group.families().all()) {
@@ -447,7 +457,7 @@ public final class GroupsDelta {
     /** Returns how the stored values of a group were added up, by a rule or by exports; empty if they are no totals. */
     public Optional<Aggregation> aggregationOfTotals(GroupingKey key) {
         return aggregationOf(key)
-                .or(() -> Optional.ofNullable(group(key))
+                .or(() -> Optional.ofNullable(group(presentKey(key)))
                         .filter(Group::hasExports)
                         .map(any -> Aggregation.DEFAULT));
     }

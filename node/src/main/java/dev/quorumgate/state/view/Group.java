@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param renewedNanos reading of the {@link ExpiryClock} at the last push, restore or expiry; 0 if expiry was off
  * @param isExpired whether the metrics have expired, and only the times are left
  * @param hasExports whether it has totals of OTLP exports, which no rule has to ask for
+ * @param isRenamed whether its key has lost the label {@code instance=""}; pushes with the former key still reach it
  */
 public record Group(
         GroupingKey key,
@@ -37,6 +38,7 @@ public record Group(
         long renewedNanos,
         boolean isExpired,
         boolean hasExports,
+        boolean isRenamed,
         Runs runs) {
     /**
      * The last refused push.
@@ -58,7 +60,18 @@ public record Group(
     /** Returns a group to which nothing was pushed yet. */
     public static Group empty(GroupingKey key, long since) {
         return new Group(
-                key, since, 0, 0, Failure.NEVER, RecentPushers.NONE, GroupFamilies.none(), 0, false, false, Runs.NONE);
+                key,
+                since,
+                0,
+                0,
+                Failure.NEVER,
+                RecentPushers.NONE,
+                GroupFamilies.none(),
+                0,
+                false,
+                false,
+                false,
+                Runs.NONE);
     }
 
     /** Returns the sorted names of the pushed families. */
@@ -136,6 +149,7 @@ public record Group(
         private long renewedNanos;
         private boolean isExpired;
         private boolean hasExports;
+        private boolean isRenamed;
         private Runs runs;
 
         private Builder(Group group) {
@@ -149,10 +163,12 @@ public record Group(
             renewedNanos = group.renewedNanos;
             isExpired = group.isExpired;
             hasExports = group.hasExports;
+            isRenamed = group.isRenamed;
             runs = group.runs;
         }
 
         public Builder key(GroupingKey next) {
+            isRenamed |= key.labels().contains(GroupingKey.NO_INSTANCE) && !next.has("instance");
             key = next;
             return this;
         }
@@ -225,6 +241,7 @@ public record Group(
                     renewedNanos,
                     isExpired,
                     hasExports,
+                    isRenamed,
                     runs);
         }
     }
@@ -241,6 +258,7 @@ public record Group(
         // Versions without these fields must get the same hash.
         hash = pushSequence == 0 ? hash : Hash64.mix(hash, pushSequence);
         hash = hasExports ? Hash64.mix(hash, 1) : hash;
+        hash = isRenamed ? Hash64.mix(hash, 2) : hash;
         hash = runs.isEmpty() ? hash : Hash64.mix(hash, runs.hash());
         return renewedNanos == 0 && !isExpired ? hash : Hash64.mix(Hash64.mix(hash, renewedNanos), isExpired ? 1 : 0);
     }

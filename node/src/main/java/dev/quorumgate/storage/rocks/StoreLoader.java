@@ -6,6 +6,7 @@ import dev.quorumgate.proto.store.GroupRecord;
 import dev.quorumgate.proto.store.JobRecord;
 import dev.quorumgate.proto.store.MetaRecord;
 import dev.quorumgate.state.apply.ViewBuilder;
+import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamilies;
@@ -73,6 +74,10 @@ public final class StoreLoader {
         if (meta.getFormatVersion() > GroupStore.FORMAT_VERSION) {
             throw new NewerFormatException(name + " has format " + meta.getFormatVersion()
                     + ", this program reads up to " + GroupStore.FORMAT_VERSION + "; upgrade it, the data is intact");
+        }
+        if (meta.getLogFormat() > LogFormat.NEWEST) {
+            throw new NewerFormatException(name + " has the result of log format " + meta.getLogFormat()
+                    + ", this program reads up to " + LogFormat.NEWEST + "; upgrade it, the data is intact");
         }
         if (!meta.getClusterId().equals(clusterId)) {
             throw new CorruptStoreException(

@@ -124,7 +124,8 @@ final class StoreRecords {
                 .setHostReturns(group.sources().returns())
                 .setRenewedNanos(group.renewedNanos())
                 .setExpired(group.isExpired())
-                .setHasExports(group.hasExports());
+                .setHasExports(group.hasExports())
+                .setRenamed(group.isRenamed());
         return group.runs().isEmpty() ? record : record.setRuns(RunRecords.runs(group.runs()));
     }
 
@@ -140,6 +141,7 @@ final class StoreRecords {
                 record.getRenewedNanos(),
                 record.getExpired(),
                 record.getHasExports(),
+                record.getRenamed(),
                 record.hasRuns() ? RunRecords.runsOf(record.getRuns()) : Runs.NONE);
     }
 

@@ -95,7 +95,9 @@ class CroniterTest {
 
     @Test
     void schedulesAgreeWithCroniter() throws IOException, InterruptedException {
-        assumeTrue(run(new ProcessBuilder(FETCH.toString(), "croniter")), "skipped: croniter cannot be had");
+        boolean isFetched = run(new ProcessBuilder(FETCH.toString(), "croniter"));
+        assumeTrue(isFetched || "true".equals(System.getenv("CI")), "skipped: croniter cannot be fetched");
+        assertThat(isFetched).as("croniter was fetched").isTrue();
         String library = Files.readString(folder.resolve("out")).strip();
         List<String> expressions = new ArrayList<>(FIXED);
         Random random = new Random(1);

@@ -6,13 +6,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorumgate.gateway.scrape.ScrapeCache;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.PushRules;
+import dev.quorumgate.state.view.Group;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Goal: no series contradicts the key of its group, and states of format 7 with such series keep working. */
@@ -120,13 +123,56 @@ class FittingKeysTest {
     }
 
     @Test
-    void aGroupingLabelThatBecomesTheBoundOfABucketLeavesTheKey() throws IOException {
+    void untypedBucketsKeepTheGroupingLabelLe() throws IOException {
         totals.rule("aggregate: true");
 
-        totals.push(key("b", "le", "+Inf"), "took_bucket 3");
+        totals.push(key("b", "le", "+Inf"), "c_total 1");
+        totals.push(key("b", "le", "+Inf"), "c_total 1;took_bucket 3");
 
-        assertThat(keys()).containsExactly(JOB);
-        assertThat(scrape()).containsEntry("took_bucket{instance=\"\",job=\"b\",le=\"+Inf\"}", 3.0);
+        assertThat(scrape())
+                .containsEntry("c_total{instance=\"\",job=\"b\",le=\"+Inf\"}", 2.0)
+                .containsEntry("took_bucket{instance=\"\",job=\"b\",le=\"+Inf\"}", 3.0);
+    }
+
+    @Test
+    void theUpgradeMovesHistogramsOutOfAGroupWithTheLabelLe() throws IOException {
+        replica.useFormat(LogFormat.BOUNDED_WORK);
+        totals.push(key("b", "instance", "", "zone", "z"), "x 1");
+        totals.push(key("b", "instance", "", "le", "+Inf", "zone", "z"), "y 1");
+        totals.rule("aggregate: true");
+        totals.push(key("b", "le", "+Inf", "zone", "z"), "a_bucket{instance=\"h\"} 1;b_bucket 1");
+        Map<String, Double> before = scrape();
+
+        upgrade();
+
+        assertThat(scrape()).isEqualTo(before);
+        assertThat(replica.view().byKey().get(key("b", "zone", "z")))
+                .extracting(Group::familyNames)
+                .isEqualTo(List.of("a", "b", "x"));
+    }
+
+    @Test
+    void aPushWithoutARuleStillReachesARenamedGroup() {
+        begin(LogFormat.NEWEST);
+        totals.push(JOB, OF_HOST);
+        totals.rule("aggregate: false");
+        replica.restart();
+
+        assertThat(totals.push(TWIN, "old_total 7")).isEqualTo(Outcome.ACCEPTED);
+        assertThat(totals.samples()).containsExactly("old_total 7", OF_HOST);
+    }
+
+    @Test
+    void aRepeatedImportKnowsARenamedGroupAndItsDeletion() {
+        Command imported = TotalsReplica.post(TWIN, "old_total 100").importedWith(new Command.Times(1, 0));
+        replica.run(imported);
+        totals.rule("aggregate: true");
+        totals.push(JOB, OF_HOST);
+
+        assertThat(replica.run(imported))
+                .isEqualTo(new Outcome.Accepted(0, Optional.of(Hint.OwnTotals.IMPORTED_BEFORE)));
+        replica.run(new Command.Delete(JOB));
+        assertThat(replica.run(imported)).isEqualTo(new Outcome.Accepted(0, Optional.of(new Hint.DeletedSince())));
     }
 
     private void begin(int format) {

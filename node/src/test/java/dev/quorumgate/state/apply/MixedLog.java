@@ -71,11 +71,16 @@ public final class MixedLog {
 
     private final Random random;
     private final boolean hasUncheckedPushes;
+
+    /** Whether many grouping keys have the labels of buckets and quantiles. */
+    private final boolean hasOddKeys;
+
     private Groups view = Groups.EMPTY;
 
     public MixedLog(long seed, boolean hasUncheckedPushes) {
         this.random = new Random(new SplittableRandom(seed).nextLong());
         this.hasUncheckedPushes = hasUncheckedPushes;
+        this.hasOddKeys = oneIn(4);
     }
 
     /** Returns an entry for this view. */
@@ -152,7 +157,8 @@ public final class MixedLog {
     private Command.Push push() {
         while (true) {
             List<PushedFamily> families = new ArrayList<>();
-            for (String name : new TreeSet<>(some(3, () -> pick(NAMES)))) {
+            for (String name : new TreeSet<>(
+                    some(3, () -> hasOddKeys && oneIn(3) ? pick(List.of("y_bucket", "batch_bucket")) : pick(NAMES)))) {
                 families.add(
                         oneIn(30) ? TestPushes.family(name, MetricType.GAUGE) : TestRules.families(family(name))[0]);
             }
@@ -303,7 +309,10 @@ public final class MixedLog {
     private GroupingKey key() {
         Map<String, String> labels = labels();
         labels.put("job", job());
-        if (oneIn(20)) {
+        if (hasOddKeys) {
+            labels.put("zone", "z");
+        }
+        if (oneIn(hasOddKeys ? 2 : 20)) {
             labels.put(pick(List.of("le", "le", "quantile")), "+Inf");
         }
         return GroupingKey.of(labels);

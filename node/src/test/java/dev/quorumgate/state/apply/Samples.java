@@ -14,6 +14,7 @@ import dev.quorumgate.state.view.Groups;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +56,15 @@ final class Samples {
                 .filter(line -> !line.startsWith("#"))
                 .forEach(line -> {
                     int blank = line.lastIndexOf(' ');
-                    action.accept(line.substring(0, blank), Double.valueOf(line.substring(blank + 1)));
+                    action.accept(sorted(line.substring(0, blank)), Double.valueOf(line.substring(blank + 1)));
                 });
+    }
+
+    /** The label {@code le} comes last only in a histogram. The values in these tests have no commas. */
+    private static String sorted(String series) {
+        int brace = series.indexOf('{');
+        String[] labels = series.substring(brace + 1, series.length() - 1).split(",", -1);
+        Arrays.sort(labels);
+        return series.substring(0, brace) + "{" + String.join(",", labels) + "}";
     }
 }

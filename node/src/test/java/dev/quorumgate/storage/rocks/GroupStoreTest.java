@@ -224,6 +224,22 @@ class GroupStoreTest {
     }
 
     @Test
+    void refusesTheResultOfANewerLogFormatAsIntact() throws Exception {
+        fill(folder.resolve("live"), new RandomLog(1, 0).batches(5), folder.resolve("checkpoint"));
+        meta(Optional.of(MetaRecord.parseFrom(meta(Optional.empty())).toBuilder()
+                .setLogFormat(99)
+                .clearChecksum()
+                .build()
+                .toByteArray()));
+
+        try (GroupStore store = GroupStore.open(folder.resolve("checkpoint"), CLUSTER)) {
+            assertThatThrownBy(store::load)
+                    .isInstanceOf(NewerFormatException.class)
+                    .hasMessageContaining("log format 99");
+        }
+    }
+
+    @Test
     void refusesAStoreOfANewerFormatAsIntact() throws Exception {
         fill(folder.resolve("live"), new RandomLog(1, 0).batches(5), folder.resolve("checkpoint"));
         MetaRecord newer = MetaRecord.parseFrom(meta(Optional.empty())).toBuilder()
