@@ -1,0 +1,102 @@
+package dev.quorumgate.clustertests.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Build;
+import dev.quorumgate.clustertests.harness.ClusterNode;
+import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.Exposition;
+import dev.quorumgate.clustertests.harness.Gateway;
+import dev.quorumgate.clustertests.harness.NodeAddress;
+import dev.quorumgate.clustertests.harness.Shell;
+import dev.quorumgate.clustertests.harness.TestCluster;
+import dev.quorumgate.clustertests.harness.TestRun;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Goal: the members that c7911ca1 stopped for good, with a series that contradicts the key of its total, start and serve.
+ *
+ * <p>Method: their data folders, from {@code record-stopped}, at the recorded addresses. The snapshot of n3 already differs from the others
+ * in the times of one group, because the members decided one push differently.
+ */
+@ClusterTest
+class StoppedClusterTest {
+    private static final Path RECORD = Build.root().resolve("node/src/test/resources/formats/v0.1-log7-stopped");
+    private static final int FIRST_PORT = 11_511;
+
+    @Test
+    void startsAndServesWhatWasAcknowledged(TestRun run) throws Exception {
+        TestCluster cluster = recorded(run);
+
+        cluster.startAll();
+        cluster.awaitAllReady();
+
+        Map<String, Double> before = values(Files.readString(RECORD.resolve("n1-scrape.txt")));
+        assertThat(before).containsEntry("runs_total{instance=\"h1\",job=\"b\"}", 1.0);
+        assertThat(commonValues(cluster)).containsAllEntriesOf(before);
+
+        Gateway gateway = cluster.node("n1").gateway();
+        Answer repeated = gateway.pushAdd("/job/b", "runs_total{instance=\"h1\"} 5\n");
+        assertThat(repeated.status()).as("%s", repeated).isIn(200, 400);
+        assertThat(gateway.pushAdd("/job/sum/instance/h1", "done_total 1\n").status())
+                .isEqualTo(200);
+        assertThat(commonValues(cluster))
+                .containsEntry("runs_total{instance=\"h1\",job=\"b\"}", repeated.status() == 200 ? 6.0 : 1.0)
+                .containsEntry("done_total{instance=\"h1\",job=\"sum\"}", 3.0);
+
+        assertThat(cluster.node("n3").process().stop()).isZero();
+        cluster.awaitEqualStates();
+    }
+
+    private static Map<String, Double> commonValues(TestCluster cluster) throws Exception {
+        Set<Map<String, Double>> all = new HashSet<>();
+        for (ClusterNode node : cluster.all()) {
+            all.add(values(node.gateway().scrapePushed().text()));
+        }
+        assertThat(all).hasSize(1);
+        return all.iterator().next();
+    }
+
+    /** Fails if a series occurs twice. */
+    private static Map<String, Double> values(String scrape) {
+        Map<String, Double> values = new TreeMap<>(Exposition.parse(scrape).samples());
+        values.keySet().removeIf(series -> series.startsWith("push_") && series.endsWith("{instance=\"\",job=\"b\"}"));
+        return values;
+    }
+
+    private static TestCluster recorded(TestRun run) throws Exception {
+        Path folder = run.folder("unpacked");
+        Shell.require(List.of("tar", "-xzf", RECORD.resolve("members.tar.gz").toString(), "-C", folder.toString()));
+        String members = Stream.of(1, 2, 3).map(i -> address(i).member("n" + i)).collect(Collectors.joining(","));
+        List<ClusterNode> nodes = new ArrayList<>();
+        for (int i = 1; i <= 3; i++) {
+            String name = "n" + i;
+            NodeAddress address = address(i);
+            Path storage = folder.resolve("members").resolve(name);
+            List<String> flags = List.of(
+                    "--cluster.node-id=" + name,
+                    "--cluster.initial-members=" + members,
+                    "--web.listen-address=" + address.http(),
+                    "--shutdown.delay=0s",
+                    "--storage.path=" + storage);
+            nodes.add(new ClusterNode(name, run.node(name, flags), address, new Gateway(address.httpUri()), storage));
+        }
+        return TestCluster.of(run.cluster(), nodes);
+    }
+
+    private static NodeAddress address(int number) {
+        int port = FIRST_PORT + 3 * (number - 1);
+        return new NodeAddress("127.0.0.1", port, port + 1, port + 2);
+    }
+}
