@@ -28,11 +28,12 @@ import org.junit.jupiter.api.Test;
  * Goal: the members that c7911ca1 stopped for good, with a series that contradicts the key of its total, start and serve.
  *
  * <p>Method: their data folders, from {@code record-stopped}, at the recorded addresses. The snapshot of n3 already differs from the others
- * in the times of one group, because the members decided one push differently.
+ * in the times of one group and in one total, because the members decided one push differently.
  */
 @ClusterTest
 class StoppedClusterTest {
     private static final Path RECORD = Build.root().resolve("node/src/test/resources/formats/v0.1-log7-stopped");
+    private static final String TOTAL = "runs_total{instance=\"h1\",job=\"b\"}";
     private static final int FIRST_PORT = 11_511;
 
     @Test
@@ -43,17 +44,18 @@ class StoppedClusterTest {
         cluster.awaitAllReady();
 
         Map<String, Double> before = values(Files.readString(RECORD.resolve("n1-scrape.txt")));
-        assertThat(before).containsEntry("runs_total{instance=\"h1\",job=\"b\"}", 1.0);
+        assertThat(before).isNotEmpty();
         assertThat(commonValues(cluster)).containsAllEntriesOf(before);
 
         Gateway gateway = cluster.node("n1").gateway();
         Answer repeated = gateway.pushAdd("/job/b", "runs_total{instance=\"h1\"} 5\n");
-        assertThat(repeated.status()).as("%s", repeated).isIn(200, 400);
+        assertThat(repeated.status()).as("%s", repeated).isEqualTo(400);
         assertThat(gateway.pushAdd("/job/sum/instance/h1", "done_total 1\n").status())
                 .isEqualTo(200);
-        assertThat(commonValues(cluster))
-                .containsEntry("runs_total{instance=\"h1\",job=\"b\"}", repeated.status() == 200 ? 6.0 : 1.0)
-                .containsEntry("done_total{instance=\"h1\",job=\"sum\"}", 3.0);
+        assertThat(Exposition.parse(gateway.scrapePushed().text()).samples())
+                .as("the three acknowledged pushes")
+                .containsEntry(TOTAL, 11.0);
+        assertThat(commonValues(cluster)).containsEntry("done_total{instance=\"h1\",job=\"sum\"}", 3.0);
 
         assertThat(cluster.node("n3").process().stop()).isZero();
         cluster.awaitEqualStates();
@@ -72,6 +74,7 @@ class StoppedClusterTest {
     private static Map<String, Double> values(String scrape) {
         Map<String, Double> values = new TreeMap<>(Exposition.parse(scrape).samples());
         values.keySet().removeIf(series -> series.startsWith("push_") && series.endsWith("{instance=\"\",job=\"b\"}"));
+        values.remove(TOTAL);
         return values;
     }
 

@@ -179,6 +179,14 @@ public final class NameIndexDelta {
                 before.with(to, family, before.earlierDuplicates(from), 0).without(from, family.type()));
     }
 
+    /** Returns the other groups that have a series of this family, with its type or with one that fits. */
+    public List<GroupingKey> duplicatesOf(GroupingKey key, GroupFamily held) {
+        SharedFamily named = named(held.name());
+        List<GroupingKey> found = new ArrayList<>(duplicates.ofSameType(named, key, held, false));
+        found.addAll(duplicates.ofOtherTypes(named, key, held, false));
+        return found;
+    }
+
     /** Searches the duplicate series of a name again, as a node does when it loads its store. */
     public void recount(String name) {
         SharedFamily before = named(name);

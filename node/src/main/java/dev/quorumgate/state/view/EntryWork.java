@@ -48,7 +48,12 @@ public final class EntryWork {
         RULES,
         COMPARISONS,
         TOTALS,
-        SENDERS
+        SENDERS;
+
+        @SuppressWarnings("EnumOrdinal") // an EnumMap would box a number for each piece of work
+        private int position() {
+            return ordinal();
+        }
     }
 
     /** The command needs more work than it may use. Its effects must be taken back. */
@@ -77,7 +82,7 @@ public final class EntryWork {
         return total / STEP_BYTES;
     }
 
-    /** @param pushes the number of groups that the command stores together; 1 for other commands */
+    /** Begins a command that stores this number of groups together. For any other command, the number is 1. */
     public void beginCommand(int pushes) {
         if (isLight) {
             totalOfLightCommands += spent;
@@ -140,8 +145,8 @@ public final class EntryWork {
      */
     public void spend(Kind kind, long steps, long bytes) {
         long more = steps * STEP_BYTES + bytes;
-        spentByKind[kind.ordinal()] += more;
-        if (spent + more - excused > limit + Math.min(spentByKind[Kind.RULES.ordinal()], allowedForRules)) {
+        spentByKind[kind.position()] += more;
+        if (spent + more - excused > limit + Math.min(spentByKind[Kind.RULES.position()], allowedForRules)) {
             // This is before the work is done, so it is not counted.
             throw new ExceededException(hasSeveralGroups ? largestKind() : kind);
         }
@@ -164,6 +169,6 @@ public final class EntryWork {
     }
 
     private Kind largestKind() {
-        return Collections.max(List.of(Kind.values()), Comparator.comparingLong(kind -> spentByKind[kind.ordinal()]));
+        return Collections.max(List.of(Kind.values()), Comparator.comparingLong(kind -> spentByKind[kind.position()]));
     }
 }

@@ -26,9 +26,6 @@ import org.junit.jupiter.api.Test;
  */
 class SkippingExecutorTest {
     private static final GroupingKey BAD = GroupingKey.ofJob("bad");
-    private static final Runnable BUG = () -> {
-        throw new IllegalStateException("a bug");
-    };
 
     @Test
     void keepsTheOtherCommandsOfEachBatchAndAddsARepeatedBatchOnce() throws Exception {
@@ -36,7 +33,7 @@ class SkippingExecutorTest {
         List<Command> commands = List.of(ofAlice, push("sum"), push("sum"), push("bad"), push("sum"));
         List<Batch.Origin> origins = List.of(new Batch.Origin("n1", 1, 2), new Batch.Origin("n2", 1, 3));
         Batch rules = entry(1, TestRules.set("rules: [{match: 'job=\"sum\"', aggregate: true}]"));
-        SkippingExecutor executor = failingWith(BUG);
+        SkippingExecutor executor = failingWith(SkippingExecutorTest::bug);
 
         Groups view = executor.apply(
                 Groups.EMPTY,
@@ -46,7 +43,7 @@ class SkippingExecutorTest {
                         new Batch(3, 3, commands, LogFormat.NEWEST, OptionalLong.empty(), origins),
                         entry(4, push("later"))));
 
-        Groups expected = failingWith(BUG)
+        Groups expected = failingWith(SkippingExecutorTest::bug)
                 .apply(
                         Groups.EMPTY,
                         List.of(rules, entry(2, push("other"), push("sum"), push("sum"), push("other"), push("sum"))));
@@ -68,7 +65,7 @@ class SkippingExecutorTest {
     @Test
     void skipsAPushOfSeveralGroupsAsAWholeAndKeepsLaterSequenceNumbers() throws Exception {
         Batch entry = entry(1, new Command.PushGroups(List.of(push("good"), push("bad"))));
-        SkippingExecutor executor = failingWith(BUG);
+        SkippingExecutor executor = failingWith(SkippingExecutorTest::bug);
 
         Groups view = executor.apply(Groups.EMPTY, List.of(entry));
 
@@ -109,7 +106,7 @@ class SkippingExecutorTest {
 
     @Test
     void keepsTheCommandsOfAnEntryThatFailsBecauseOfItsTime() throws Exception {
-        SkippingExecutor executor = failingIf(view -> view.position().timeNanos() >= 2, BUG);
+        SkippingExecutor executor = failingIf(view -> view.position().timeNanos() >= 2, SkippingExecutorTest::bug);
 
         Groups view = executor.apply(Groups.EMPTY, List.of(entry(1, push("a")), entry(2, push("b"))));
 
@@ -121,7 +118,8 @@ class SkippingExecutorTest {
 
     @Test
     void givesUpIfNoEntryCanBeApplied() {
-        assertThatThrownBy(() -> failingIf(view -> true, BUG).apply(Groups.EMPTY, List.of(entry(1, push("a")))))
+        assertThatThrownBy(() -> failingIf(view -> true, SkippingExecutorTest::bug)
+                        .apply(Groups.EMPTY, List.of(entry(1, push("a")))))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("log entry 1 cannot be applied, even without its commands");
     }
@@ -148,5 +146,9 @@ class SkippingExecutorTest {
 
     private static Command.Push push(String job) {
         return (Command.Push) TestRules.put(GroupingKey.ofJob(job), "# TYPE runs_total counter\nruns_total 1\n");
+    }
+
+    private static void bug() {
+        throw new IllegalStateException("a bug");
     }
 }

@@ -64,7 +64,7 @@ class FittingKeysTest {
     }
 
     @Test
-    void theEntryThatStoppedAllNodesIsRefusedAndTheUpgradeKeepsBothValues() throws IOException {
+    void theEntryThatStoppedAllNodesIsRefusedAndTheUpgradeAddsUpBothValues() throws IOException {
         begin(LogFormat.BOUNDED_WORK);
         totals.push(HOST, "runs_total 1");
         assertThat(totals.push(JOB, OF_HOST)).isEqualTo(Outcome.ACCEPTED);
@@ -76,8 +76,34 @@ class FittingKeysTest {
 
         upgrade();
         assertThat(keys()).containsExactly(JOB, HOST);
+        assertThat(scrape()).containsEntry(SERIES, 6.0);
+    }
+
+    @Test
+    void theOtherSeriesOfAMetricWithADuplicateKeepCounting() throws IOException {
+        begin(LogFormat.BOUNDED_WORK);
+        totals.push(HOST, "runs_total 1");
+        totals.push(JOB, OF_HOST + ";runs_total 10");
+        upgrade();
+
+        totals.push(JOB, "runs_total 10");
+        totals.push(HOST, "runs_total 1");
+
+        assertThat(scrape()).containsEntry(SERIES, 7.0).containsEntry("runs_total{instance=\"\",job=\"b\"}", 20.0);
+    }
+
+    @Test
+    void theDuplicateOfASeriesThatIsNoTotalGoesToTheTrash() throws IOException {
+        begin(LogFormat.BOUNDED_WORK);
+        totals.push(HOST, "runs_total 1");
+        totals.push(JOB, OF_HOST);
+        totals.rule("aggregate: false");
+        upgrade();
         assertThat(scrape()).containsEntry(SERIES, 1.0);
+
         replica.run(new Command.Delete(HOST));
+        totals.restore(JOB, replica.view().history().trash().series().firstKey());
+
         assertThat(scrape()).containsEntry(SERIES, 5.0);
     }
 
