@@ -57,6 +57,7 @@ class FailedEntryTest {
             }
             """;
 
+    @Tag("long")
     @Test
     void skipsTheFailedPushOnlyWithConsent(TestRun run) throws Exception {
         FaultyBuild build = FaultyBuild.with(run, THROWS);

@@ -62,6 +62,7 @@ class NewClusterTest {
         assertAllFeatures(cluster);
     }
 
+    @Tag("long")
     @Test
     void aSingleNodeRecordsTheFormatOnceBeforeItIsReady(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().nodes(1).start();

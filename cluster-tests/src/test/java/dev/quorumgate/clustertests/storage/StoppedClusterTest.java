@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -36,6 +37,7 @@ class StoppedClusterTest {
     private static final String TOTAL = "runs_total{instance=\"h1\",job=\"b\"}";
     private static final int FIRST_PORT = 11_511;
 
+    @Tag("long")
     @Test
     void startsAndServesWhatWasAcknowledged(TestRun run) throws Exception {
         TestCluster cluster = recorded(run);

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -102,7 +103,9 @@ class FittingKeysTest {
         assertThat(scrape()).containsEntry(SERIES, 1.0);
 
         replica.run(new Command.Delete(HOST));
-        totals.restore(JOB, replica.view().history().trash().series().firstKey());
+        totals.restore(
+                JOB,
+                Objects.requireNonNull(replica.view().history().trash().series().firstKey()));
 
         assertThat(scrape()).containsEntry(SERIES, 5.0);
     }
