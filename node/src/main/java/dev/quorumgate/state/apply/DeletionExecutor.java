@@ -28,13 +28,14 @@ final class DeletionExecutor {
     private final EntryWork work;
 
     /** The effect of the command so far. Its id is that of the deletion in the trash. */
-    private Backlog.Result result = new Backlog.Result(0, 0, 0);
+    private Backlog.Result result;
 
     DeletionExecutor(EntryContext entry, Caller caller) {
         this.entry = entry;
         this.caller = caller;
         this.delta = entry.groups();
         this.work = entry.work();
+        this.result = new Backlog.Result(caller.sequence(), 0, 0);
     }
 
     Outcome one(GroupingKey key) {
@@ -134,7 +135,6 @@ final class DeletionExecutor {
     }
 
     private Outcome atOnce(List<Group> groups) {
-        result = new Backlog.Result(caller.sequence(), 0, 0);
         if (!entry.format().deletesInSteps() && groups.size() == delta.byKey().size()) {
             groups.forEach(this::moveToTrash);
             delta.clear();
@@ -149,12 +149,8 @@ final class DeletionExecutor {
         if (delta.backlog().deletions().size() >= Backlog.DELETIONS_MAX) {
             return new Outcome.Deferred();
         }
-        Backlog.Deletion deletion = new Backlog.Deletion(
-                selector,
-                client.selectors(Right.DELETE),
-                seenSequence,
-                GroupScan.FIRST,
-                new Backlog.Result(caller.sequence(), 0, 0));
+        Backlog.Deletion deletion =
+                new Backlog.Deletion(selector, client.selectors(Right.DELETE), seenSequence, GroupScan.FIRST, result);
         return advance(deletion, pauseAt(false)).map(this::pause).orElseGet(() -> result.outcome());
     }
 
@@ -201,7 +197,6 @@ final class DeletionExecutor {
                 && delta.rules().clock().nowNanos() == command.clockNanos()) {
             delta.advanceExpiryClock(command.elapsedNanos());
         }
-        result = new Backlog.Result(caller.sequence(), 0, 0);
         long leftovers = 0;
         int done = 0;
         for (; done < command.keys().size() && !work.hasUsed(EntryWork.SLICE_STEPS); done++) {
