@@ -119,7 +119,8 @@ public record RecoveryPlan(
         int skipped = best.faults().skipped().size();
         return skipped == 0
                 ? lossOfEntries()
-                : "what cannot be applied (" + skipped + " listed as skipped); apart from that, " + lossOfEntries();
+                : "the commands that cannot be applied (" + skipped + " listed as skipped); apart from that, "
+                        + lossOfEntries();
     }
 
     private String lossOfEntries() {

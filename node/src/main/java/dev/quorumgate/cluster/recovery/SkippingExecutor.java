@@ -74,7 +74,7 @@ final class SkippingExecutor {
         skipped.add(command);
     }
 
-    /** Returns what was skipped. If there is anything, it also tries the work that a leader would begin with. */
+    /** Returns the skipped commands. If there are any, it also tries the work that a leader would begin with. */
     ApplyFaults faults(Groups last, Instant now) throws IOException {
         if (skipped.isEmpty()) {
             return ApplyFaults.NONE;
@@ -90,7 +90,7 @@ final class SkippingExecutor {
         Batch rest = entry;
         Optional<Throwable> withoutCommands = faultOf(view, firstCommands(entry, 0));
         if (withoutCommands.isPresent()) {
-            // Each entry drops what has become too old. Nothing becomes old while the time stands still.
+            // Each entry drops old trash and idempotency keys. They do not age while the time stands still.
             rest = changed(entry, view.position().timeNanos(), entry.commands());
             skipped.add(Skipped.of(entry, Skipped.ENTRY_TIME, withoutCommands.get()));
         }

@@ -165,7 +165,7 @@ public final class DeletionService {
         }
     }
 
-    /** Lists what can be restored from the trash of a view. */
+    /** Lists the groups and series that can be restored from the trash of a view. */
     public static TrashQuery.Found findInTrash(Groups view, TrashQuery query) {
         try {
             return query.find(view, Instant.now());

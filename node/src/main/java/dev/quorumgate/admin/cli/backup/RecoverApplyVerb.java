@@ -106,7 +106,7 @@ public final class RecoverApplyVerb extends Verb {
                             ? "nothing was changed: this is a dry run"
                             : "nothing was changed; to confirm, "
                                     + (lacksConsent
-                                            ? "give --yes and --skip-failed, which drops what is listed as skipped"
+                                            ? "give --yes and --skip-failed, which drops the listed commands"
                                             : "add --yes"));
             return force.isDryRun() ? ExitCode.DONE : ExitCode.REFUSED;
         }
@@ -127,7 +127,7 @@ public final class RecoverApplyVerb extends Verb {
         RecoveryReport.addSkipped(report, faults);
         show(report);
         if (!faults.isEmpty()) {
-            say("what is listed as skipped was left out. The same request can stop the new cluster, so stop its client"
+            say("the listed commands were left out. The same request can stop the new cluster, so stop its client"
                     + " before you start the nodes");
         }
         if (start.flags().stream().noneMatch(flag -> flag.startsWith("--web.config.file="))) {

@@ -92,9 +92,8 @@ final class RecoveryReport {
         return faults.first() + ". "
                 + faults.remaining()
                         .map(RecoveryReport::stopsAgain)
-                        .orElse(
-                                "To keep everything except what is listed as skipped, run 'quorumgate recover apply' with"
-                                        + " --skip-failed and --yes; " + MANUAL);
+                        .orElse("To keep everything except the listed commands, run 'quorumgate recover apply' with"
+                                + " --skip-failed and --yes; " + MANUAL);
     }
 
     static String stopsAgain(String error) {
