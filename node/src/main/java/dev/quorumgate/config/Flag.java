@@ -63,6 +63,11 @@ enum Flag {
             "--storage.trash-size=256MiB",
             "Room for deleted groups, which can be restored for a day. They also stay in memory, and get at most a"
                     + " sixteenth of the heap. 0 deletes at once. The value of the leader applies."),
+    BACKUP_PATH(
+            "--backup.path=",
+            "Folder for scheduled backups. It must exist, and nodes may share it. Without this flag, the node takes none."),
+    BACKUP_INTERVAL("--backup.interval=6h", "Time between scheduled backups, such as 1h or 1d."),
+    BACKUP_KEEP("--backup.keep=28", "Number of scheduled backups of this cluster to keep in --backup.path."),
     CLUSTER_NODE_ID("--cluster.node-id=n1", "Name of this node in the cluster."),
     CLUSTER_INITIAL_MEMBERS(
             "--cluster.initial-members=",

@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param pushgatewayFile the file whose groups a node with a new data folder takes over
  * @param storageReserveBytes space to keep free on its disk
  * @param trashBytes room for deleted groups
+ * @param backups empty if the node takes none by itself
  * @param shutdownDelay how long a stopping node keeps serving
  * @param shownFlags the flags for pages and responses
  * @param warnings about these settings, a sentence each
@@ -24,6 +25,7 @@ public record NodeConfig(
         Optional<Path> pushgatewayFile,
         long storageReserveBytes,
         long trashBytes,
+        Optional<Backups> backups,
         Duration shutdownDelay,
         Cluster cluster,
         Push push,
@@ -106,6 +108,13 @@ public record NodeConfig(
             join = List.copyOf(join);
         }
     }
+
+    /**
+     * Scheduled backups.
+     *
+     * @param keep how many backups of this cluster stay in the folder
+     */
+    public record Backups(Path folder, Duration interval, int keep) {}
 
     /** PEM files for mutual TLS. */
     public record TlsFiles(Path certificate, Path key, Path authorities) {}

@@ -71,6 +71,7 @@ public final class NodeConfigReader {
                 pushgatewayFile,
                 bytes(Flag.STORAGE_RESERVE, 16 << 20, 1L << 50),
                 bytes(Flag.STORAGE_TRASH_SIZE, 0, 1L << 40),
+                backups(),
                 duration(Flag.SHUTDOWN_DELAY, Duration.ZERO, Duration.ofMinutes(1)),
                 cluster(),
                 new NodeConfig.Push(
@@ -135,6 +136,10 @@ public final class NodeConfigReader {
                     + Flag.CLUSTER_JOIN
                     + ": unless its data folder belongs to a cluster, this node is a gateway of its own"
                     + " and shares nothing with other nodes");
+        }
+        if (values.get(Flag.BACKUP_PATH).isEmpty()
+                && (values.isGiven(Flag.BACKUP_INTERVAL) || values.isGiven(Flag.BACKUP_KEEP))) {
+            warnings.add("this node takes no backups, because " + Flag.BACKUP_PATH + " is not set");
         }
         if (AllowedOrigins.looksMistaken(values.get(Flag.WEB_CORS_ORIGIN))) {
             warnings.add(Flag.WEB_CORS_ORIGIN + " is a regular expression for the scheme, host and port of a page, so '"
@@ -241,6 +246,18 @@ public final class NodeConfigReader {
             problems.add(Flag.STORAGE_PATH, "expected a folder, got nothing; is a variable unset?");
         }
         return path(Flag.STORAGE_PATH);
+    }
+
+    private Optional<NodeConfig.Backups> backups() {
+        String text = values.get(Flag.BACKUP_INTERVAL);
+        Duration interval = within(
+                Duration.ofSeconds(1),
+                Duration.ofDays(365),
+                Flag.BACKUP_INTERVAL,
+                "a duration such as 30m, 6h or 1d, from 1s to 365d",
+                text.matches("\\d{1,4}d") ? Optional.of(Duration.parse("P" + text)) : Quantities.duration(text));
+        int keep = (int) number(Flag.BACKUP_KEEP, 1, 10_000);
+        return optionalPath(Flag.BACKUP_PATH).map(folder -> new NodeConfig.Backups(folder, interval, keep));
     }
 
     private NodeConfig.Cluster cluster() {

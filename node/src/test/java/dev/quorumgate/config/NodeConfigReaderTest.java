@@ -59,6 +59,19 @@ class NodeConfigReaderTest {
     }
 
     @Test
+    void schedulesBackupsOnlyWithAFolder() throws InvalidConfigException {
+        assertThat(read().backups()).isEmpty();
+        assertThat(read("--backup.path=b").backups())
+                .contains(new NodeConfig.Backups(Path.of("b"), Duration.ofHours(6), 28));
+        assertThat(read("--backup.path=b", "--backup.interval=1d", "--backup.keep=3")
+                        .backups())
+                .contains(new NodeConfig.Backups(Path.of("b"), Duration.ofDays(1), 3));
+        assertThat(read("--backup.keep=3").warnings())
+                .containsExactly("this node takes no backups, because --backup.path is not set");
+        assertThatThrownBy(() -> read("--backup.keep=0")).isInstanceOf(InvalidConfigException.class);
+    }
+
+    @Test
     void acceptsEachFlag() throws InvalidConfigException {
         NodeConfig config = read(
                 "--web.listen-address=:80",
