@@ -49,6 +49,7 @@
     <prometheus-metrics-jvm.version>1.5.0</prometheus-metrics-jvm.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <bcrypt.version>0.10.2</bcrypt.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <jackson.version>3.2.4</jackson.version>
     <picocli.version>4.7.7</picocli.version>
     <snappy.version>1.1.10.12</snappy.version>
@@ -196,6 +197,11 @@
         <groupId>at.favre.lib</groupId>
         <artifactId>bcrypt</artifactId>
         <version>${bcrypt.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcpkix-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
       </dependency>
       <dependency>
         <groupId>com.google.re2j</groupId>

@@ -77,6 +77,11 @@
       <artifactId>bcrypt</artifactId>
     </dependency>
     <dependency>
+      <!-- Only for `quorumgate tls`. A node does not need it on its class path. -->
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.prometheus</groupId>
       <artifactId>prometheus-metrics-core</artifactId>
     </dependency>

@@ -201,6 +201,7 @@ class ArchitectureTest {
             gg.jte           ; http.pages
             org.yaml         ; common.yaml admin.cli
             picocli          ; admin.cli
+            org.bouncycastle ; admin.cli.tls
             ch.qos.logback   ; app.logging
             io.prometheus    ; gateway.telemetry app
             """)

@@ -43,6 +43,11 @@ import dev.quorumgate.admin.cli.status.HealthVerb;
 import dev.quorumgate.admin.cli.status.StatusVerb;
 import dev.quorumgate.admin.cli.status.VerifyVerb;
 import dev.quorumgate.admin.cli.status.VersionVerb;
+import dev.quorumgate.admin.cli.tls.TlsInitVerb;
+import dev.quorumgate.admin.cli.tls.TlsListVerb;
+import dev.quorumgate.admin.cli.tls.TlsNodeVerb;
+import dev.quorumgate.admin.cli.tls.TlsOperatorVerb;
+import dev.quorumgate.admin.cli.tls.TlsRenewVerb;
 import dev.quorumgate.common.text.ControlCharacters;
 import dev.quorumgate.common.text.FileFailure;
 import io.grpc.StatusRuntimeException;
@@ -80,6 +85,7 @@ public final class Cli {
             "doctor",
             "backup",
             "recover",
+            "tls",
             "version",
             "completion");
 
@@ -194,6 +200,16 @@ public final class Cli {
                         name,
                         "Start a new cluster after the loss of a majority.",
                         List.of(new RecoverPlanVerb(), new RecoverApplyVerb()));
+            case "tls" ->
+                VerbGroup.of(
+                        name,
+                        "Create and renew certificates.",
+                        List.of(
+                                new TlsInitVerb(),
+                                new TlsNodeVerb(),
+                                new TlsOperatorVerb(),
+                                new TlsRenewVerb(),
+                                new TlsListVerb()));
             case "doctor" -> new CommandLine(new DoctorVerb());
             case "import" -> new CommandLine(new ImportVerb());
             case "version" -> new CommandLine(new VersionVerb());

@@ -13,6 +13,6 @@ import dev.quorumgate.common.tls.PeerTrust;
 public record RpcTls(MutualTls members, MutualTls operators) {
     /** For the server side: accepts members and operators. */
     PeerTrust anybody() {
-        return operators.trust().or(members.trust());
+        return operators.trust().or(members.trust()).withOperators();
     }
 }

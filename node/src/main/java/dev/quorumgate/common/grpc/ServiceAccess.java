@@ -39,7 +39,7 @@ final class ServiceAccess {
 
     ServiceAccess(RpcTls tls, TlsRefusals refusals) {
         this.members = tls.members().trust();
-        this.operators = tls.operators().trust();
+        this.operators = tls.anybody();
         this.refusals = refusals;
     }
 
@@ -78,7 +78,7 @@ final class ServiceAccess {
     private static Status refusal(@Nullable Caller caller, String method) {
         if (caller == null || caller == Caller.NOBODY) {
             return Status.UNAUTHENTICATED.withDescription(
-                    "this port needs a client certificate; set --tls-cert-file " + "and --tls-key-file of the command");
+                    "this port needs a client certificate; give the command --tls-dir, or --tls-cert-file and --tls-key-file");
         }
         if (caller == Caller.STRANGER) {
             return Status.UNAUTHENTICATED.withDescription(

@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /** The subject alternative names of a certificate (RFC 5280, section 4.2.1.6). */
-final class AlternativeNames {
+public final class AlternativeNames {
     /** The types of names: e-mail, DNS, URI, IP. */
     private static final Set<Integer> KINDS = Set.of(1, 2, 6, 7);
 
@@ -22,7 +22,7 @@ final class AlternativeNames {
     private AlternativeNames() {}
 
     /** The names that are an e-mail address, a DNS name, a URI or an IP address, as text. */
-    static List<String> of(X509Certificate certificate) throws CertificateParsingException {
+    public static List<String> of(X509Certificate certificate) throws CertificateParsingException {
         List<String> names = new ArrayList<>();
         Collection<List<?>> all = certificate.getSubjectAlternativeNames();
         if (all == null) {
@@ -47,7 +47,7 @@ final class AlternativeNames {
     }
 
     /** Normalizes IPv6 addresses, which have many spellings. Other names stay unchanged. */
-    static String canonical(String name) {
+    public static String canonical(String name) {
         if (!IPV6.matcher(name).matches()) {
             return name;
         }

@@ -46,7 +46,7 @@ final class CertificateText {
         if (message.contains("xtended key usage")) {
             return "the certificate of " + name
                     + " is not valid for both sides of a connection: its extendedKeyUsage must have "
-                    + "serverAuth and clientAuth";
+                    + "serverAuth and clientAuth, like one from 'quorumgate tls node'";
         }
         return "the certificate of " + name + " is invalid: " + message;
     }

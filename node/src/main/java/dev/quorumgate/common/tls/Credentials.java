@@ -49,7 +49,8 @@ public record Credentials(List<X509Certificate> chain, PrivateKey key) {
         manager.updateIdentityCredentials(chain.toArray(X509Certificate[]::new), key);
     }
 
-    private static boolean belongTogether(X509Certificate certificate, PrivateKey key) {
+    /** Whether the key is that of the certificate. */
+    public static boolean belongTogether(X509Certificate certificate, PrivateKey key) {
         String algorithm = SIGNATURES.get(key.getAlgorithm());
         if (algorithm == null) {
             return certificate.getPublicKey().getAlgorithm().equals(key.getAlgorithm());

@@ -15,17 +15,21 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * Accepts certificates that are signed by an authority in a file, as the file is now, and says in words why it rejects one.
  * Thread-safe.
  *
+ * <p>The other side must be a node, unless {@link #withOperators} is used. The certificate of a node is valid for a server,
+ * because no node starts with another one.
+ *
  * <p>The AdvancedTlsX509TrustManager of gRPC cannot replace it. That class refuses to check a certificate outside of a
  * handshake, as is necessary for files that were just read and for resumed sessions.
  */
 public final class PeerTrust extends TrustManagerAdapter {
     private final List<Supplier<AuthorityFile>> files;
+    private final boolean acceptsOperators;
 
     /** The content of a file at the time of reading. */
     record AuthorityFile(Path path, X509ExtendedTrustManager manager) {
         /** @throws IOException if the file cannot be read, or has no certificate in it */
         static AuthorityFile read(Path path) throws IOException {
-            List<X509Certificate> authorities = PemFiles.read(path, Pem::certificates);
+            List<X509Certificate> authorities = PemFiles.certificates(path);
             try {
                 return new AuthorityFile(path, Authorities.trustManager(authorities));
             } catch (GeneralSecurityException e) {
@@ -34,18 +38,24 @@ public final class PeerTrust extends TrustManagerAdapter {
         }
     }
 
-    private PeerTrust(List<Supplier<AuthorityFile>> files) {
+    private PeerTrust(List<Supplier<AuthorityFile>> files, boolean acceptsOperators) {
         this.files = files;
+        this.acceptsOperators = acceptsOperators;
     }
 
     static PeerTrust in(Supplier<AuthorityFile> file) {
-        return new PeerTrust(List.of(file));
+        return new PeerTrust(List.of(file), false);
     }
 
-    /** Accepts what one of the two accepts. If both reject a certificate, the reason is that of this one. */
+    /** Also accepts clients whose certificates are only for clients. */
+    public PeerTrust withOperators() {
+        return new PeerTrust(files, true);
+    }
+
+    /** Also trusts the authorities of the other. If both reject a certificate, the reason is that of this one. */
     public PeerTrust or(PeerTrust other) {
         return new PeerTrust(
-                Stream.concat(files.stream(), other.files.stream()).distinct().toList());
+                Stream.concat(files.stream(), other.files.stream()).distinct().toList(), acceptsOperators);
     }
 
     @Override
@@ -63,6 +73,9 @@ public final class PeerTrust extends TrustManagerAdapter {
             AuthorityFile file = each.get();
             try {
                 check.by(file.manager());
+                if (!acceptsOperators) {
+                    file.manager().checkServerTrusted(chain, "UNKNOWN");
+                }
                 chain[0].checkValidity(); // the JDK does not look at the dates of what is itself an authority
                 return;
             } catch (CertificateException e) {

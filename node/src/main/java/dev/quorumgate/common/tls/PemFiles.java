@@ -2,28 +2,49 @@ package dev.quorumgate.common.tls;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.util.List;
 
 /**
  * PEM files for mutual TLS: a certificate with its key, and the authorities that must have signed the certificates of
  * others.
  */
 public record PemFiles(Path certificate, Path key, Path authorities) {
-    interface Reading<T> {
+    /** The name of the file of authorities in a folder. */
+    public static final String AUTHORITIES = "ca.crt";
+
+    private interface Reading<T> {
         T read(String pem) throws InvalidPemException;
     }
 
+    /** The files of a folder from {@code quorumgate tls}. A secret of cert-manager has the same names. */
+    public static PemFiles in(Path folder) {
+        return new PemFiles(folder.resolve("tls.crt"), folder.resolve("tls.key"), folder.resolve(AUTHORITIES));
+    }
+
+    public static List<X509Certificate> certificates(Path file) throws IOException {
+        return read(file, Pem::certificates);
+    }
+
+    public static PrivateKey privateKey(Path file) throws IOException {
+        return read(file, Pem::privateKey);
+    }
+
     /**
+     * Reads a certificate and its key.
+     *
      * @throws IOException if a file is unreadable, or the key does not match
      */
-    static Credentials credentials(Path certificate, Path key) throws IOException {
+    public static Credentials credentials(Path certificate, Path key) throws IOException {
         try {
-            return Credentials.of(read(certificate, Pem::certificates), read(key, Pem::privateKey));
+            return Credentials.of(certificates(certificate), privateKey(key));
         } catch (InvalidPemException e) {
             throw new IOException("file '" + key + "': " + e.getMessage(), e);
         }
     }
 
-    static <T> T read(Path file, Reading<T> reading) throws IOException {
+    private static <T> T read(Path file, Reading<T> reading) throws IOException {
         try {
             return reading.read(SmallFile.text(file));
         } catch (InvalidPemException e) {

@@ -53,7 +53,10 @@ public final class SmallFile {
         } catch (NoSuchFileException e) {
             throw new IOException("file '" + file + "' does not exist", e);
         } catch (AccessDeniedException e) {
-            throw new IOException("file '" + file + "' is not readable for the user that runs this node", e);
+            throw new IOException(
+                    "file '" + file + "' is not readable for the user " + System.getProperty("user.name")
+                            + "; check the owner of the file and of its folder",
+                    e);
         } catch (IOException e) {
             throw new IOException("file '" + file + "' cannot be read: " + e.getMessage(), e);
         }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorumgate.admin.cli.Cli;
 import dev.quorumgate.common.tls.MutualTls;
 import dev.quorumgate.common.tls.PemFiles;
 import dev.quorumgate.common.tls.ReloadingTls;
@@ -21,6 +22,8 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -73,7 +76,22 @@ class RpcTlsTest {
 
     @Test
     void operatorsReachTheAdminServiceOnly() throws IOException {
-        ManagedChannel channel = RpcChannels.open(address(), Optional.of(managers(operators, "olga")));
+        assertIsOperator(managers(operators, "olga"));
+    }
+
+    @Test
+    void anOperatorOfTheAuthorityOfMembersIsNoMember() throws IOException {
+        PrintWriter ignored = new PrintWriter(new StringWriter());
+        assertThat(Cli.run(List.of("tls", "operator", "alice", "--dir=" + temp.resolve("members")), ignored, ignored))
+                .isZero();
+        PemFiles alice = PemFiles.in(temp.resolve("members/alice"));
+
+        assertIsOperator(MutualTls.ofClient(
+                operators.authorities(), Optional.of(new MutualTls.Pair(alice.certificate(), alice.key()))));
+    }
+
+    private void assertIsOperator(MutualTls client) {
+        ManagedChannel channel = RpcChannels.open(address(), Optional.of(client));
         try {
             assertThat(askAdmin(channel)).isEqualTo("here");
             StatusRuntimeException refused = catchThrowableOfType(StatusRuntimeException.class, () -> askPeer(channel));

@@ -1,43 +1,53 @@
 package dev.quorumgate.admin.cli.base;
 
 import dev.quorumgate.common.tls.MutualTls;
+import dev.quorumgate.common.tls.PemFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The TLS flags of a command. If an authority is given, the command never connects without TLS. */
 final class TlsFlags {
     @Option(
+            names = "--tls-dir",
+            paramLabel = "DIR",
+            description = "Folder with ca.crt, tls.crt and tls.key, as from 'quorumgate tls operator'. Turns on TLS."
+                    + " Default: QUORUMGATE_TLS_DIR.",
+            order = 92)
+    private @Nullable Path folder;
+
+    @Option(
             names = "--tls-ca-file",
             paramLabel = "FILE",
-            defaultValue = "${env:QUORUMGATE_TLS_CA_FILE}",
             description =
                     "Certificate authorities (PEM) of the nodes. Turns on TLS." + " Default: QUORUMGATE_TLS_CA_FILE.",
             order = 93)
-    private @Nullable Path authorities;
+    private @Nullable Path authoritiesFlag;
 
     @Option(
             names = "--tls-cert-file",
             paramLabel = "FILE",
-            defaultValue = "${env:QUORUMGATE_TLS_CERT_FILE}",
             description = "Client certificate (PEM). Default: QUORUMGATE_TLS_CERT_FILE.",
             order = 94)
-    private @Nullable Path certificate;
+    private @Nullable Path certificateFlag;
 
     @Option(
             names = "--tls-key-file",
             paramLabel = "FILE",
-            defaultValue = "${env:QUORUMGATE_TLS_KEY_FILE}",
             description = "Private key (PEM) of --tls-cert-file. Default: QUORUMGATE_TLS_KEY_FILE.",
             order = 95)
-    private @Nullable Path key;
+    private @Nullable Path keyFlag;
 
     /**
      * @throws CliException if the flags do not fit together, or a file is unusable
      */
     Optional<MutualTls> tls() {
+        Path authorities = file(authoritiesFlag, "QUORUMGATE_TLS_CA_FILE", PemFiles::authorities);
+        Path certificate = file(certificateFlag, "QUORUMGATE_TLS_CERT_FILE", PemFiles::certificate);
+        Path key = file(keyFlag, "QUORUMGATE_TLS_KEY_FILE", PemFiles::key);
         if (authorities == null) {
             if (certificate != null || key != null) {
                 throw new CliException(
@@ -47,13 +57,29 @@ final class TlsFlags {
             return Optional.empty();
         }
         try {
-            return Optional.of(MutualTls.ofClient(authorities, pair()));
+            return Optional.of(MutualTls.ofClient(authorities, pair(certificate, key)));
         } catch (IOException e) {
             throw new CliException(ExitCode.AUTHENTICATION, String.valueOf(e.getMessage()));
         }
     }
 
-    private Optional<MutualTls.Pair> pair() {
+    /** Flags take precedence over variables. Among each of these, a file takes precedence over the folder. */
+    private @Nullable Path file(@Nullable Path flag, String variable, Function<PemFiles, Path> inFolder) {
+        if (flag != null) {
+            return flag;
+        }
+        if (folder != null) {
+            return inFolder.apply(PemFiles.in(folder));
+        }
+        String file = System.getenv(variable);
+        if (file != null) {
+            return Path.of(file);
+        }
+        String defaultFolder = System.getenv().getOrDefault("QUORUMGATE_TLS_DIR", "");
+        return defaultFolder.isEmpty() ? null : inFolder.apply(PemFiles.in(Path.of(defaultFolder)));
+    }
+
+    private static Optional<MutualTls.Pair> pair(@Nullable Path certificate, @Nullable Path key) {
         if (certificate == null && key == null) {
             return Optional.empty();
         }

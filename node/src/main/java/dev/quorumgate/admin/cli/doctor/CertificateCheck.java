@@ -7,7 +7,8 @@ import java.time.Instant;
 /** Checks how long a certificate is still valid. */
 final class CertificateCheck {
     private static final Duration URGENT = Duration.ofDays(7);
-    private static final String ADVICE = "replace it; nodes load the new one without a restart";
+    private static final String ADVICE =
+            "renew it with 'quorumgate tls renew' or your own authority, and replace it; nodes load the new one without a restart";
 
     private CertificateCheck() {}
 

@@ -1,0 +1,136 @@
+package dev.quorumgate.admin.cli.tls;
+
+import dev.quorumgate.admin.cli.base.CliException;
+import dev.quorumgate.admin.cli.base.ExitCode;
+import java.io.IOException;
+import java.math.BigInteger;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.SecureRandom;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.security.spec.ECGenParameterSpec;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Date;
+import java.util.HexFormat;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x500.X500NameBuilder;
+import org.bouncycastle.asn1.x500.style.BCStyle;
+import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.bouncycastle.asn1.x509.KeyUsage;
+import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
+import org.bouncycastle.cert.X509CertificateHolder;
+import org.bouncycastle.cert.X509v3CertificateBuilder;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateHolder;
+import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.OperatorCreationException;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+
+/** Builds certificates. Bouncy Castle encodes them, and the JDK does the cryptography, so no security provider is added. */
+final class CertificateBuilder {
+    /** A machine whose clock is behind must accept a new certificate too. */
+    private static final Duration BACKDATING = Duration.ofHours(1);
+
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    private CertificateBuilder() {}
+
+    static KeyPair newKeys() throws GeneralSecurityException {
+        KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+        generator.initialize(new ECGenParameterSpec("secp256r1"));
+        return generator.generateKeyPair();
+    }
+
+    /** Each authority has its own name, so that an error shows which one has signed a certificate. */
+    static X509Certificate authority(KeyPair keys, Instant end) throws IOException, GeneralSecurityException {
+        X500Name name = commonName("Quorumgate authority " + HexFormat.of().toHexDigits(RANDOM.nextInt()));
+        return sign(
+                begin(name, name, keys.getPublic(), end)
+                        .addExtension(Extension.basicConstraints, true, new BasicConstraints(0))
+                        .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign))
+                        .addExtension(
+                                Extension.subjectKeyIdentifier,
+                                false,
+                                new JcaX509ExtensionUtils().createSubjectKeyIdentifier(keys.getPublic())),
+                keys.getPrivate());
+    }
+
+    /** The same authority with another end. The old and the new certificate verify the same signatures. */
+    static X509Certificate extended(X509Certificate authority, PrivateKey key, Instant end)
+            throws IOException, GeneralSecurityException {
+        X509CertificateHolder old = new JcaX509CertificateHolder(authority);
+        X509v3CertificateBuilder builder = begin(old.getSubject(), old.getSubject(), authority.getPublicKey(), end);
+        for (var id : old.getExtensions().getExtensionOIDs()) {
+            builder.addExtension(old.getExtension(id));
+        }
+        return sign(builder, key);
+    }
+
+    static X509Certificate leaf(
+            Subject subject, PublicKey key, Instant end, X509Certificate authority, PrivateKey authorityKey)
+            throws IOException, GeneralSecurityException {
+        X509CertificateHolder issuer = new JcaX509CertificateHolder(authority);
+        KeyPurposeId[] usages = subject.role() == Role.NODE
+                ? new KeyPurposeId[] {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth}
+                : new KeyPurposeId[] {KeyPurposeId.id_kp_clientAuth};
+        X509v3CertificateBuilder builder = begin(issuer.getSubject(), commonName(subject.name()), key, end)
+                .addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
+                .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))
+                .addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(usages));
+        SubjectKeyIdentifier issuerId = SubjectKeyIdentifier.fromExtensions(issuer.getExtensions());
+        if (issuerId != null) {
+            builder.addExtension(
+                    Extension.authorityKeyIdentifier, false, new AuthorityKeyIdentifier(issuerId.getKeyIdentifier()));
+        }
+        GeneralName[] names = subject.alternativeNames().stream()
+                .map(CertificateBuilder::alternativeName)
+                .toArray(GeneralName[]::new);
+        if (names.length > 0) {
+            builder.addExtension(Extension.subjectAlternativeName, false, new GeneralNames(names));
+        }
+        return sign(builder, authorityKey);
+    }
+
+    private static GeneralName alternativeName(String name) {
+        if (Subject.isAddress(name)) {
+            return new GeneralName(GeneralName.iPAddress, name);
+        }
+        return new GeneralName(name.contains("@") ? GeneralName.rfc822Name : GeneralName.dNSName, name);
+    }
+
+    /** A long host name is cut. Clients compare it with the alternative names. */
+    private static X500Name commonName(String name) {
+        return new X500NameBuilder()
+                .addRDN(BCStyle.CN, name.substring(0, Math.min(name.length(), Subject.COMMON_NAME_MAX)))
+                .build();
+    }
+
+    private static X509v3CertificateBuilder begin(X500Name issuer, X500Name subject, PublicKey key, Instant end) {
+        BigInteger serial = new BigInteger(127, RANDOM).add(BigInteger.ONE);
+        return new JcaX509v3CertificateBuilder(
+                issuer, serial, Date.from(Instant.now().minus(BACKDATING)), Date.from(end), subject, key);
+    }
+
+    private static X509Certificate sign(X509v3CertificateBuilder builder, PrivateKey key) throws CertificateException {
+        String algorithm = key.getAlgorithm().equals("RSA") ? "SHA256withRSA" : "SHA256withECDSA";
+        try {
+            return new JcaX509CertificateConverter()
+                    .getCertificate(builder.build(new JcaContentSignerBuilder(algorithm).build(key)));
+        } catch (OperatorCreationException e) {
+            throw new CliException(
+                    ExitCode.FAILED, "the key of the authority must be an EC or RSA key: " + e.getMessage());
+        }
+    }
+}

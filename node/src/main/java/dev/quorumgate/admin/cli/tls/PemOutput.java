@@ -1,0 +1,61 @@
+package dev.quorumgate.admin.cli.tls;
+
+import java.io.IOException;
+import java.io.StringWriter;
+import java.nio.file.CopyOption;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.PrivateKey;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import org.bouncycastle.util.io.pem.PemObject;
+import org.bouncycastle.util.io.pem.PemWriter;
+
+/** Writes PEM files. A reader, also after a crash, never sees a part of one. */
+final class PemOutput {
+    private PemOutput() {}
+
+    /** Fails if the file exists. */
+    static void createKey(Path file, PrivateKey key) throws IOException {
+        write(file, block("PRIVATE KEY", key.getEncoded()), "rw-------");
+    }
+
+    static void writeCertificates(Path file, List<X509Certificate> certificates)
+            throws IOException, CertificateException {
+        StringBuilder text = new StringBuilder();
+        for (X509Certificate each : certificates) {
+            text.append(block("CERTIFICATE", each.getEncoded()));
+        }
+        write(file, text.toString(), "rw-r--r--", StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    private static String block(String type, byte[] content) throws IOException {
+        StringWriter text = new StringWriter();
+        try (PemWriter writer = new PemWriter(text)) {
+            writer.writeObject(new PemObject(type, content));
+        }
+        return text.toString();
+    }
+
+    private static void write(Path file, String text, String mode, CopyOption... options) throws IOException {
+        Path folder = file.toAbsolutePath().resolveSibling("");
+        if (!Files.isDirectory(folder)) {
+            if (Files.exists(folder)) {
+                throw new IOException("'" + folder + "' is not a folder");
+            }
+            Files.createDirectories(folder);
+        }
+        Path unfinished = Files.createTempFile(folder, ".", ".tmp"); // it has the mode 0600
+        try {
+            Files.writeString(unfinished, text, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+            Files.setPosixFilePermissions(unfinished, PosixFilePermissions.fromString(mode));
+            Files.move(unfinished, file, options);
+        } finally {
+            Files.deleteIfExists(unfinished);
+        }
+    }
+}

@@ -1,0 +1,38 @@
+package dev.quorumgate.admin.cli.tls;
+
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import picocli.CommandLine.Option;
+
+/** The base of the commands that sign certificates of nodes and operators. */
+abstract class SigningVerb extends TlsVerb {
+    @Option(names = "--days", paramLabel = "N", description = DAYS_HELP)
+    private int days = 365;
+
+    final Instant end() {
+        return endAfter(days);
+    }
+
+    final void issue(List<Subject> subjects) throws IOException, GeneralSecurityException {
+        Instant end = end();
+        Authority authority = Authority.open(folder());
+        CertificateTable table = new CertificateTable();
+        for (Subject subject : subjects) {
+            SubjectFolder target = SubjectFolder.in(folder(), subject.name());
+            Result result = target.issue(authority, subject, end);
+            table.add(target.path(), target.certificate(), result);
+        }
+        show(table.report());
+        warnIfShortened(authority, end);
+    }
+
+    final void warnIfShortened(Authority authority, Instant end) {
+        if (authority.end().plus(Duration.ofDays(1)).isBefore(end)) {
+            say("warning: the authority expires on " + authority.end()
+                    + ", and its certificates with it; extend it with: " + command("renew --authority"));
+        }
+    }
+}

@@ -1,0 +1,96 @@
+package dev.quorumgate.admin.cli.tls;
+
+import dev.quorumgate.admin.cli.base.CliException;
+import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.common.tls.PemFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The folder of a node or operator, below that of the authority. A new certificate keeps the key, so a running node can
+ * use every mix of old and new files while they are copied.
+ */
+record SubjectFolder(String name, Path path) {
+    static SubjectFolder in(Path parent, String name) {
+        return new SubjectFolder(name, parent.resolve(name));
+    }
+
+    static List<SubjectFolder> allIn(Path parent) throws IOException {
+        try (Stream<Path> entries = Files.list(parent)) {
+            return entries.sorted()
+                    .map(each -> in(parent, String.valueOf(each.getFileName())))
+                    .filter(SubjectFolder::hasCertificate)
+                    .toList();
+        }
+    }
+
+    boolean hasCertificate() {
+        return Files.exists(files().certificate());
+    }
+
+    X509Certificate certificate() throws IOException {
+        return PemFiles.certificates(files().certificate()).get(0);
+    }
+
+    /** Creates what is missing. An existing certificate keeps its names, and stays if it is valid and has all the wanted ones. */
+    Result issue(Authority authority, Subject wanted, Instant end) throws IOException, GeneralSecurityException {
+        if (!hasCertificate()) {
+            return create(authority, wanted, end);
+        }
+        X509Certificate old = certificate();
+        Subject before = Subject.of(name, old);
+        if (before.role() != wanted.role()) {
+            throw new CliException(
+                    ExitCode.REFUSED,
+                    "'" + path + "' belongs to the " + before.role().word()
+                            + " of that name; use another name, or delete the folder");
+        }
+        Subject subject = before.with(wanted.alternativeNames());
+        if (!Files.exists(files().key())) {
+            return create(authority, subject, end);
+        }
+        PemFiles.credentials(files().certificate(), files().key()); // fails if they are no pair
+        boolean isCurrent = subject.equals(before)
+                && authority.hasSigned(old)
+                && old.getNotAfter().toInstant().isAfter(Instant.now());
+        write(authority, isCurrent ? old : authority.sign(subject, old.getPublicKey(), end));
+        return isCurrent ? Result.UNCHANGED : Result.RENEWED;
+    }
+
+    /** Needs no private key, which may have been moved to its machine. */
+    void renew(Authority authority, Instant end) throws IOException, GeneralSecurityException {
+        X509Certificate old = certificate();
+        write(authority, authority.sign(Subject.of(name, old), old.getPublicKey(), end));
+    }
+
+    private Result create(Authority authority, Subject subject, Instant end)
+            throws IOException, GeneralSecurityException {
+        if (Files.exists(files().key())) {
+            throw new CliException(
+                    ExitCode.REFUSED,
+                    "'" + files().key() + "' has no certificate beside it; restore that, or delete the key");
+        }
+        KeyPair keys = CertificateBuilder.newKeys();
+        // The key comes last, so that an interrupted command can be repeated.
+        write(authority, authority.sign(subject, keys.getPublic(), end));
+        PemOutput.createKey(files().key(), keys.getPrivate());
+        return Result.CREATED;
+    }
+
+    private void write(Authority authority, X509Certificate certificate) throws IOException, CertificateException {
+        PemOutput.writeCertificates(files().authorities(), authority.trusted());
+        PemOutput.writeCertificates(files().certificate(), List.of(certificate));
+    }
+
+    private PemFiles files() {
+        return PemFiles.in(path);
+    }
+}

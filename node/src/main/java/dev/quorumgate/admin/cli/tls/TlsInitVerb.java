@@ -1,0 +1,40 @@
+package dev.quorumgate.admin.cli.tls;
+
+import dev.quorumgate.admin.cli.base.CliException;
+import dev.quorumgate.admin.cli.base.ExitCode;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.time.Instant;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code tls init}: creates an authority. */
+@Command(name = "init", description = "Create a certificate authority: ca.crt and ca.key. An existing one is kept.")
+public final class TlsInitVerb extends TlsVerb {
+    @Option(names = "--days", paramLabel = "N", description = DAYS_HELP)
+    private int days = Authority.DAYS;
+
+    @Override
+    protected ExitCode run() throws IOException, GeneralSecurityException {
+        Instant end = endAfter(days);
+        boolean exists = Authority.existsIn(folder());
+        Authority authority = exists ? existing() : Authority.create(folder(), end);
+        CertificateTable table = new CertificateTable();
+        table.add(folder(), authority.certificate(), exists ? Result.UNCHANGED : Result.CREATED);
+        show(table.report());
+        say("keep " + folder().resolve(Authority.KEY) + " secret, and back it up; the nodes do not need it");
+        say("next, create the certificates of the nodes: " + command("node HOST..."));
+        return ExitCode.DONE;
+    }
+
+    private Authority existing() {
+        try {
+            return Authority.open(folder());
+        } catch (IOException e) {
+            throw new CliException(
+                    ExitCode.REFUSED,
+                    "'" + folder() + "' already has an authority, but " + e.getMessage()
+                            + "; restore the file, or use another --dir");
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package dev.quorumgate.admin.cli.tls;
+
+import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.common.tls.PemFiles;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import picocli.CommandLine.Command;
+
+/** {@code tls list}: shows when the certificates in a folder expire. */
+@Command(
+        name = "list",
+        description =
+                "Show when the authority and its certificates expire. --dir can also be the folder of a node or operator.")
+public final class TlsListVerb extends TlsVerb {
+    private static final Duration SOON = Duration.ofDays(30);
+
+    @Override
+    protected ExitCode run() throws IOException, GeneralSecurityException {
+        Authority.requireIn(folder());
+        CertificateTable table = new CertificateTable();
+        boolean isAuthorityDue = false;
+        for (X509Certificate authority : PemFiles.certificates(folder().resolve(PemFiles.AUTHORITIES))) {
+            table.add(folder(), authority, state(authority));
+            isAuthorityDue |= state(authority) != Result.VALID;
+        }
+        boolean isDue = isAuthorityDue;
+        SubjectFolder itself = SubjectFolder.in(folder(), "");
+        for (SubjectFolder each : itself.hasCertificate() ? List.of(itself) : SubjectFolder.allIn(folder())) {
+            X509Certificate certificate = each.certificate();
+            table.add(each.path(), certificate, state(certificate));
+            isDue |= state(certificate) != Result.VALID;
+        }
+        show(table.report());
+        if (isDue) {
+            String words = isAuthorityDue ? "renew --authority" : "renew";
+            say(
+                    itself.hasCertificate()
+                            ? "next, on the machine with the authority: quorumgate tls " + words
+                            : "next: " + command(words));
+        }
+        return ExitCode.DONE;
+    }
+
+    private static Result state(X509Certificate certificate) {
+        Duration left =
+                Duration.between(Instant.now(), certificate.getNotAfter().toInstant());
+        if (left.isNegative()) {
+            return Result.EXPIRED;
+        }
+        return left.compareTo(SOON) < 0 ? Result.EXPIRING : Result.VALID;
+    }
+}

@@ -1,0 +1,28 @@
+package dev.quorumgate.admin.cli.tls;
+
+import dev.quorumgate.admin.cli.base.ExitCode;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code tls operator}: creates the certificates of operators. */
+@Command(
+        name = "operator",
+        description =
+                "Create a folder with ca.crt, tls.crt and tls.key for each operator. A node cannot use it. A valid"
+                        + " certificate is kept.")
+public final class TlsOperatorVerb extends SigningVerb {
+    @Parameters(paramLabel = "NAME", arity = "1..*", description = "The name for the audit log.")
+    private List<String> names = new ArrayList<>();
+
+    @Override
+    protected ExitCode run() throws IOException, GeneralSecurityException {
+        issue(names.stream().distinct().map(Subject::operator).toList());
+        say("next, give the folder to each command with --tls-dir, or: export QUORUMGATE_TLS_DIR="
+                + shellWord(folder().resolve(names.get(0)).toAbsolutePath()));
+        return ExitCode.DONE;
+    }
+}

@@ -1,0 +1,80 @@
+package dev.quorumgate.admin.cli.tls;
+
+import dev.quorumgate.admin.cli.base.CliException;
+import dev.quorumgate.admin.cli.base.ExitCode;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code tls renew}: signs certificates again. */
+@Command(name = "renew", description = "Renew certificates. They keep their names and keys.")
+public final class TlsRenewVerb extends SigningVerb {
+    @Parameters(paramLabel = "NAME", arity = "0..*", description = "A node or operator. Default: all.")
+    private List<String> names = new ArrayList<>();
+
+    @Option(
+            names = "--authority",
+            description = "First extend the authority to ten years from now. Existing certificates stay valid.")
+    private boolean extendsAuthority;
+
+    @Override
+    protected ExitCode run() throws IOException, GeneralSecurityException {
+        Instant end = end();
+        Authority authority = Authority.open(folder());
+        List<SubjectFolder> selected = selected();
+        for (SubjectFolder each : selected) {
+            requireKnownIssuer(authority, each);
+        }
+        CertificateTable table = new CertificateTable();
+        if (extendsAuthority) {
+            Instant usual = endAfter(Authority.DAYS);
+            authority = authority.extendTo(end.isAfter(usual) ? end : usual);
+            table.add(folder(), authority.certificate(), Result.RENEWED);
+        }
+        for (SubjectFolder each : selected) {
+            each.renew(authority, end);
+            table.add(each.path(), each.certificate(), Result.RENEWED);
+        }
+        show(table.report());
+        warnIfShortened(authority, end);
+        if (!selected.isEmpty()) {
+            say(
+                    "next, copy tls.crt and ca.crt of each folder over the old files, in any order; the nodes need no restart");
+        }
+        if (extendsAuthority) {
+            say("also give the new ca.crt to the load balancers and clients that have the old one");
+        }
+        return ExitCode.DONE;
+    }
+
+    private List<SubjectFolder> selected() throws IOException {
+        List<SubjectFolder> all = SubjectFolder.allIn(folder());
+        List<String> known = all.stream().map(SubjectFolder::name).toList();
+        for (String name : names) {
+            if (!known.contains(name)) {
+                throw new CliException(
+                        ExitCode.NOT_FOUND,
+                        "there is no certificate for '" + name + "' in '" + folder() + "'; it has "
+                                + (known.isEmpty() ? "none" : String.join(", ", known)));
+            }
+        }
+        return all.stream()
+                .filter(each -> names.isEmpty() || names.contains(each.name()))
+                .toList();
+    }
+
+    /** A renewal must not give access to a certificate that never had it. */
+    private static void requireKnownIssuer(Authority authority, SubjectFolder subject) throws IOException {
+        if (!authority.hasSigned(subject.certificate())) {
+            throw new CliException(
+                    ExitCode.REFUSED,
+                    "another authority has signed the certificate in '" + subject.path()
+                            + "'; move that folder away, or sign it with 'tls node' or 'tls operator'");
+        }
+    }
+}

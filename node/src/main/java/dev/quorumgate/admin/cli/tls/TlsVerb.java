@@ -1,0 +1,39 @@
+package dev.quorumgate.admin.cli.tls;
+
+import dev.quorumgate.admin.cli.base.Verb;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import picocli.CommandLine.Option;
+
+/** The base of the {@code tls} commands, which work on the folder of an authority. */
+abstract class TlsVerb extends Verb {
+    static final String DAYS_HELP = "Days until the expiry. Default: ${DEFAULT-VALUE}.";
+
+    private static final Path DEFAULT_FOLDER = Path.of("tls");
+    private static final int DAYS_MAX = 36_500;
+
+    @Option(names = "--dir", paramLabel = "DIR", description = "Folder of the authority. Default: ./tls.", order = 90)
+    private Path folder = DEFAULT_FOLDER;
+
+    final Path folder() {
+        return folder;
+    }
+
+    final Instant endAfter(int days) {
+        if (days < 1 || days > DAYS_MAX) {
+            throw usage("--days: expected a number from 1 to " + DAYS_MAX + ", got " + days);
+        }
+        return Instant.now().plus(Duration.ofDays(days));
+    }
+
+    /** Another {@code tls} command for the same folder, as a suggestion. */
+    final String command(String words) {
+        return "quorumgate tls " + words + (folder.equals(DEFAULT_FOLDER) ? "" : " --dir=" + shellWord(folder));
+    }
+
+    static String shellWord(Path path) {
+        String text = path.toString();
+        return text.matches("[\\w./:@-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+    }
+}
