@@ -9,6 +9,7 @@ import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.machine.NamespaceNetwork;
 import dev.quorumgate.clustertests.storage.DamagedFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +33,7 @@ class LostMembersTest {
 
     @Test
     void aGrownNodeReturnsAsAMemberOrNotAtAll(TestRun run) throws Exception {
-        TestCluster cluster = alone(run);
+        TestCluster cluster = alone(run.cluster());
         ClusterNode first = cluster.node("n1");
         grow(cluster);
 
@@ -51,7 +52,7 @@ class LostMembersTest {
 
     @Test
     void aSingleNodeIsRecoveredAsItsMessageSays(TestRun run) throws Exception {
-        TestCluster cluster = alone(run);
+        TestCluster cluster = alone(run.cluster());
         ClusterNode only = cluster.node("n1");
         killWithoutMembersInItsLog(only);
         loseMembers(only);
@@ -73,7 +74,8 @@ class LostMembersTest {
     /** Only a person can bring that about, by putting old files back. */
     @Test
     void twoLeadersAreNotHealthy(TestRun run) throws Exception {
-        TestCluster cluster = alone(run);
+        NamespaceNetwork network = NamespaceNetwork.create(run);
+        TestCluster cluster = alone(run.cluster().network(network));
         ClusterNode first = cluster.node("n1");
         byte[] alone = Files.readAllBytes(file(first, MEMBERS));
         grow(cluster);
@@ -82,10 +84,15 @@ class LostMembersTest {
         Files.delete(file(first, COPY));
         Files.write(file(first, MEMBERS), alone);
 
+        // It would follow a leader that reached it before its own election.
+        network.isolate(first);
         first.start();
-
         Waiting.until("the first node leads", first.gateway()::isLeader);
-        assertThat(cli(run, second).require("status").out()).contains("n1 and " + second + " lead at the same time");
+        network.heal();
+
+        Waiting.until(
+                "the status names both leaders",
+                () -> cli(run, second).run("status").out().contains("n1 and " + second + " lead at the same time"));
         assertThat(cli(run, second).run("doctor").out()).contains("lead at the same time");
         assertThat(cli(run, second).run("health").exitCode()).isNotZero();
         for (ClusterNode node : List.of(first, second)) {
@@ -98,8 +105,8 @@ class LostMembersTest {
         }
     }
 
-    private static TestCluster alone(TestRun run) throws Exception {
-        return run.cluster().nodes(1).flags("--raft.snapshot-log-size=256KiB").start();
+    private static TestCluster alone(TestCluster.Builder plan) throws Exception {
+        return plan.nodes(1).flags("--raft.snapshot-log-size=256KiB").start();
     }
 
     private static void grow(TestCluster cluster) throws Exception {
