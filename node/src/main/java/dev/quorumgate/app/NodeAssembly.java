@@ -3,6 +3,7 @@ package dev.quorumgate.app;
 import dev.quorumgate.admin.service.AdminEndpoint;
 import dev.quorumgate.app.bootstrap.ClusterBootstrap;
 import dev.quorumgate.app.bootstrap.DataFolderCheck;
+import dev.quorumgate.app.bootstrap.FirstRead;
 import dev.quorumgate.app.bootstrap.OwnClusterReader;
 import dev.quorumgate.app.bootstrap.Takeover;
 import dev.quorumgate.app.bootstrap.TakeoverGate;
@@ -64,7 +65,6 @@ import dev.quorumgate.http.server.HttpServer;
 import dev.quorumgate.http.server.ServerLimits;
 import dev.quorumgate.http.webconfig.WebConfigFile;
 import dev.quorumgate.state.command.LogFormat;
-import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.storage.folder.DataFolder;
 import dev.quorumgate.storage.folder.NodeIdentity;
 import dev.quorumgate.storage.folder.StartLine;
@@ -79,7 +79,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -140,7 +139,7 @@ final class NodeAssembly implements Closeable {
         LogBuffer.requireRoom(config.push());
         WebConfigFile webConfig = parts.opened(
                 "web configuration", WebConfigFile.open(config.web().configFile()));
-        warnIfOpen(cluster);
+        logAddresses(cluster);
         Optional<NodeTls> tls = NodeTls.open(cluster);
         tls.ifPresent(each -> parts.opened("certificates", each));
         DataFolder folder =
@@ -214,7 +213,7 @@ final class NodeAssembly implements Closeable {
                     node.start(clusterId);
                 },
                 this::showWaiting);
-        awaitFirstRead(node);
+        FirstRead.await(node, supervisor.readiness()::unready);
         handshake.confirmed();
         if (takeover.isPresent()) {
             takeover.get().run(node, node.commandLog(), this::showWaiting);
@@ -471,25 +470,6 @@ final class NodeAssembly implements Closeable {
         }
     }
 
-    /** The first read succeeds once there is a leader and this node has caught up. */
-    private void awaitFirstRead(RaftNode node) throws InterruptedException {
-        while (true) {
-            try {
-                Groups groups = node.linearizable().get();
-                logger.atInfo()
-                        .addKeyValue("index", groups.position().appliedIndex())
-                        .addKeyValue("groups", groups.byKey().size())
-                        .addKeyValue("series", groups.seriesCount())
-                        .log("caught up with the log");
-                return;
-            } catch (ExecutionException e) {
-                String reason = "not ready yet: " + Futures.root(e).getMessage();
-                supervisor.readiness().unready(reason);
-                logger.warn(reason);
-            }
-        }
-    }
-
     /** Confirms regularly that this node is current, so that the age of its view is known when the majority is lost. */
     private static OwnerThread keepConfirming(RaftNode node, Duration maxStaleness) {
         OwnerThread thread = new OwnerThread("freshness");
@@ -499,7 +479,12 @@ final class NodeAssembly implements Closeable {
         return thread;
     }
 
-    private static void warnIfOpen(NodeConfig.Cluster cluster) {
+    private static void logAddresses(NodeConfig.Cluster cluster) {
+        logger.atInfo()
+                .addKeyValue("member", cluster.self())
+                .addKeyValue("raft_listen", cluster.listenAddress().resolved())
+                .addKeyValue("admin_listen", cluster.adminListenAddress().resolved())
+                .log("addresses of this node");
         if (cluster.tls().isPresent()) {
             return;
         }
@@ -507,7 +492,7 @@ final class NodeAssembly implements Closeable {
             if (!address.isLoopback()) {
                 logger.warn(
                         "{} serves other nodes without TLS: every program that can connect to it can read and write everything;"
-                                + " keep it on a private network, or give --cluster.tls-cert-file, -key-file and -ca-file",
+                                + " keep it on a private network, or create certificates with 'quorumgate tls' and set --cluster.tls-dir",
                         address);
             }
         }

@@ -68,25 +68,33 @@ enum Flag {
             "Folder for scheduled backups. It must exist, and nodes may share it. Without this flag, the node takes none."),
     BACKUP_INTERVAL("--backup.interval=6h", "Time between scheduled backups, such as 1h or 1d."),
     BACKUP_KEEP("--backup.keep=28", "Number of scheduled backups of this cluster to keep in --backup.path."),
-    CLUSTER_NODE_ID("--cluster.node-id=n1", "Name of this node in the cluster."),
+    CLUSTER_NODE_ID(
+            "--cluster.node-id=n1",
+            "Name of this node. With --cluster.initial-members, the default is the member on this machine. With"
+                    + " --cluster.join, it is the host of this node, unless a flag gives its address as HOST:PORT."),
     CLUSTER_INITIAL_MEMBERS(
             "--cluster.initial-members=",
-            "Members of a new cluster, the same list on each node: NAME=HOST:RAFTPORT[:ADMINPORT],... The"
-                    + " admin port defaults to the Raft port plus one. Without this flag, the node starts a cluster of"
-                    + " its own. The flag has no effect after the first start."),
+            "Members of a new cluster, the same list on each node: host1,host2,host3. Each one is"
+                    + " [NAME=]HOST[:RAFTPORT[:ADMINPORT]]. The defaults are the host as the name, 9191, and the Raft port plus one."
+                    + " Without this flag, the node starts a cluster of its own. After the first start, the list only provides"
+                    + " the name and the address of this node."),
     CLUSTER_JOIN(
             "--cluster.join=",
-            "Wait to be added to a running cluster: admin addresses of some of its members, HOST:PORT,... If"
-                    + " --cluster.initial-members is also given, it only provides the address of this node. The"
-                    + " flag has no effect once the node belongs to a cluster."),
+            "Wait to be added to a running cluster: some of its members, HOST[:ADMINPORT],... If"
+                    + " --cluster.initial-members is also given, it only provides the address of this node. Keep the"
+                    + " flag when the node has become a member."),
     CLUSTER_LISTEN_ADDRESS(
             "--cluster.listen-address=127.0.0.1:9191",
-            "Address for Raft traffic. In a cluster, the default is the address of this node in"
-                    + " --cluster.initial-members."),
+            "Address for Raft traffic. In a cluster, the default is the address by which the other members know"
+                    + " this node. It is all interfaces if this machine resolves that host name to loopback, or is behind NAT."),
     CLUSTER_ADVERTISE_ADDRESS(
             "--cluster.advertise-address=",
-            "Raft address that other nodes use, if it is not --cluster.listen-address. In a cluster,"
-                    + " --cluster.initial-members sets it."),
+            "Raft address that other nodes use: HOST[:PORT]. It opens the ports of a single node to further members."
+                    + " --cluster.initial-members sets it, and with --cluster.join the default is this machine."),
+    CLUSTER_TLS_DIR(
+            "--cluster.tls-dir=",
+            "Folder with tls.crt, tls.key and ca.crt, as 'quorumgate tls node' creates it. It turns on mutual TLS,"
+                    + " and sets the defaults of the next three flags."),
     CLUSTER_TLS_CERT_FILE(
             "--cluster.tls-cert-file=",
             "Certificate chain (PEM) for connections between nodes. Together with the next two flags, it"
@@ -99,7 +107,7 @@ enum Flag {
     ADMIN_LISTEN_ADDRESS(
             "--admin.listen-address=127.0.0.1:9192",
             "Address of the admin port, which operators and the other nodes use. In a cluster, the default"
-                    + " is the address of this node in --cluster.initial-members."),
+                    + " is chosen like that of --cluster.listen-address."),
     ADMIN_ADVERTISE_ADDRESS(
             "--admin.advertise-address=",
             "Admin address that other nodes use, if it is not the port of --admin.listen-address on the host"

@@ -40,6 +40,14 @@ final class FlagValues {
         return given.containsKey(flag);
     }
 
+    /** Parses an address in the value of a flag. After a mistake, it has no host and port 0. */
+    ListenAddress address(Flag flag, String text) {
+        return ListenAddress.parse(text).orElseGet(() -> {
+            problems.add(flag, "expected host:port, :port or [ipv6]:port, with a port up to 65535, got '" + text + "'");
+            return new ListenAddress("", 0);
+        });
+    }
+
     /** The flags that are given, also those of the environment, as arguments of a command line. */
     List<String> asArguments() {
         return given.entrySet().stream()

@@ -46,6 +46,14 @@ public record ListenAddress(String host, int port) {
         return host.isEmpty() || host.equals("0.0.0.0") || host.equals("::") || host.equals("0:0:0:0:0:0:0:0");
     }
 
+    /** The IP address that a socket is bound to, for the log. An unknown host stays as it is. */
+    public ListenAddress resolved() {
+        InetSocketAddress socket = toSocketAddress();
+        return socket.isUnresolved()
+                ? this
+                : new ListenAddress(socket.getAddress().getHostAddress(), port);
+    }
+
     /** The address for a socket; unresolved if the host is unknown. */
     public InetSocketAddress toSocketAddress() {
         return host.isEmpty() ? new InetSocketAddress(port) : new InetSocketAddress(host, port);

@@ -4,17 +4,24 @@ import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.Members;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Parses lists of members such as {@code --cluster.initial-members}: {@code n1=host1:9191:9192,n2=[fd00::2]:9191}. */
+/** Parses lists of members such as {@code --cluster.initial-members}: {@code host1,n2=host2:9191:9192,n3=[fd00::3]:9191}. */
 public final class MemberListParser {
     static final Pattern NODE_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
 
-    private static final Pattern ENTRY =
-            Pattern.compile("([^=]*)=(?:\\[([^\\]]+)\\]|([^:\\[\\]]+)):(\\d{1,5})(?::(\\d{1,5}))?");
+    /** The form of one member, for help texts and errors. */
+    public static final String FORM = "[NAME=]HOST[:RAFTPORT[:ADMINPORT]]";
+
+    /** A host without a port. A number is a port whose colon is missing. */
+    static final Pattern HOST = Pattern.compile("\\[[^\\]]+]|(?!\\d+$)[\\w.-]+");
+
+    private static final Pattern ENTRY = Pattern.compile(
+            "(?:(?<name>[^=]*)=)?(?<host>\\[[^\\]]+]|[^:=\\[\\]]+)(?::(?<raft>\\d{1,5})(?::(?<admin>\\d{1,5}))?)?");
 
     private MemberListParser() {}
 
@@ -33,7 +40,7 @@ public final class MemberListParser {
                 members.add(member.get());
             } else {
                 isValid = false;
-                problems.accept("expected comma-separated NAME=HOST:RAFTPORT[:ADMINPORT], got '" + entry + "'");
+                problems.accept("expected comma-separated " + FORM + ", got '" + entry + "'");
             }
         }
         if (!isValid) {
@@ -49,15 +56,22 @@ public final class MemberListParser {
 
     private static Optional<Member> parseEntry(String entry) {
         Matcher matcher = ENTRY.matcher(entry);
-        if (!matcher.matches() || !NODE_NAME.matcher(matcher.group(1)).matches()) {
+        if (!matcher.matches()
+                || (matcher.group("raft") == null
+                        && !HOST.matcher(matcher.group("host")).matches())) {
             return Optional.empty();
         }
-        int raftPort = Integer.parseInt(matcher.group(4));
-        int adminPort = matcher.group(5) == null ? raftPort + 1 : Integer.parseInt(matcher.group(5));
-        if (raftPort == 0 || adminPort == 0 || raftPort > 65535 || adminPort > 65535) {
+        String host = matcher.group("host").replaceAll("[\\[\\]]", "");
+        String name = Objects.requireNonNullElse(matcher.group("name"), Member.nameOf(host));
+        int raftPort = matcher.group("raft") == null ? Member.RAFT_PORT : Integer.parseInt(matcher.group("raft"));
+        int adminPort = matcher.group("admin") == null ? raftPort + 1 : Integer.parseInt(matcher.group("admin"));
+        if (!NODE_NAME.matcher(name).matches()
+                || raftPort == 0
+                || adminPort == 0
+                || raftPort > 65535
+                || adminPort > 65535) {
             return Optional.empty();
         }
-        String host = matcher.group(2) == null ? matcher.group(3) : matcher.group(2);
-        return Optional.of(new Member(matcher.group(1), host, raftPort, adminPort));
+        return Optional.of(new Member(name, host, raftPort, adminPort));
     }
 }

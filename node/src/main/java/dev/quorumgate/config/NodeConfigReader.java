@@ -1,8 +1,6 @@
 package dev.quorumgate.config;
 
 import com.google.re2j.PatternSyntaxException;
-import dev.quorumgate.cluster.model.Member;
-import dev.quorumgate.cluster.model.Members;
 import dev.quorumgate.common.text.ByteCount;
 import dev.quorumgate.common.text.Problems;
 import dev.quorumgate.common.text.Quantities;
@@ -20,8 +18,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.ToIntFunction;
-import java.util.stream.Collectors;
 
 /**
  * Makes a {@link NodeConfig} of flags and environment, or reports all mistakes in them. To find them all, it continues after a
@@ -36,13 +32,13 @@ public final class NodeConfigReader {
     private static final String ORIGINS =
             "write origins as in 'https://shop\\.example|https://.*\\.example\\.org', or '.*' for all";
 
-    private static final ListenAddress ANYWHERE = new ListenAddress("", 0);
-
     private final Problems<Flag> problems = new Problems<>();
     private final FlagValues values;
+    private final ClusterFlags clusterFlags;
 
-    private NodeConfigReader(List<String> arguments, Map<String, String> environment) {
+    private NodeConfigReader(List<String> arguments, Map<String, String> environment, Machine machine) {
         this.values = new FlagValues(arguments, environment, problems);
+        this.clusterFlags = new ClusterFlags(values, problems, machine);
     }
 
     /**
@@ -53,7 +49,12 @@ public final class NodeConfigReader {
      */
     public static NodeConfig read(List<String> arguments, Map<String, String> environment)
             throws InvalidConfigException {
-        NodeConfigReader reader = new NodeConfigReader(arguments, environment);
+        return read(arguments, environment, Machine.LOCAL);
+    }
+
+    static NodeConfig read(List<String> arguments, Map<String, String> environment, Machine machine)
+            throws InvalidConfigException {
+        NodeConfigReader reader = new NodeConfigReader(arguments, environment, machine);
         NodeConfig config = reader.read(environment);
         if (!reader.problems.isEmpty()) {
             throw new InvalidConfigException(reader.problems);
@@ -65,6 +66,7 @@ public final class NodeConfigReader {
         NodeConfig.Web web = web();
         Optional<Path> pushgatewayFile = optionalPath(Flag.PERSISTENCE_FILE);
         Path storage = values.isGiven(Flag.STORAGE_PATH) ? storage() : DefaultStorage.of(environment, pushgatewayFile);
+        NodeConfig.Cluster cluster = cluster(storage);
         return new NodeConfig(
                 web,
                 storage,
@@ -73,7 +75,7 @@ public final class NodeConfigReader {
                 bytes(Flag.STORAGE_TRASH_SIZE, 0, 1L << 40),
                 backups(),
                 duration(Flag.SHUTDOWN_DELAY, Duration.ZERO, Duration.ofMinutes(1)),
-                cluster(),
+                cluster,
                 new NodeConfig.Push(
                         !bool(Flag.PUSH_DISABLE_CONSISTENCY_CHECK),
                         bool(Flag.PUSH_ENABLE_UTF8_NAMES),
@@ -83,7 +85,7 @@ public final class NodeConfigReader {
                 new NodeConfig.Otlp(
                         Optional.of(values.get(Flag.OTLP_GRPC_LISTEN_ADDRESS))
                                 .filter(text -> !text.isEmpty())
-                                .map(text -> address(Flag.OTLP_GRPC_LISTEN_ADDRESS, text)),
+                                .map(text -> values.address(Flag.OTLP_GRPC_LISTEN_ADDRESS, text)),
                         bytes(Flag.OTLP_SENDER_MEMORY, 64 << 10, 16L << 30)),
                 new NodeConfig.Limits(
                         limit(Flag.LIMIT_GROUPS),
@@ -104,7 +106,7 @@ public final class NodeConfigReader {
                         choice(Flag.LOG_FORMAT, NodeConfig.Log.Format.values()),
                         bool(Flag.LOG_ACCESS)),
                 shownFlags(web.routePrefix(), storage),
-                warnings(Environment.warnings(environment)));
+                warnings(Environment.warnings(environment), cluster));
     }
 
     /** The values of all flags, two of them as the Pushgateway shows them. */
@@ -124,19 +126,12 @@ public final class NodeConfigReader {
                         .toList());
     }
 
-    private List<String> warnings(List<String> ofEnvironment) {
+    private List<String> warnings(List<String> ofEnvironment, NodeConfig.Cluster cluster) {
         List<String> warnings = new ArrayList<>(ofEnvironment);
         if (values.isGiven(Flag.PERSISTENCE_INTERVAL)) {
             warnings.add(Flag.PERSISTENCE_INTERVAL + " has no effect: every push is on disk before it is answered");
         }
-        if (values.isGiven(Flag.CLUSTER_NODE_ID)
-                && values.get(Flag.CLUSTER_INITIAL_MEMBERS).isEmpty()
-                && values.get(Flag.CLUSTER_JOIN).isEmpty()) {
-            warnings.add(Flag.CLUSTER_NODE_ID + " is given without " + Flag.CLUSTER_INITIAL_MEMBERS + " or "
-                    + Flag.CLUSTER_JOIN
-                    + ": unless its data folder belongs to a cluster, this node is a gateway of its own"
-                    + " and shares nothing with other nodes");
-        }
+        warnings.addAll(clusterFlags.warnings(cluster));
         if (values.get(Flag.BACKUP_PATH).isEmpty()
                 && (values.isGiven(Flag.BACKUP_INTERVAL) || values.isGiven(Flag.BACKUP_KEEP))) {
             warnings.add("this node takes no backups, because " + Flag.BACKUP_PATH + " is not set");
@@ -156,7 +151,7 @@ public final class NodeConfigReader {
         URI externalUrl = externalUrl();
         return new NodeConfig.Web(
                 values.getAll(Flag.WEB_LISTEN_ADDRESS).stream()
-                        .map(text -> address(Flag.WEB_LISTEN_ADDRESS, text))
+                        .map(text -> values.address(Flag.WEB_LISTEN_ADDRESS, text))
                         .toList(),
                 bool(Flag.WEB_SYSTEMD_SOCKET),
                 optionalPath(Flag.WEB_CONFIG_FILE),
@@ -260,20 +255,8 @@ public final class NodeConfigReader {
         return optionalPath(Flag.BACKUP_PATH).map(folder -> new NodeConfig.Backups(folder, interval, keep));
     }
 
-    private NodeConfig.Cluster cluster() {
-        String name = values.get(Flag.CLUSTER_NODE_ID);
-        List<String> join = Arrays.stream(values.get(Flag.CLUSTER_JOIN).split(",", -1))
-                .filter(text -> !values.get(Flag.CLUSTER_JOIN).isEmpty())
-                .map(text -> address(Flag.CLUSTER_JOIN, text.strip()).toString())
-                .toList();
-        boolean isListGiven = !values.get(Flag.CLUSTER_INITIAL_MEMBERS).isEmpty();
-        Optional<Members> members = isListGiven ? membersWith(name) : Optional.empty();
-        Optional<Member> listed = members.flatMap(all -> all.named(name));
-        ListenAddress listen = listenAddress(Flag.CLUSTER_LISTEN_ADDRESS, listed, Member::raftPort);
-        ListenAddress admin = listenAddress(Flag.ADMIN_LISTEN_ADDRESS, listed, Member::adminPort);
-        Member self = listed.orElseGet(() -> unlisted(name, listen, admin, !join.isEmpty()));
-        Optional<NodeConfig.TlsFiles> tls =
-                tlsFiles(Flag.CLUSTER_TLS_CERT_FILE, Flag.CLUSTER_TLS_KEY_FILE, Flag.CLUSTER_TLS_CA_FILE);
+    private NodeConfig.Cluster cluster(Path storage) {
+        Optional<NodeConfig.TlsFiles> tls = memberTls();
         Optional<NodeConfig.TlsFiles> adminTls =
                 tlsFiles(Flag.ADMIN_TLS_CERT_FILE, Flag.ADMIN_TLS_KEY_FILE, Flag.ADMIN_TLS_CA_FILE);
         if (tls.isEmpty() && adminTls.isPresent()) {
@@ -281,91 +264,21 @@ public final class NodeConfigReader {
                     Flag.ADMIN_TLS_CERT_FILE,
                     "the other members use this port, too, so it needs --cluster.tls-cert-file, -key-file and -ca-file");
         }
-        return new NodeConfig.Cluster(
-                self,
-                // a returning member joins as well; then the list only provides the address of this node
-                members.filter(all -> join.isEmpty()).orElseGet(() -> new Members(List.of(self))),
-                !isListGiven && join.isEmpty(),
-                join,
-                listen,
-                admin,
-                tls,
-                adminTls.or(() -> tls));
+        return clusterFlags.read(storage, tls, adminTls.or(() -> tls));
     }
 
-    /** The list of members, unless there are mistakes in it. This node must be in it. */
-    private Optional<Members> membersWith(String name) {
-        Optional<Members> members = MemberListParser.parse(
-                values.get(Flag.CLUSTER_INITIAL_MEMBERS),
-                problem -> problems.add(Flag.CLUSTER_INITIAL_MEMBERS, problem));
-        Optional<Member> self = members.flatMap(all -> all.named(name));
-        if (self.isPresent()) {
-            requireListed(Flag.CLUSTER_ADVERTISE_ADDRESS, name, self.get().raftAddress());
-            requireListed(Flag.ADMIN_ADVERTISE_ADDRESS, name, self.get().adminAddress());
-        } else if (members.isPresent()) {
-            String names = members.get().all().stream().map(Member::name).collect(Collectors.joining(", "));
-            problems.add(
-                    Flag.CLUSTER_NODE_ID,
-                    "'" + name + "' is not in --cluster.initial-members; expected one of " + names);
+    private Optional<NodeConfig.TlsFiles> memberTls() {
+        if (!values.isGiven(Flag.CLUSTER_TLS_DIR)) {
+            return tlsFiles(Flag.CLUSTER_TLS_CERT_FILE, Flag.CLUSTER_TLS_KEY_FILE, Flag.CLUSTER_TLS_CA_FILE);
         }
-        return members;
-    }
-
-    private void requireListed(Flag flag, String name, String listed) {
-        String advertised = values.get(flag);
-        if (!advertised.isEmpty() && !advertised.equals(listed)) {
-            problems.add(
-                    flag,
-                    "'" + advertised + "' is not what --cluster.initial-members says of '" + name + "': '" + listed
-                            + "'");
+        if (values.get(Flag.CLUSTER_TLS_DIR).isBlank()) {
+            problems.add(Flag.CLUSTER_TLS_DIR, "expected a folder, got nothing; is a variable unset?");
         }
-    }
-
-    /** The address to listen on: that of the flag if it is given, or else the one in the list of members. */
-    private ListenAddress listenAddress(Flag flag, Optional<Member> listed, ToIntFunction<Member> port) {
-        return listed.filter(self -> !values.isGiven(flag))
-                .map(self -> new ListenAddress(self.host(), port.applyAsInt(self)))
-                .orElseGet(() -> knownAddress(flag));
-    }
-
-    /** This node, if only its own flags have its address: it starts a new cluster, or joins one. */
-    private Member unlisted(String name, ListenAddress listen, ListenAddress admin, boolean joins) {
-        boolean isNameValid = MemberListParser.NODE_NAME.matcher(name).matches();
-        if (!isNameValid) {
-            problems.add(
-                    Flag.CLUSTER_NODE_ID,
-                    "expected up to 63 letters, digits, '.', '_' and '-', the first one a letter or digit, got '" + name
-                            + "'");
-        }
-        ListenAddress reached =
-                values.isGiven(Flag.CLUSTER_ADVERTISE_ADDRESS) ? knownAddress(Flag.CLUSTER_ADVERTISE_ADDRESS) : listen;
-        if (reached.isAnywhere() && joins) {
-            problems.add(
-                    Flag.CLUSTER_ADVERTISE_ADDRESS,
-                    "needed with --cluster.join: the other members must know where to reach this node");
-        }
-        // a node that listens on all interfaces, without an address for others, is reachable from this machine
-        String host = reached.host().isEmpty() ? "127.0.0.1" : reached.host();
-        int adminPort = admin.port();
-        if (values.isGiven(Flag.ADMIN_ADVERTISE_ADDRESS)) {
-            ListenAddress advertised = knownAddress(Flag.ADMIN_ADVERTISE_ADDRESS);
-            adminPort = advertised.port();
-            if (!advertised.host().equals(host)) {
-                problems.add(
-                        Flag.ADMIN_ADVERTISE_ADDRESS,
-                        "expected the host of --cluster.advertise-address, '" + host + "', got '" + advertised + "'");
-            }
-        }
-        if (adminPort == reached.port()) {
-            if (adminPort != ANYWHERE.port()) {
-                problems.add(
-                        Flag.ADMIN_LISTEN_ADDRESS,
-                        "needs a port of its own; " + reached.port() + " is that of --cluster.listen-address");
-            }
-            adminPort ^=
-                    1; // so that the following checks can continue: a member with the same port for both is refused
-        }
-        return new Member(isNameValid ? name : Flag.CLUSTER_NODE_ID.defaultValue(), host, reached.port(), adminPort);
+        Path folder = path(Flag.CLUSTER_TLS_DIR);
+        return Optional.of(new NodeConfig.TlsFiles(
+                optionalPath(Flag.CLUSTER_TLS_CERT_FILE).orElse(folder.resolve("tls.crt")),
+                optionalPath(Flag.CLUSTER_TLS_KEY_FILE).orElse(folder.resolve("tls.key")),
+                optionalPath(Flag.CLUSTER_TLS_CA_FILE).orElse(folder.resolve("ca.crt"))));
     }
 
     /** Either all three files or none. An empty value, as of an unset variable, is a mistake. */
@@ -392,23 +305,6 @@ public final class NodeConfigReader {
             problems.add(flag, "not a path: '" + text + "': " + e.getReason());
             return Path.of(".");
         }
-    }
-
-    /** An address that is stored in the configuration of the cluster, so the system cannot choose the port at each start. */
-    private ListenAddress knownAddress(Flag flag) {
-        ListenAddress address = address(flag, values.get(flag));
-        if (address.port() == 0) {
-            problems.add(flag, "expected a port from 1 to 65535, got 0");
-            return ANYWHERE;
-        }
-        return address;
-    }
-
-    private ListenAddress address(Flag flag, String text) {
-        return ListenAddress.parse(text).orElseGet(() -> {
-            problems.add(flag, "expected host:port, :port or [ipv6]:port, with a port up to 65535, got '" + text + "'");
-            return ANYWHERE;
-        });
     }
 
     private boolean bool(Flag flag) {

@@ -53,6 +53,7 @@ public record ShownFlags(SortedMap<String, String> all, List<String> given) {
         SortedMap<String, String> flags = new TreeMap<>(all);
         flags.put(
                 Flag.CLUSTER_LISTEN_ADDRESS.flagName(), cluster.listenAddress().toString());
+        flags.put(Flag.CLUSTER_NODE_ID.flagName(), cluster.self().name());
         flags.put(Flag.CLUSTER_ADVERTISE_ADDRESS.flagName(), cluster.self().raftAddress());
         flags.put(
                 Flag.ADMIN_LISTEN_ADDRESS.flagName(),

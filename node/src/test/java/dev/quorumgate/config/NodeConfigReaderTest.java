@@ -281,9 +281,9 @@ class NodeConfigReaderTest {
                         "--cluster.node-id: expected up to 63 letters, digits, '.', '_' and '-', the first one a letter"
                                 + " or digit, got '127.0.0.1:9191'"),
                 arguments(
-                        "--cluster.initial-members=n1:9093",
-                        "--cluster.initial-members: expected comma-separated NAME=HOST:RAFTPORT[:ADMINPORT], got"
-                                + " 'n1:9093'"),
+                        "--cluster.initial-members=n1=:9093",
+                        "--cluster.initial-members: expected comma-separated [NAME=]HOST[:RAFTPORT[:ADMINPORT]], got"
+                                + " 'n1=:9093'"),
                 arguments(
                         "--cluster.initial-members=n1=a:1,n1=b:1",
                         "--cluster.initial-members: member 'n1' is listed twice in 'n1=a:1,n1=b:1'"),

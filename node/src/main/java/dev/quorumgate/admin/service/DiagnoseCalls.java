@@ -112,6 +112,7 @@ final class DiagnoseCalls {
                 .setStoragePath(around.storage().toString())
                 .setStorageKind(around.storageKind())
                 .setLogins(around.logins().message())
+                .addAllFlagWarnings(around.flagWarnings())
                 .addAllAccessUsers(
                         UserReview.of(reader.latest().rules().document()).users());
         for (HostDiagnostics.Certificate each : around.certificates()) {

@@ -18,7 +18,8 @@ public record HostDiagnostics(
         Path storage,
         String storageKind,
         List<Certificate> certificates,
-        Logins logins) {
+        Logins logins,
+        List<String> flagWarnings) {
     public HostDiagnostics {
         certificates = List.copyOf(certificates);
     }

@@ -5,6 +5,7 @@ import dev.quorumgate.admin.service.base.Quorums;
 import dev.quorumgate.admin.service.base.Round;
 import dev.quorumgate.cluster.model.ClusterAdmin;
 import dev.quorumgate.cluster.model.ClusterView;
+import dev.quorumgate.cluster.model.Configuration;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.common.concurrent.Futures;
@@ -93,11 +94,22 @@ final class StatusCalls {
                         alarms.isEmpty()
                                 ? report.pushesRefusedBecause()
                                         .or(report::unreadyBecause)
+                                        .or(() -> missingVote(member))
                                         .orElse("")
                                 : alarms);
             }
             return row.build();
         });
+    }
+
+    private Optional<String> missingVote(Member member) {
+        Configuration members = admin.configuration();
+        return !members.isVoter(member.id())
+                        && Configuration.lacksVotes(
+                                members.voters().size(), members.all().size())
+                ? Optional.of("has no vote, so the cluster tolerates no failure; run: quorumgate member promote "
+                        + member.name())
+                : Optional.empty();
     }
 
     private static long millisSince(long begun) {

@@ -13,7 +13,6 @@ import dev.quorumgate.cluster.raft.base.NodeFaults;
 import dev.quorumgate.cluster.raft.base.RaftSettings;
 import dev.quorumgate.cluster.raft.logfile.RaftFolder;
 import dev.quorumgate.cluster.raft.logfile.StoredConfiguration;
-import dev.quorumgate.config.ListenAddress;
 import dev.quorumgate.config.MemberListParser;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.config.ShownFlags;
@@ -91,7 +90,7 @@ public final class ClusterBootstrap {
             throws IOException, InterruptedException {
         boolean isKnownToOthers =
                 !shown.all().getOrDefault("cluster.advertise-address", "").isEmpty()
-                        || !new ListenAddress(flags.self().host(), 0).isLoopback();
+                        || !Member.isLoopback(flags.self().host());
         if (beganEmpty()
                 && isKnownToOthers
                 && !RaftFolder.of(own.folder(), own.clusterId()).showsUse()) {

@@ -84,6 +84,14 @@ public final class DataFolderCheck {
     private static void check(DataFolder folder, DataFolder.Identity known, NodeConfig.Cluster flags)
             throws IOException {
         String owner = "data folder '" + folder.path() + "' belongs to node '" + known.node() + "' ";
+        boolean isFounder = known.id().suffix().isEmpty();
+        boolean beganAlone = known.initialMembers().equals(ALONE);
+        // This comes before the name, which follows from the list.
+        if (isFounder && beganAlone && flags.join().isEmpty() && !flags.isAlone()) {
+            throw new IOException(owner + "of a cluster of its own, not of '" + listed(flags)
+                    + "'; start it without --cluster.initial-members, give it another --storage.path, or empty the"
+                    + " folder if nothing in it is needed" + lastStart(folder));
+        }
         if (!known.node().equals(flags.self().name())) {
             throw new IOException(
                     owner + "and this one is started as '" + flags.self().name() + "'; start it with --cluster.node-id="
@@ -93,15 +101,8 @@ public final class DataFolderCheck {
             throw new IOException(owner + "which waits to be added to cluster " + known.clusterId()
                     + "; start it with --cluster.join, or give it an empty --storage.path" + lastStart(folder));
         }
-        boolean isFounder = known.id().suffix().isEmpty();
         if (!flags.join().isEmpty() || !isFounder) {
             return; // its log has the members
-        }
-        boolean beganAlone = known.initialMembers().equals(ALONE);
-        if (beganAlone && !flags.isAlone()) {
-            throw new IOException(owner + "of a cluster of its own, not of '" + listed(flags)
-                    + "'; start it without --cluster.initial-members, give it another --storage.path, or empty the"
-                    + " folder if nothing in it is needed" + lastStart(folder));
         }
         if (!beganAlone && flags.isAlone()) {
             throw new IOException(owner + "of a cluster; start it with --cluster.initial-members="
@@ -166,7 +167,7 @@ public final class DataFolderCheck {
                     + before.get()
                     + ", and it is started at " + now + "; start it where it was, or move it: add"
                     + " --cluster.join=HOST:ADMINPORT of another member to its flags, then run: quorumgate member replace "
-                    + known.node() + " " + now);
+                    + known.node() + " " + now.brief());
         }
         logger.info("this node moves from {} to {}", before.get(), now);
         return known.moving(freshId(flags), announced(flags));

@@ -50,7 +50,8 @@ public final class HostDiagnosticsCollector implements Supplier<HostDiagnostics>
                 storage,
                 kind(storage),
                 certificates(),
-                logins(webConfig.state().config()));
+                logins(webConfig.state().config()),
+                config.warnings());
     }
 
     static Logins logins(WebConfig web) {

@@ -15,6 +15,7 @@ import dev.quorumgate.cluster.peer.PeerClient;
 import dev.quorumgate.cluster.raft.RaftNode;
 import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.common.concurrent.OwnerThread;
+import dev.quorumgate.common.grpc.CallFailure;
 import dev.quorumgate.storage.folder.NodeId;
 import io.grpc.Status;
 import java.io.Closeable;
@@ -154,7 +155,8 @@ public final class NodeAdmin implements ClusterAdmin, Closeable {
         return isOfOlderVersion(failure)
                 ? new NodeException("the leader, " + leader.name() + ", " + OLDER_VERSION)
                 : new NoQuorumException(
-                        "nothing could be committed by way of the leader, " + leader.name() + ": " + describe(failure),
+                        "nothing could be committed by way of the leader, " + leader.name() + ": "
+                                + CallFailure.describe(failure),
                         configuration().voters().size(),
                         List.of());
     }
@@ -204,8 +206,8 @@ public final class NodeAdmin implements ClusterAdmin, Closeable {
     @Override
     public CompletableFuture<Long> snapshot(Duration timeout) {
         return node.takeSnapshot(timeout)
-                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                        new NodeException("could not take a snapshot: " + describe(Futures.cause(failure)))));
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(new NodeException(
+                        "could not take a snapshot: " + CallFailure.describe(Futures.cause(failure)))));
     }
 
     @Override
@@ -225,21 +227,10 @@ public final class NodeAdmin implements ClusterAdmin, Closeable {
                 member.adminAddress(),
                 isOfOlderVersion(cause)
                         ? "it " + OLDER_VERSION
-                        : "no answer from " + member.adminAddress() + ": " + describe(cause));
+                        : "no answer from " + member.adminAddress() + ": " + CallFailure.describe(cause));
     }
 
     private static boolean isOfOlderVersion(Throwable failure) {
         return Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED;
-    }
-
-    /** The error message of a failed call. */
-    private static String describe(Throwable failure) {
-        Status status = Status.fromThrowable(failure);
-        if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
-            return "it took too long";
-        }
-        // Netty writes the system call and its number before the message
-        return String.valueOf(Futures.root(failure).getMessage())
-                .replaceFirst("^\\w+\\(\\.\\.\\) failed with error\\(-?\\d+\\): ", "");
     }
 }

@@ -49,6 +49,11 @@ public record Configuration(long index, List<Member> voters, List<Member> nonVot
                 .toList();
     }
 
+    /** Whether a cluster has enough members to tolerate a failure, but too few of them vote. */
+    public static boolean lacksVotes(int voters, int members) {
+        return voters < 3 && members >= 3;
+    }
+
     /** Whether these members are a majority of all voters. */
     public boolean isMajority(Set<NodeId> members) {
         return count(voters, members) >= majority(voters)

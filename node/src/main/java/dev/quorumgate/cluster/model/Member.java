@@ -11,6 +11,9 @@ import java.util.Optional;
  * @param adminAddress where the node listens for the peer and admin services
  */
 public record Member(NodeId id, String raftAddress, String adminAddress) {
+    public static final int RAFT_PORT = 9191;
+    public static final int ADMIN_PORT = 9192;
+
     /** A member that a cluster is created with. {@code host} has no brackets. */
     public Member(String name, String host, int raftPort, int adminPort) {
         this(new NodeId(name, Optional.empty()), address(host, raftPort), address(host, adminPort));
@@ -23,6 +26,16 @@ public record Member(NodeId id, String raftAddress, String adminAddress) {
      */
     public static Member of(MemberAddress message) {
         return new Member(NodeId.of(message.getPeerId()), message.getRaftAddress(), message.getAdminAddress());
+    }
+
+    /** The name of a member for which only the host is given. */
+    public static String nameOf(String host) {
+        return host.replace(':', '-');
+    }
+
+    /** Whether a host means "this machine" on every machine. The name of a machine does not, even if it resolves to loopback there. */
+    public static boolean isLoopback(String host) {
+        return host.matches("(?i)localhost|127\\.[0-9.]+|[0:]*:0*1");
     }
 
     public MemberAddress toMessage() {
@@ -57,6 +70,16 @@ public record Member(NodeId id, String raftAddress, String adminAddress) {
 
     private static int port(String address) {
         return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
+    }
+
+    /** Whether the host alone describes this member, because its name and ports are the defaults. */
+    public boolean hasDefaults() {
+        return name().equals(host()) && raftPort() == RAFT_PORT && adminPort() == ADMIN_PORT;
+    }
+
+    /** This member as an operator would type it. */
+    public String brief() {
+        return hasDefaults() ? host() : toString();
     }
 
     /** {@code NAME=HOST:RAFTPORT:ADMINPORT}, as in {@code --cluster.initial-members} and {@code member add}. */

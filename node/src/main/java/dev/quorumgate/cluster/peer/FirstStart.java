@@ -3,6 +3,7 @@ package dev.quorumgate.cluster.peer;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.Members;
 import dev.quorumgate.cluster.model.Rejoining;
+import dev.quorumgate.common.grpc.CallFailure;
 import dev.quorumgate.proto.peer.GreetReply;
 import dev.quorumgate.storage.folder.DataFolder;
 import dev.quorumgate.storage.folder.FoundingId;
@@ -18,8 +19,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * The start of a node with a new data folder. Such a node may be new. Or it has lost its disk, and with it its votes and its
@@ -53,16 +56,18 @@ public final class FirstStart {
     public void await(Consumer<String> progress) throws IOException, InterruptedException {
         String reported = "";
         while (!handshake.identity().founded()) {
-            Map<String, GreetReply> answers = askAll(others());
+            Map<Member, String> silent = new LinkedHashMap<>();
+            Map<String, GreetReply> answers = askAll(others(), silent::put);
             if (answers.size() == others().size()) {
                 handshake.begin(clusterId(answers));
                 return;
             }
-            List<String> missing = others().stream()
-                    .map(Member::name)
-                    .filter(name -> !answers.containsKey(name))
-                    .toList();
-            String waiting = "the first start waits for " + String.join(", ", missing) + " to answer";
+            String waiting = silent.keySet().stream()
+                            .map(Member::name)
+                            .collect(Collectors.joining(", ", "the first start waits for ", " to answer"))
+                    + silent.entrySet().stream()
+                            .map(each -> each.getKey().adminAddress() + " (" + each.getValue() + ")")
+                            .collect(Collectors.joining(" and ", " at ", ""));
             if (!waiting.equals(reported)) {
                 progress.accept(waiting);
                 reported = waiting;
@@ -83,7 +88,8 @@ public final class FirstStart {
         while (!answered.containsAll(
                 founders(isFounder).stream().map(Member::name).toList())) {
             try {
-                answered.addAll(askAll(founders(isFounder)).keySet());
+                answered.addAll(
+                        askAll(founders(isFounder), (member, reason) -> {}).keySet());
             } catch (IOException e) {
                 if (!reported.equals(e.getMessage())) {
                     reported = String.valueOf(e.getMessage());
@@ -131,7 +137,9 @@ public final class FirstStart {
         return FoundingId.ofFolders(self.initialMembers(), folders);
     }
 
-    private Map<String, GreetReply> askAll(List<Member> members) throws IOException, InterruptedException {
+    /** @param silent receives each member that does not answer, with the reason */
+    private Map<String, GreetReply> askAll(List<Member> members, BiConsumer<Member, String> silent)
+            throws IOException, InterruptedException {
         Map<Member, CompletableFuture<GreetReply>> asked = new LinkedHashMap<>();
         for (Member member : members) {
             asked.put(member, client.greet(member.adminAddress(), handshake.request(), ASK_TIMEOUT));
@@ -150,7 +158,7 @@ public final class FirstStart {
                 handshake.remember(answer);
                 answers.put(each.getKey().name(), answer);
             } catch (ExecutionException e) {
-                // no answer, so it is asked again
+                silent.accept(each.getKey(), CallFailure.explain(e));
             }
         }
         return answers;

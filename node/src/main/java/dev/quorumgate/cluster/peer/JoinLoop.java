@@ -1,6 +1,7 @@
 package dev.quorumgate.cluster.peer;
 
 import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.common.grpc.CallFailure;
 import dev.quorumgate.proto.peer.JoinReply;
 import dev.quorumgate.proto.peer.JoinRequest;
 import dev.quorumgate.storage.folder.DataFolder;
@@ -85,14 +86,15 @@ public final class JoinLoop {
      */
     public void refuseIfForeign() throws IOException, InterruptedException {
         long end = System.nanoTime() + CHECK_TIMEOUT.toNanos();
-        while (askAll(false).isEmpty() && end - System.nanoTime() > 0) {
+        while (askAll(false, failure -> {}).isEmpty() && end - System.nanoTime() > 0) {
             Thread.sleep(CHECK_MILLIS);
         }
     }
 
     private void ask(boolean ready, Consumer<String> progress) throws IOException, InterruptedException {
-        Optional<JoinReply> reply = askAll(ready);
-        String state = "waits for a member of the cluster to answer at " + String.join(", ", addresses);
+        List<String> failures = new ArrayList<>();
+        Optional<JoinReply> reply = askAll(ready, failures::add);
+        String state = "waits for a member of the cluster to answer at " + String.join(" or ", failures);
         if (reply.isPresent() && reply.get().hasWaiting()) {
             JoinReply.Waiting waiting = reply.get().getWaiting();
             if (own.clusterId().isEmpty()) {
@@ -110,8 +112,9 @@ public final class JoinLoop {
         }
     }
 
-    /** The first answer of any member. */
-    private Optional<JoinReply> askAll(boolean ready) throws IOException, InterruptedException {
+    /** The first answer of any member. {@code failures} receives the addresses before it, each with its reason. */
+    private Optional<JoinReply> askAll(boolean ready, Consumer<String> failures)
+            throws IOException, InterruptedException {
         List<String> all = new ArrayList<>(addresses);
         learned.stream().filter(address -> !addresses.contains(address)).forEach(all::add);
         for (String address : all) {
@@ -125,8 +128,10 @@ public final class JoinLoop {
                 if (reply.hasWaiting() || reply.hasMemberSince()) {
                     return Optional.of(reply);
                 }
+                failures.accept(address + " (it knows no leader)");
             } catch (ExecutionException e) {
                 // This member does not answer or knows no leader. Another one may.
+                failures.accept(address + " (" + CallFailure.explain(e) + ")");
             }
         }
         return Optional.empty();

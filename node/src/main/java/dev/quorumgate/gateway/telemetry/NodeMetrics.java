@@ -137,6 +137,11 @@ public final class NodeMetrics {
                 "Members with a vote.",
                 status,
                 now -> now.members().voters().size());
+        gauge(
+                "quorumgate_raft_non_voters",
+                "Members without a vote.",
+                status,
+                now -> now.members().nonVoters().size());
         GaugeWithCallback.builder()
                 .name("quorumgate_raft_tolerance")
                 .help("On the leader: how many more voters may fail before the majority is lost. Voters that have not"

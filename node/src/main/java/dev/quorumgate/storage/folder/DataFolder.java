@@ -3,6 +3,7 @@ package dev.quorumgate.storage.folder;
 import dev.quorumgate.common.text.FileFailure;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -144,6 +145,18 @@ public final class DataFolder implements Closeable {
         // Others read the file without the lock, so it must never be empty.
         lock.write(ByteBuffer.wrap(text), 0);
         lock.truncate(text.length);
+    }
+
+    /** The name of the member whose data a folder has, without taking the lock. It is empty for a folder without data. */
+    public static Optional<String> memberName(Path path) {
+        Path file = DataLayout.identity(path);
+        try {
+            return Optional.of(NodeIdentityFile.parse(readLines(file), file))
+                    .filter(identity -> identity.founded() || identity.isUsed())
+                    .map(Identity::node);
+        } catch (IOException | UncheckedIOException e) {
+            return Optional.empty(); // a start reports a damaged file when it opens the folder
+        }
     }
 
     /** The id of the process that uses the folder. */

@@ -162,7 +162,8 @@ class FirstStartTest {
         Node first = new Node("n1", members);
         Node second = new Node("n2", members);
         CompletableFuture<Void> started = CompletableFuture.allOf(first.start(), second.start());
-        await().until(() -> first.waiting.contains("the first start waits for n3 to answer"));
+        await().until(() -> first.waiting.stream()
+                .anyMatch(text -> text.startsWith("the first start waits for n3 to answer at 127.0.0.1:")));
         assertThat(started).isNotDone();
 
         new Node("n3", members).start().join();
@@ -181,7 +182,8 @@ class FirstStartTest {
             nodes.add(new Node(name, members));
         }
         List<CompletableFuture<Void>> started = nodes.stream().map(Node::start).toList();
-        await().until(() -> nodes.get(0).waiting.contains("the first start waits for n5 to answer"));
+        await().until(() -> nodes.get(0).waiting.stream()
+                .anyMatch(text -> text.startsWith("the first start waits for n5 to answer at 127.0.0.1:")));
         assertThat(started).noneMatch(CompletableFuture::isDone);
 
         nodes.add(new Node("n5", members));
@@ -308,7 +310,8 @@ class FirstStartTest {
         }
         List<CompletableFuture<Void>> started = nodes.stream().map(Node::start).toList();
         await().untilAsserted(() -> assertThat(nodes)
-                .allSatisfy(node -> assertThat(node.waiting).contains("the first start waits for n5 to answer")));
+                .allSatisfy(node -> assertThat(node.waiting)
+                        .anyMatch(text -> text.startsWith("the first start waits for n5 to answer at 127.0.0.1:"))));
         assertThat(started).noneMatch(CompletableFuture::isDone);
 
         new Node("n5", members).start().join();
@@ -359,7 +362,8 @@ class FirstStartTest {
         Node wiped = new Node("n3", members);
         CompletableFuture<Void> started = wiped.start();
 
-        await().until(() -> wiped.waiting.contains("the first start waits for n1 to answer"));
+        await().until(() -> wiped.waiting.stream()
+                .anyMatch(text -> text.startsWith("the first start waits for n1 to answer at 127.0.0.1:")));
         assertThat(started).isNotDone();
         new Node("n1", members);
         assertThatThrownBy(started::join).hasMessageContaining("member 'n3' is known to 'n1' by another data folder");

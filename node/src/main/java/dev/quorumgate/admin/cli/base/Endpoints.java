@@ -1,8 +1,10 @@
 package dev.quorumgate.admin.cli.base;
 
+import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.common.grpc.RpcChannels;
 import dev.quorumgate.common.grpc.RpcServer;
 import dev.quorumgate.common.tls.MutualTls;
+import dev.quorumgate.config.Machine;
 import dev.quorumgate.proto.admin.AdminServiceGrpc;
 import dev.quorumgate.proto.admin.AdminServiceGrpc.AdminServiceBlockingStub;
 import dev.quorumgate.proto.admin.StatusRequest;
@@ -43,8 +45,7 @@ public final class Endpoints implements AutoCloseable {
     private static final long CONNECT_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long SERVING_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    private static final int DEFAULT_PORT = 9192;
-
+    private final List<String> given;
     private List<String> addresses;
     private final Optional<MutualTls> tls;
     private final long deadlineNanos;
@@ -53,6 +54,7 @@ public final class Endpoints implements AutoCloseable {
     private String answering = "";
 
     /**
+     * @param addresses none for the node of this machine
      * @param timeout the time for the whole command
      * @param attempt the time for one attempt to connect; a command that may wait for hours must not wait that long for a frozen node
      * @param tls empty for none
@@ -60,12 +62,18 @@ public final class Endpoints implements AutoCloseable {
     Endpoints(List<String> addresses, Duration timeout, Duration attempt, Optional<MutualTls> tls) {
         this.attempt = attempt;
         this.tls = tls;
-        this.addresses = addresses.stream()
+        this.given = addresses.stream()
+                .filter(each -> !each.isBlank())
                 .map(each -> each.replaceFirst("^https?://", "").replaceFirst("/$", ""))
-                .map(each -> each.matches(".*:\\d+") ? each : each + ":" + DEFAULT_PORT)
+                .map(each -> each.matches(".*:\\d+") ? each : each + ":" + Member.ADMIN_PORT)
                 .distinct()
                 .toList();
+        this.addresses = givenOrLocal();
         this.deadlineNanos = System.nanoTime() + timeout.toNanos();
+    }
+
+    private List<String> givenOrLocal() {
+        return given.isEmpty() ? LocalEndpoint.find(Machine.LOCAL, Member.ADMIN_PORT, tls.isPresent()) : given;
     }
 
     /**
@@ -116,6 +124,7 @@ public final class Endpoints implements AutoCloseable {
     public void startOver() {
         close();
         channel = null;
+        addresses = givenOrLocal();
     }
 
     @Override

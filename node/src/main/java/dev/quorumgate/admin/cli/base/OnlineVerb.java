@@ -15,10 +15,10 @@ public abstract class OnlineVerb extends Verb {
             names = "--endpoints",
             paramLabel = "HOST:PORT,...",
             split = ",",
-            defaultValue = "${env:QUORUMGATE_ENDPOINTS:-127.0.0.1:9192}",
+            defaultValue = "${env:QUORUMGATE_ENDPOINTS:-}",
             description =
                     "Admin addresses of nodes, HOST:9192,... The first node that is ready answers, or else the first that can be reached."
-                            + " Default: QUORUMGATE_ENDPOINTS, or 127.0.0.1:9192.",
+                            + " Default: QUORUMGATE_ENDPOINTS, or port 9192 of this machine.",
             order = 90)
     private List<String> endpoints = List.of();
 

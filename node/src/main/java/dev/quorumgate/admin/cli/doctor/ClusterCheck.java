@@ -1,5 +1,8 @@
 package dev.quorumgate.admin.cli.doctor;
 
+import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.WaitingNode;
 import dev.quorumgate.proto.admin.Alarm;
 import dev.quorumgate.proto.admin.AlarmKind;
 import dev.quorumgate.proto.admin.MemberAddress;
@@ -37,10 +40,19 @@ public final class ClusterCheck {
     /** Checks what a node reports about the whole cluster. */
     static void run(StatusReply status, SilentMembers silent, Findings findings) {
         ClusterCheck check = new ClusterCheck(status, silent, findings);
+        if (!hasCluster(status)) {
+            check.start();
+            return;
+        }
         check.quorum();
         check.members();
         check.addresses();
         check.versions();
+    }
+
+    /** Whether the answering node knows its cluster. Otherwise it waits for the first members, or to be added. */
+    static boolean hasCluster(StatusReply status) {
+        return status.getMembersList().stream().anyMatch(row -> row.getReport().getRole() != Role.WAITING);
     }
 
     /** Names the leaders if there are several. */
@@ -53,6 +65,26 @@ public final class ClusterCheck {
         return leaders.size() > 1
                 ? Optional.of(String.join(" and ", leaders) + " lead at the same time")
                 : Optional.empty();
+    }
+
+    /** Says so if the members could tolerate a failure, but too few of them have a vote. */
+    public static Optional<String> missingVotes(StatusReply status) {
+        int voters = status.getQuorum().getVoters();
+        int members = memberAddresses(status).size();
+        return Configuration.lacksVotes(voters, members)
+                ? Optional.of("only " + voters + " of " + members
+                        + " members may vote, so the loss of one voter stops all pushes")
+                : Optional.empty();
+    }
+
+    private void start() {
+        for (StatusReply.Row row : status.getMembersList()) {
+            findings.error(
+                    "start",
+                    row.getReport().getMember().getName(),
+                    row.getReport().getUnreadyBecause(),
+                    "remove that cause, and the node goes on by itself; 'doctor' on the other machines shows their side");
+        }
     }
 
     private void quorum() {
@@ -78,7 +110,10 @@ public final class ClusterCheck {
         boolean isAtRisk = quorum.getVoters() > 1 && quorum.getTolerance() < 1;
         String healthy = quorum.getSoundVoters() + " of " + quorum.getVoters() + " voters are healthy, "
                 + (quorum.getTolerance() < 0 ? "fewer than a majority" : "no further one may fail");
-        if (isAtRisk && (silent.costTheMajority() || areOnlySilentVotersUnhealthy())) {
+        Optional<String> missingVotes = missingVotes(status);
+        if (missingVotes.isPresent()) {
+            findings.error(QUORUM, "cluster", missingVotes.get(), "give the others a vote: member promote");
+        } else if (isAtRisk && (silent.costTheMajority() || areOnlySilentVotersUnhealthy())) {
             silent.addToVoters(healthy);
         } else if (isAtRisk) {
             findings.error(
@@ -86,7 +121,7 @@ public final class ClusterCheck {
                     "cluster",
                     healthy,
                     quorum.getVoters() == 2
-                            ? "two voters tolerate no more failures than one; add a third: member add"
+                            ? "two voters tolerate no more failures than one; add a third: member add HOST --promote"
                             : "repair the others, or replace one: member replace");
         } else if (quorum.getVoters() % 2 == 0 && quorum.getVoters() > 0) {
             findings.warning(
@@ -124,7 +159,7 @@ public final class ClusterCheck {
             NodeReport report = row.getReport();
             String name = report.getMember().getName();
             if (report.getRole() == Role.WAITING) {
-                findings.warning("members", name, "it waits to be added", "member add " + spelled(report.getMember()));
+                findings.warning("members", name, "it waits to be added", commandFor(report.getMember()));
             } else if (report.getRole() == Role.NON_VOTER) {
                 findings.warning(
                         "members", name, "it has no vote", "member promote " + name + ", once it has caught up");
@@ -149,9 +184,7 @@ public final class ClusterCheck {
 
     private void addresses() {
         int before = findings.size();
-        List<MemberAddress> members = status.getMembersList().stream()
-                .map(row -> row.getReport().getMember())
-                .toList();
+        List<MemberAddress> members = memberAddresses(status);
         Map<String, String> owners = new HashMap<>();
         for (MemberAddress member : members) {
             for (String address : List.of(member.getRaftAddress(), member.getAdminAddress())) {
@@ -203,8 +236,18 @@ public final class ClusterCheck {
         }
     }
 
-    private static String spelled(MemberAddress member) {
-        String admin = member.getAdminAddress();
-        return member.getName() + "=" + member.getRaftAddress() + admin.substring(Math.max(0, admin.lastIndexOf(':')));
+    private String commandFor(MemberAddress waiting) {
+        return WaitingNode.commandFor(
+                Member.of(waiting),
+                memberAddresses(status).stream().map(Member::of).toList());
+    }
+
+    /** A waiting node is left out, because it may have the address of the member that it will replace. */
+    private static List<MemberAddress> memberAddresses(StatusReply status) {
+        return status.getMembersList().stream()
+                .map(StatusReply.Row::getReport)
+                .filter(report -> report.getRole() != Role.WAITING)
+                .map(NodeReport::getMember)
+                .toList();
     }
 }

@@ -111,9 +111,10 @@ public final class DoctorVerb extends OnlineVerb {
     private List<DiagnoseReply> check(
             Endpoints endpoints, StatusReply status, SilentMembers silent, Findings findings) {
         ClusterCheck.run(status, silent, findings);
+        boolean hasCluster = ClusterCheck.hasCluster(status);
         List<String> names = status.getMembersList().stream()
                 .map(StatusReply.Row::getReport)
-                .filter(report -> report.getRole() != Role.SILENT && report.getRole() != Role.WAITING)
+                .filter(report -> !hasCluster || (report.getRole() != Role.SILENT && report.getRole() != Role.WAITING))
                 .map(report -> report.getMember().getName())
                 .filter(name -> node == null || node.equals(name))
                 .toList();
@@ -123,7 +124,8 @@ public final class DoctorVerb extends OnlineVerb {
         // At the same time, so that one silent node does not delay the checks of the others.
         Map<String, CompletableFuture<DiagnoseReply>> asked = new LinkedHashMap<>();
         for (String name : names) {
-            DiagnoseRequest request = DiagnoseRequest.newBuilder().setName(name).build();
+            DiagnoseRequest request =
+                    DiagnoseRequest.newBuilder().setName(hasCluster ? name : "").build();
             AdminServiceBlockingStub stub = endpoints.stub();
             asked.put(name, CompletableFuture.supplyAsync(() -> stub.diagnose(request)));
         }

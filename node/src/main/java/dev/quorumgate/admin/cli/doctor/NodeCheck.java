@@ -52,6 +52,9 @@ final class NodeCheck {
                 check.reached.add(reach);
             }
         }
+        reply.getFlagWarningsList()
+                .forEach(warning ->
+                        findings.warning("flags", check.name, warning, "correct the flags, and restart the node"));
         check.ports();
         check.clocks();
         check.disk();

@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "add",
         description = {
-            "Add a node that was started with --cluster.join. It has no vote at first.",
+            "Add a node that was started with --cluster.join. It needs --promote to get a vote.",
             "Prints the command that starts the node. With --dry-run, does nothing else."
         })
 public final class MemberAddVerb extends MembershipVerb.OfNewNode {
@@ -44,6 +44,11 @@ public final class MemberAddVerb extends MembershipVerb.OfNewNode {
                         .build()));
         if (!isPromoting || force().isDryRun()) {
             show(last);
+            if (!force().isDryRun() && !last.getNothingToDo()) {
+                say(node.getName()
+                        + " has no vote yet, so it does not help when another member fails; run: quorumgate member promote "
+                        + node.getName());
+            }
             return ExitCode.DONE;
         }
         if (!last.getNote().isEmpty()) {

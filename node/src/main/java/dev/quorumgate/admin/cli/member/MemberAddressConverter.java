@@ -7,9 +7,9 @@ import java.util.Optional;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Parses a new node, such as {@code n4=host4:9191:9192}. The default admin port is the Raft port plus one. */
+/** Parses a new node, such as {@code host4} or {@code n4=host4:9191:9192}. */
 final class MemberAddressConverter implements ITypeConverter<MemberAddress> {
-    static final String LABEL = "NAME=HOST:RAFTPORT[:ADMINPORT]";
+    static final String LABEL = MemberListParser.FORM;
 
     @Override
     public MemberAddress convert(String text) {

@@ -98,7 +98,10 @@ abstract class MembershipVerb extends OnlineVerb {
             String name = progress.getMember().getName();
             return switch (progress.getPhase()) {
                 case AWAITED ->
-                    "waiting for " + name + "; if it does not run yet, start it:\n  " + progress.getStartCommand();
+                    progress.getStartCommand().isEmpty()
+                            ? name + " runs and waits to be added"
+                            : "waiting for " + name + "; if it does not run yet, start it:\n  "
+                                    + progress.getStartCommand();
                 case CATCHING_UP ->
                     progress.getMemberIndex() < 0
                             ? name + " has started and receives the data"

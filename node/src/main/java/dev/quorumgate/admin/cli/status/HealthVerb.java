@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
         name = "health",
         description = {
             "Check that the cluster can store pushes: commit an empty entry, and wait until each member has applied it.",
-            "Exit code 0: all members are well. 9: a majority works, but a member is missing or there is an alarm. 5: nothing can be stored."
+            "Exit code 0: all members are well. 9: a majority works, but a member or its vote is missing, or there is an alarm. 5: nothing can be stored."
         })
 public final class HealthVerb extends OnlineVerb {
     private static final long PAUSE_MILLIS = 500;

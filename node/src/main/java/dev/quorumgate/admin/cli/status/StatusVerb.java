@@ -76,6 +76,7 @@ public final class StatusVerb extends OnlineVerb {
                 reply.getQuorum().getVoters() == 0 ? "this node is not in a cluster yet" : "",
                 lacksMajority && !refusal.startsWith(NO_MAJORITY) ? NO_MAJORITY : "",
                 ClusterCheck.severalLeaders(reply).orElse(""),
+                ClusterCheck.missingVotes(reply).orElse(""),
                 reply.getMembersList().stream()
                         .filter(row -> row.getReport().getRole() == Role.SILENT)
                         .map(row -> row.getReport().getMember().getName() + " is silent")

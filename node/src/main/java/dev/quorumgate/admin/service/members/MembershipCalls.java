@@ -52,7 +52,7 @@ public final class MembershipCalls {
         guard.requireNonVotersToAnswer(placeholder);
         QuorumChange quorum =
                 guard.judge("adding " + wanted.getName(), before, before.adding(placeholder), Optional.empty());
-        out.send(Progress.awaited(wanted, newNodes.startCommand(wanted, before.all()), quorum));
+        out.send(newNodes.awaited(wanted, before.all(), quorum, request.getDryRun()));
         if (request.getDryRun()) {
             return;
         }

@@ -5,10 +5,14 @@ import dev.quorumgate.admin.service.base.Errors;
 import dev.quorumgate.cluster.model.Configuration;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.Membership;
+import dev.quorumgate.cluster.model.QuorumChange;
 import dev.quorumgate.cluster.model.WaitingNode;
+import dev.quorumgate.common.grpc.PortCheck;
 import dev.quorumgate.proto.admin.MemberAddress;
+import dev.quorumgate.proto.admin.MemberProgress;
 import dev.quorumgate.storage.folder.NodeId;
 import io.grpc.Context;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -22,6 +26,7 @@ final class NewNodes {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
     private static final Pattern ADDRESS = Pattern.compile("(?:\\[[^\\]]+\\]|[^:\\[\\]]+):\\d{1,5}");
     private static final long CHECK_MILLIS = 100;
+    private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(500);
     private static final int RANDOM = 4;
 
     private final Membership membership;
@@ -81,6 +86,12 @@ final class NewNodes {
         return "--cluster.join=" + others.stream().map(Member::adminAddress).collect(Collectors.joining(","));
     }
 
+    /** The first message of a change. It has the command that starts the node, unless the node already waits. */
+    MemberProgress awaited(MemberAddress wanted, List<Member> members, QuorumChange quorum, boolean isDryRun) {
+        return Progress.awaited(
+                wanted, isDryRun || find(wanted).isEmpty() ? startCommand(wanted, members) : "", quorum);
+    }
+
     /** The command that starts the node. */
     String startCommand(MemberAddress wanted, List<Member> members) {
         return start.of(placeholder(wanted), joining(members));
@@ -122,9 +133,26 @@ final class NewNodes {
                 .map(WaitingNode::node)
                 .filter(node -> node.name().equals(wanted.getName()))
                 .findFirst();
-        return elsewhere.isPresent()
-                ? "a node waits as " + elsewhere.get() + ", none at " + wanted.getRaftAddress() + " and "
-                        + wanted.getAdminAddress() + "; name it as it waits"
-                : wanted.getName() + " does not wait to be added; start it with: " + startCommand(wanted, members);
+        if (elsewhere.isPresent()) {
+            return "a node waits as " + elsewhere.get().brief() + ", none at " + wanted.getRaftAddress() + " and "
+                    + wanted.getAdminAddress() + "; name it as it waits";
+        }
+        String others = membership.waiting().stream()
+                .map(each -> "quorumgate " + WaitingNode.commandFor(each.node(), members))
+                .collect(Collectors.joining("; "));
+        if (!others.isEmpty()) {
+            return "no node waits under the name " + wanted.getName() + ". The waiting nodes need: " + others
+                    + ". To start another one: " + startCommand(wanted, members);
+        }
+        return PortCheck.problem(wanted.getAdminAddress(), CONNECT_TIMEOUT)
+                        .join()
+                        .isEmpty()
+                ? "a node runs at " + wanted.getAdminAddress() + ", but has not asked to be added. It needs "
+                        + joining(members)
+                        + ", and must reach that port. Its log and 'quorumgate doctor' on its machine say what it waits for"
+                : wanted.getName() + " does not wait to be added, and the leader cannot connect to "
+                        + wanted.getAdminAddress()
+                        + ". If it runs, its log says what it waits for. Otherwise start it with: "
+                        + startCommand(wanted, members);
     }
 }

@@ -76,7 +76,7 @@ final class ReplaceCall {
                 oldMember.map(old -> before.isVoter(old.id())).orElse(true));
         QuorumChange quorum = judge(plan, before, guard, request.getLeaving());
         if (added.isEmpty() || request.getDryRun()) {
-            out.send(Progress.awaited(wanted, newNodes.startCommand(wanted, before.all()), quorum));
+            out.send(newNodes.awaited(wanted, before.all(), quorum, request.getDryRun()));
         }
         if (request.getDryRun()) {
             return;

@@ -24,18 +24,28 @@ record StartCommand(Member self, List<String> flags) {
 
     /** @param join the flag that names the members */
     String of(Member node, String join) {
-        List<String> line = new ArrayList<>(List.of(
-                "--cluster.node-id=" + node.name(),
-                join,
-                "--cluster.listen-address=" + node.raftAddress(),
-                "--cluster.advertise-address=" + node.raftAddress(),
-                "--admin.listen-address=" + node.adminAddress()));
+        List<String> line = new ArrayList<>(List.of("--cluster.node-id=" + node.name(), join));
+        line.addAll(addresses(node));
         if (sharesMachine(node) && flags.stream().noneMatch(flag -> flag.startsWith(LISTEN))) {
             line.add(LISTEN + ":HTTP_PORT");
         }
         flags.stream().map(flag -> adapted(flag, node)).distinct().forEach(line::add);
         line.add("--storage.path=EMPTY_FOLDER");
         return new StartLine(line).toString();
+    }
+
+    /** A node on another machine chooses where it listens, because its host name may resolve to loopback there. */
+    private static List<String> addresses(Member node) {
+        String advertised = "--cluster.advertise-address=" + node.raftAddress();
+        if (Member.isLoopback(node.host())) {
+            return List.of(
+                    "--cluster.listen-address=" + node.raftAddress(),
+                    advertised,
+                    "--admin.listen-address=" + node.adminAddress());
+        }
+        return node.adminPort() == Member.ADMIN_PORT
+                ? List.of(advertised)
+                : List.of(advertised, "--admin.advertise-address=" + node.adminAddress());
     }
 
     /** Replaces the HTTP addresses of this node. The URL of a load balancer is the same for all nodes. */

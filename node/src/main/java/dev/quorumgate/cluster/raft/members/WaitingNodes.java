@@ -80,9 +80,7 @@ public final class WaitingNodes {
 
     /** A node that has moved may already have lost its old place, if its replacement was interrupted. */
     private static String commandToAdd(Member node, Optional<NodeId> previousId, Configuration now) {
-        return now.named(node.name()).isPresent() || previousId.isPresent()
-                ? "quorumgate member replace " + node.name() + " " + node
-                : "quorumgate member add " + node;
+        return "quorumgate " + WaitingNode.commandFor(node, previousId.isPresent() ? List.of(node) : now.all());
     }
 
     public synchronized List<WaitingNode> all() {

@@ -27,7 +27,8 @@ public record ClusterPage(
                 view,
                 isCurrent ? node.leader().map(NodeId::name) : Optional.empty(),
                 view.rows(node).stream()
-                        .map(row -> new MemberLine(row, node.self().id()))
+                        .map(row -> new MemberLine(
+                                row, node.self().id(), view.configuration().all()))
                         .toList());
     }
 

@@ -4,6 +4,7 @@ import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RaftStatus;
+import dev.quorumgate.cluster.model.WaitingNode;
 import dev.quorumgate.proto.admin.Role;
 import dev.quorumgate.proto.admin.StatusReply;
 import dev.quorumgate.storage.folder.NodeId;
@@ -18,9 +19,11 @@ public final class MemberLine {
     private final StatusReply.Row row;
     private final NodeReport report;
     private final NodeId self;
+    private final List<Member> members;
 
     /** @param self the node that serves the page */
-    MemberLine(StatusReply.Row row, NodeId self) {
+    MemberLine(StatusReply.Row row, NodeId self, List<Member> members) {
+        this.members = members;
         this.row = row;
         this.report = new NodeReport(row.getReport());
         this.self = self;
@@ -73,7 +76,8 @@ public final class MemberLine {
         if (!hasAnswered() && !isWaiting()) {
             return row.getSilentBecause();
         }
-        return problem().orElse(isWaiting() ? "waits for: quorumgate member add " + member() : "ready");
+        return problem()
+                .orElse(isWaiting() ? "waits for: quorumgate " + WaitingNode.commandFor(member(), members) : "ready");
     }
 
     private Optional<String> problem() {

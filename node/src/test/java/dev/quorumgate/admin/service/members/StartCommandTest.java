@@ -17,8 +17,8 @@ class StartCommandTest {
     @Test
     void aNewNodeGetsTheFlagsOfTheLeaderExceptItsIdentityAndData() throws InvalidConfigException {
         assertThat(command("h4", "--web.config.file=/etc/my web.yml", "--storage.path=/d", "--persistence.file=/d/pg"))
-                .isEqualTo("quorumgate serve --cluster.node-id=n4 --cluster.join=h1:2 --cluster.listen-address=h4:7"
-                        + " --cluster.advertise-address=h4:7 --admin.listen-address=h4:8"
+                .isEqualTo("quorumgate serve --cluster.node-id=n4 --cluster.join=h1:2"
+                        + " --cluster.advertise-address=h4:7 --admin.advertise-address=h4:8"
                         + " '--web.config.file=/etc/my web.yml' --limit.groups=5 --storage.path=EMPTY_FOLDER");
     }
 

@@ -1,0 +1,39 @@
+package dev.quorumgate.common.grpc;
+
+import dev.quorumgate.common.concurrent.Futures;
+import io.grpc.Status;
+import java.net.UnknownHostException;
+
+/** Describes why a call to another node failed, for operators. */
+public final class CallFailure {
+
+    private CallFailure() {}
+
+    public static String describe(Throwable failure) {
+        if (Status.fromThrowable(failure).getCode() == Status.Code.DEADLINE_EXCEEDED) {
+            return "it took too long";
+        }
+        // Netty writes the system call and its number before the message
+        return String.valueOf(Futures.root(failure).getMessage())
+                .replaceFirst("^\\w+\\(\\.\\.\\) failed with error\\(-?\\d+\\): ", "");
+    }
+
+    /** Like {@link #describe}, with the usual cause of that failure between new nodes. */
+    public static String explain(Throwable failure) {
+        String text = describe(failure).lines().findFirst().orElse("");
+        if (Futures.root(failure) instanceof UnknownHostException) {
+            return "this machine cannot resolve that name; check the DNS or /etc/hosts";
+        }
+        if (text.matches("(?i).*connection refused.*")) {
+            return "connection refused; the node is not started, or listens on another address";
+        }
+        if (text.matches("(?i).*(took too long|timed out|no route|unreachable).*")) {
+            return "no answer; the machine is off, or a firewall blocks the port";
+        }
+        if (text.matches(
+                "(?i).*(not an SSL/TLS record|WRONG_VERSION_NUMBER|network closed|connection reset|was not SETTINGS).*")) {
+            return "it ends the connection; check that all nodes use TLS with the same authority, or none does";
+        }
+        return text;
+    }
+}

@@ -1,0 +1,75 @@
+package dev.quorumgate.config;
+
+import dev.quorumgate.cluster.model.Member;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/** Asks the operating system about this machine. */
+final class LocalMachine implements Machine {
+
+    /** Java reports the name only if it can resolve it. */
+    private static final Path NAME_ON_LINUX = Path.of("/proc/sys/kernel/hostname");
+
+    @Override
+    public String hostName() {
+        try {
+            return Files.isReadable(NAME_ON_LINUX)
+                    ? String.join("", Files.readAllLines(NAME_ON_LINUX)).strip()
+                    : InetAddress.getLocalHost().getHostName();
+        } catch (IOException e) {
+            return "";
+        }
+    }
+
+    @Override
+    public Location locate(String host) {
+        try {
+            InetAddress address = InetAddress.getByName(host);
+            if (address.isLoopbackAddress()) {
+                return Location.LOOPBACK;
+            }
+            return NetworkInterface.getByInetAddress(address) == null ? Location.ELSEWHERE : Location.INTERFACE;
+        } catch (IOException e) {
+            return Location.ELSEWHERE;
+        }
+    }
+
+    @Override
+    public List<String> addresses() {
+        try {
+            return NetworkInterface.networkInterfaces()
+                    .flatMap(NetworkInterface::inetAddresses)
+                    .filter(address -> !address.isLoopbackAddress() && !address.isLinkLocalAddress())
+                    .map(LocalMachine::text)
+                    .toList();
+        } catch (IOException e) {
+            return List.of();
+        }
+    }
+
+    @Override
+    public Optional<String> addressTowards(String host) {
+        // A UDP socket only chooses a route when it connects. It sends nothing.
+        try (DatagramSocket socket = new DatagramSocket()) {
+            socket.connect(new InetSocketAddress(host, Member.ADMIN_PORT));
+            return Optional.of(socket.getLocalAddress())
+                    .filter(address -> !address.isAnyLocalAddress())
+                    .map(LocalMachine::text);
+        } catch (IOException | UncheckedIOException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** The name of an interface, after the percent sign, means nothing on other machines. */
+    private static String text(InetAddress address) {
+        return address.getHostAddress().replaceFirst("%.*", "");
+    }
+}
