@@ -9,18 +9,24 @@ import java.util.regex.Pattern;
 
 /** Reads and writes durations and sizes. */
 public final class Quantities {
-    private static final String DURATION_PART = "(\\d+\\.?\\d*|\\.\\d+)(ns|us|µs|μs|ms|s|m|h)";
+    private static final String DURATION_PART = "(\\d+\\.?\\d*|\\.\\d+)(ns|us|µs|μs|ms|s|m|h|d|w|y)";
     private static final Pattern DURATION_PARTS = Pattern.compile(DURATION_PART);
     private static final Pattern DURATION = Pattern.compile("\\+?(?:" + DURATION_PART + ")+");
-    private static final Map<String, Long> NANOS = Map.of(
-            "ns", 1L,
-            "us", 1_000L,
-            "µs", 1_000L,
-            "μs", 1_000L,
-            "ms", 1_000_000L,
-            "s", 1_000_000_000L,
-            "m", 60_000_000_000L,
-            "h", 3_600_000_000_000L);
+    private static final Map<String, Long> NANOS = Map.ofEntries(
+            Map.entry("ns", 1L),
+            Map.entry("us", 1_000L),
+            Map.entry("µs", 1_000L),
+            Map.entry("μs", 1_000L),
+            Map.entry("ms", 1_000_000L),
+            Map.entry("s", Duration.ofSeconds(1).toNanos()),
+            Map.entry("m", Duration.ofMinutes(1).toNanos()),
+            Map.entry("h", Duration.ofHours(1).toNanos()),
+            Map.entry("d", Duration.ofDays(1).toNanos()),
+            Map.entry("w", Duration.ofDays(7).toNanos()),
+            Map.entry("y", Duration.ofDays(365).toNanos()));
+
+    /** The pattern needs stack for each part. */
+    private static final int DURATION_LENGTH_MAX = 100;
 
     private static final Pattern SIZE = Pattern.compile("(\\d{1,12})(B|KiB|MiB|GiB|kB|KB|MB|GB)?");
     private static final Map<String, Long> BYTES = Map.of(
@@ -35,12 +41,12 @@ public final class Quantities {
 
     private Quantities() {}
 
-    /** Reads the format of Go: {@code 15s}, {@code 1m30s}, {@code 1.5h}, {@code 0}. */
+    /** Reads the format of Go, with the days, weeks and years of Prometheus: {@code 1m30s}, {@code 1.5h}, {@code 7d}, {@code 0}. */
     public static Optional<Duration> duration(String text) {
         if (text.equals("0")) {
             return Optional.of(Duration.ZERO);
         }
-        if (!DURATION.matcher(text).matches()) {
+        if (text.length() > DURATION_LENGTH_MAX || !DURATION.matcher(text).matches()) {
             return Optional.empty();
         }
         BigDecimal nanos = BigDecimal.ZERO;

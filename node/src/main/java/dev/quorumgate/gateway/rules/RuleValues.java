@@ -17,11 +17,9 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Reads single values of the rules. An invalid value is reported at its place, and gives an empty result. */
 final class RuleValues {
-    private static final Pattern DURATION = Pattern.compile("(?:(\\d{1,4})w)?(?:(\\d{1,4})d)?(.{0,30})");
     private static final Duration DURATION_MAX = Duration.ofDays(3650);
     private static final String DURATIONS = "a duration from 1s to 3650d, such as 90s, 15m, 1h30m or 7d";
 
@@ -56,20 +54,9 @@ final class RuleValues {
         return text.parsed(RuleValues::duration, DURATIONS + ", or 0s");
     }
 
-    /** Adds the weeks and days of Prometheus to the durations of flags. */
     private static Optional<Duration> duration(String text) {
-        Matcher parts = DURATION.matcher(text);
-        if (!parts.matches()) {
-            return Optional.empty();
-        }
-        long days = 7 * number(parts.group(1)) + number(parts.group(2));
-        return Quantities.duration(parts.group(3).isEmpty() ? "0" : parts.group(3))
-                .map(rest -> rest.plusDays(days))
+        return Quantities.duration(text)
                 .filter(time -> (time.isZero() || time.toSeconds() >= 1) && time.compareTo(DURATION_MAX) <= 0);
-    }
-
-    private static long number(@Nullable String digits) {
-        return digits == null ? 0 : Long.parseLong(digits);
     }
 
     static Optional<String> cron(Section.Text text) {

@@ -37,7 +37,6 @@ record WebConfigReader(Problems<Place> problems) {
     /** Each step doubles the work. A check at this cost takes about three seconds. */
     private static final int BCRYPT_COST_MAX = 16;
 
-    private static final int DURATION_LENGTH_MAX = 40;
     private static final int BURST_MAX = 1_000_000;
 
     /**
@@ -93,7 +92,7 @@ record WebConfigReader(Problems<Place> problems) {
 
     private Optional<WebConfig.RateLimit> rateLimit(Section section) {
         Optional<Duration> interval = section.text("interval")
-                .flatMap(text -> text.parsed(WebConfigReader::duration, "a duration with a unit, such as 100ms or 1s"))
+                .flatMap(text -> text.parsed(Quantities::duration, "a duration with a unit, such as 100ms or 1s"))
                 .filter(duration -> !duration.isZero());
         Optional<Section.Text> burst = section.text("burst");
         // An invalid burst counts as 1, so that it causes no further problems.
@@ -106,10 +105,6 @@ record WebConfigReader(Problems<Place> problems) {
                     "burst: expected at least 1; without one every request would be refused");
         }
         return interval.map(each -> new WebConfig.RateLimit(each, atOnce));
-    }
-
-    private static Optional<Duration> duration(String text) {
-        return text.length() > DURATION_LENGTH_MAX ? Optional.empty() : Quantities.duration(text);
     }
 
     private static Optional<Integer> burst(String text) {

@@ -2,6 +2,7 @@ package dev.quorumgate.common.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,8 +31,19 @@ class QuantitiesTest {
         assertThat(Quantities.duration(text).map(Quantities::text)).contains(written);
     }
 
+    @ParameterizedTest(name = "{0} is {1}")
+    @CsvSource({"1d,1d", "1.5d,1d12h", "2w1d30m,15d30m", "1y,365d"})
+    void readsTheUnitsOfPrometheus(String text, String written) {
+        assertThat(Quantities.duration(text).map(Quantities::shortText)).contains(written);
+    }
+
+    @Test
+    void refusesAVeryLongDuration() {
+        assertThat(Quantities.duration("1s".repeat(100_000))).isEmpty();
+    }
+
     @ParameterizedTest(name = "\"{0}\"")
-    @ValueSource(strings = {"", "5", "s", ".s", "-5s", "5 s", "5d", "1e3s", "9999999h", "5S"})
+    @ValueSource(strings = {"", "5", "s", ".s", "-5s", "5 s", "5D", "1mo", "300y", "1e3s", "9999999h", "5S"})
     void refusesOtherDurations(String text) {
         assertThat(Quantities.duration(text)).isEmpty();
     }

@@ -5,15 +5,25 @@ import java.time.Duration;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads durations in the format of the node's flags. */
+/** Reads how long a command may wait, in the format of the node's flags and rules. */
 public final class DurationConverter implements ITypeConverter<Duration> {
-    private static final Duration MAX = Duration.ofDays(1);
-
     @Override
     public Duration convert(String text) {
+        return read(text, Duration.ofDays(1), "500ms, 15s or 1m30s, up to 24h");
+    }
+
+    /** Reads how far a command looks into the past. */
+    public static final class Age implements ITypeConverter<Duration> {
+        @Override
+        public Duration convert(String text) {
+            return read(text, Duration.ofDays(3650), "10m, 1h30m or 7d, up to 3650d");
+        }
+    }
+
+    private static Duration read(String text, Duration max, String expected) {
         return Quantities.duration(text)
-                .filter(each -> each.toMillis() > 0 && each.compareTo(MAX) <= 0)
+                .filter(each -> each.toMillis() > 0 && each.compareTo(max) <= 0)
                 .orElseThrow(() -> new TypeConversionException(
-                        "expected a duration such as 500ms, 15s or 1m30s, up to 24h, got '" + text + "'"));
+                        "expected a duration such as " + expected + ", got '" + text + "'"));
     }
 }

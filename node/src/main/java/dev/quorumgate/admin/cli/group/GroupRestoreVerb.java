@@ -41,8 +41,8 @@ public final class GroupRestoreVerb extends OnlineVerb {
     @Option(
             names = "--since",
             paramLabel = "DURATION",
-            converter = DurationConverter.class,
-            description = "Only groups that were deleted within this time, such as 10m.")
+            converter = DurationConverter.Age.class,
+            description = "Only groups that were deleted within this time, such as 10m or 1d.")
     private Duration since = Duration.ZERO;
 
     @Option(names = "--all", description = "All deleted groups and series.")
