@@ -3,6 +3,8 @@ package dev.quorumgate.admin.cli.output;
 import dev.quorumgate.common.text.ControlCharacters;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Writes a report for people: a line for each fact, then the tables. */
 final class Table {
@@ -20,7 +22,10 @@ final class Table {
             text.append(fact.label())
                     .append(" ".repeat(labels - width(fact.label())))
                     .append(GAP);
-            text.append(painted(fact.value(), isColoured)).append('\n');
+            // Further lines are indented, so that they cannot be mistaken for other facts.
+            text.append(Stream.of(fact.value().text().split("\n", -1))
+                    .map(line -> painted(Cell.of(line, line).in(fact.value().mood()), isColoured))
+                    .collect(Collectors.joining("\n" + " ".repeat(labels) + GAP, "", "\n")));
         }
         for (Report.Section section : report.sections()) {
             if (!section.rows.isEmpty()) {
