@@ -92,7 +92,7 @@ final class AnswerDifferences {
                     "Unknown protobuf fields",
                     "scrapes should show everything that was pushed",
                     Set.of(BODY),
-                    step -> step.mode().utf8Names() && Bodies.sameProtobufButUnknownFields(step),
+                    Bodies::sameProtobufButUnknownFields,
                     Mode.UTF8_NAMES,
                     List.of(
                             PushedMessages.request(MetricFamily.newBuilder()
@@ -117,7 +117,7 @@ final class AnswerDifferences {
                     "Names that become equal by escaping",
                     "a scraper would refuse the scrape, or drop one of them at random",
                     Set.of(BODY),
-                    step -> step.mode().utf8Names() && Bodies.sameProtobufButDoubledLabels(step),
+                    Bodies::sameProtobufButDoubledLabels,
                     Mode.UTF8_NAMES,
                     List.of(Request.put("/metrics/job/a/U__a_2e_b/1/a%20b/2", "m 1\n"), PROTOBUF)),
             new KnownDifference(

@@ -138,14 +138,14 @@ final class BodyDifferences {
                     List.of(PushedMessages.request(nativeHistogram(9)))),
             new KnownDifference(
                     "a protobuf name that the text format cannot express",
-                    "Protobuf names, label values, HELP texts or types that the text format cannot express",
+                    "Protobuf with an empty name, an unknown type, or text that is not UTF-8",
                     "the line would be unreadable, or the scrape would end there",
                     REFUSED,
                     messages(
                             "invalid metric name |invalid label (name|value) |help text of metric |unknown metric type"),
                     Mode.DEFAULT,
                     List.of(PushedMessages.request(MetricFamily.newBuilder()
-                            .setName("1 x")
+                            .setName("")
                             .setType(MetricType.UNTYPED)
                             .addMetric(Metric.newBuilder()
                                     .setUntyped(Untyped.newBuilder().setValue(1)))

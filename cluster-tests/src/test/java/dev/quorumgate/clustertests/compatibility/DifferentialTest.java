@@ -9,15 +9,23 @@ import dev.quorumgate.differential.KnownDifferences;
 import dev.quorumgate.differential.Mode;
 import dev.quorumgate.differential.Report;
 import dev.quorumgate.differential.Sequences;
+import dev.quorumgate.differential.wire.PushedMessages;
 import dev.quorumgate.differential.wire.Request;
+import dev.quorumgate.proto.client.Counter;
+import dev.quorumgate.proto.client.LabelPair;
+import dev.quorumgate.proto.client.Metric;
+import dev.quorumgate.proto.client.MetricFamily;
+import dev.quorumgate.proto.client.MetricType;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -46,6 +54,24 @@ class DifferentialTest {
 
         assertThat(verdict.found()).isEmpty();
         assertThat(verdict.known()).isEmpty();
+    }
+
+    @ParameterizedTest(name = "{0} with {1}")
+    @CsvSource({"etl.rows_total,table", "rows,db.table", "1 x,a-b", "caf\u00e9,caf\u00e9"})
+    void protobufNamesNeedNoFlag(String name, String label) throws Exception {
+        List<Request> requests = new ArrayList<>();
+        requests.add(PushedMessages.request(MetricFamily.newBuilder()
+                .setName(name)
+                .setType(MetricType.COUNTER)
+                .addMetric(Metric.newBuilder()
+                        .addLabel(LabelPair.newBuilder().setName(label).setValue("1"))
+                        .setCounter(Counter.newBuilder().setValue(1)))
+                .build()));
+        for (String escaping : List.of("underscores", "dots", "values", "allow-utf-8")) {
+            requests.add(Request.of("GET", "/metrics", "Accept: text/plain;version=0.0.4;escaping=" + escaping));
+        }
+
+        isTheSame(name, requests);
     }
 
     static Stream<Arguments> sequences() {

@@ -100,7 +100,7 @@ public final class PushBody {
 
     private List<PushedFamily> parse(Optional<MediaType> type, NameRules rules) throws MalformedPushException {
         if (type.filter(PushBody::isProtobuf).isPresent()) {
-            return ProtobufParser.parse(bytes, length, rules);
+            return ProtobufParser.parse(bytes, length);
         }
         UnicodeText text = text();
         if (!OpenMetricsParser.isTerminated(text.bytes(), text.length())) {

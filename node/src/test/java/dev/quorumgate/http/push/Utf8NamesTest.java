@@ -29,8 +29,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Goal: with {@code --push.enable-utf8-names} names may be of any characters, in paths and in bodies, and without it they may
- * not. Method: requests to a server of each kind; what they put into the log says which names were understood.
+ * Goal: with {@code --push.enable-utf8-names} names may be of any characters, in paths and in bodies, and without it only in
+ * protobuf. Method: requests to a server of each kind; what they put into the log says which names were understood.
  */
 class Utf8NamesTest {
     private static final String TEXT = "text/plain";
@@ -121,17 +121,32 @@ class Utf8NamesTest {
                 arguments(
                         TEXT,
                         Bytes.utf8("m{\"a b\"=\"c\"} 1\n"),
-                        "text format parsing error in line 1: invalid label name \"a b\""),
-                arguments(Bytes.PROTOBUF, Bytes.delimited(counter("m.n", "a")), "invalid metric name \"m.n\""),
-                arguments(
-                        Bytes.PROTOBUF,
-                        Bytes.delimited(counter("m", "\u00e9")),
-                        "invalid label name \"\u00e9\" of metric \"m\""));
+                        "text format parsing error in line 1: invalid label name \"a b\""));
+    }
+
+    @Test
+    void takesProtobufNamesWithoutTheFlagAndPrefersAPlainNameInAClash() throws IOException {
+        pushProtobuf("a", counter("etl.rows_total", "db.table"));
+        assertThat(legacy.get("/metrics").text()).contains("etl_rows_total{db_table=\"x\",instance=\"\",job=\"a\"} 1");
+
+        pushProtobuf("b", counter("etl_rows_total", "plain"));
+        assertThat(legacy.get("/metrics").text())
+                .containsOnlyOnce("# TYPE etl_rows_total")
+                .contains("plain=");
+        assertThat(legacy.get("/metrics", "Accept: text/plain;escaping=allow-utf-8")
+                        .text())
+                .contains("{\"etl.rows_total\",\"db.table\"=", "plain=");
+    }
+
+    private static void pushProtobuf(String job, dev.quorumgate.proto.client.MetricFamily family) throws IOException {
+        Reply reply =
+                legacy.ask("PUT", "/metrics/job/" + job, Bytes.delimited(family), "Content-Type: " + Bytes.PROTOBUF);
+        assertThat(reply.status()).as(reply.text()).isEqualTo(200);
     }
 
     @ParameterizedTest(name = "{2}")
     @MethodSource("bodies")
-    void takesNamesInBodiesOnlyWithTheFlag(String contentType, byte[] body, String refusal) throws IOException {
+    void takesNamesInTextOnlyWithTheFlag(String contentType, byte[] body, String refusal) throws IOException {
         Reply with = utf8.ask("PUT", "/metrics/job/a", body, "Content-Type: " + contentType);
         Reply without = legacy.ask("PUT", "/metrics/job/a", body, "Content-Type: " + contentType);
 

@@ -46,7 +46,10 @@ class BodiesFuzzTest {
 
     @FuzzTest(maxDuration = "5m")
     void protobuf(byte[] body) {
-        assertReadable(body, ProtobufParser::parse);
+        // Protobuf always has UTF-8 names.
+        assertReadable(
+                body,
+                (bytes, length, rules) -> rules == NameRules.UTF8 ? ProtobufParser.parse(bytes, length) : List.of());
     }
 
     @FuzzTest(maxDuration = "5m")
@@ -92,7 +95,8 @@ class BodiesFuzzTest {
     private static void assertStays(List<PushedFamily> pushed, NameRules rules) {
         List<MetricFamily> stored = stored(pushed);
         byte[] protobuf = protobuf(stored);
-        assertThat(stored(accepted(protobuf, rules, ProtobufParser::parse))).isEqualTo(stored);
+        assertThat(stored(accepted(protobuf, rules, (bytes, length, unused) -> ProtobufParser.parse(bytes, length))))
+                .isEqualTo(stored);
         if (rules == NameRules.LEGACY) {
             byte[] text = text(stored);
             byte[] again = text(stored(accepted(text, rules, TextParser::parse)));

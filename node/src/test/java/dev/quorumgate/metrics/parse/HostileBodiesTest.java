@@ -82,7 +82,7 @@ class HostileBodiesTest {
         for (int i = 0; i < 5_000; i++) {
             byte[] body = mutate(PROTOBUF, new byte[] {0, 1, 8, 0x0A, 0x12, 0x7F, -1, (byte) 0x80}, random);
             try {
-                assertValid(ProtobufParser.parse(body, body.length, NameRules.UTF8));
+                assertValid(ProtobufParser.parse(body, body.length));
             } catch (MalformedPushException e) {
                 assertThat(e.getMessage()).isNotEmpty();
             }

@@ -2,7 +2,6 @@ package dev.quorumgate.metrics.parse.protobuf;
 
 import dev.quorumgate.metrics.format.GoQuote;
 import dev.quorumgate.metrics.format.MalformedPushException;
-import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.FamilyMetadata;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricType;
@@ -33,7 +32,6 @@ public final class MetricMessage {
     private final byte[] body;
     private final WireReader reader;
     private final FamilyMetadata family;
-    private final NameRules rules;
     private final LabelPairs pairs;
 
     private final List<Label> labels = new ArrayList<>();
@@ -44,11 +42,10 @@ public final class MetricMessage {
     /** The first mistake in the values of the metric, which is reported when all its labels are known. */
     private @Nullable String mistake;
 
-    MetricMessage(byte[] body, WireReader reader, FamilyMetadata family, NameRules rules) {
+    MetricMessage(byte[] body, WireReader reader, FamilyMetadata family) {
         this.body = body;
         this.reader = reader;
         this.family = family;
-        this.rules = rules;
         this.pairs = new LabelPairs(reader, family.name());
     }
 
@@ -81,7 +78,7 @@ public final class MetricMessage {
 
     private void readLabel() throws WireFormatException, MalformedPushException {
         Label label = pairs.read();
-        if (!rules.allowsLabel(label.name())) {
+        if (label.name().isEmpty()) {
             throw new MalformedPushException(
                     "invalid label name " + GoQuote.quote(label.name()) + " of metric " + GoQuote.quote(family.name()));
         }

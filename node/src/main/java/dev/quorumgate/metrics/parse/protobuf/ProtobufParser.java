@@ -2,7 +2,6 @@ package dev.quorumgate.metrics.parse.protobuf;
 
 import dev.quorumgate.metrics.format.GoQuote;
 import dev.quorumgate.metrics.format.MalformedPushException;
-import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.FamilyMetadata;
 import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.metrics.model.PushedFamily;
@@ -15,8 +14,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Parses a push of {@code io.prometheus.client.MetricFamily} messages, each after its length. Names, strings and numbers are checked as in
- * the text format; the Pushgateway accepts anything, and then serves what no scraper can read.
+ * Parses a push of {@code io.prometheus.client.MetricFamily} messages, each after its length. Strings and numbers are checked as in
+ * the text format; the Pushgateway accepts anything, and then serves what no scraper can read. As in the Pushgateway, a name may be any
+ * UTF-8 text even without {@code --push.enable-utf8-names}, and scrapes escape it.
  *
  * <p>The values of metrics are checked and copied byte for byte, without objects for their messages. This keeps unknown fields, and limits
  * the memory for a hostile body to a small multiple of its size.
@@ -32,17 +32,15 @@ public final class ProtobufParser {
 
     private final byte[] body;
     private final WireReader reader;
-    private final NameRules rules;
 
     /** For error messages: the name of the family once it is known, and the number of the metric. */
     private String family = "";
 
     private int metric;
 
-    private ProtobufParser(byte[] body, int length, NameRules rules) {
+    private ProtobufParser(byte[] body, int length) {
         this.body = body;
         this.reader = new WireReader(body, length);
-        this.rules = rules;
     }
 
     /**
@@ -52,8 +50,8 @@ public final class ProtobufParser {
      * @return names unique: of several families of one name the last is kept; those without metrics are kept too
      * @throws MalformedPushException at the first mistake
      */
-    public static List<PushedFamily> parse(byte[] body, int length, NameRules rules) throws MalformedPushException {
-        return new ProtobufParser(body, length, rules).parse();
+    public static List<PushedFamily> parse(byte[] body, int length) throws MalformedPushException {
+        return new ProtobufParser(body, length).parse();
     }
 
     private List<PushedFamily> parse() throws MalformedPushException {
@@ -101,7 +99,7 @@ public final class ProtobufParser {
         // order.
         reader.returnTo(start);
         family = metadata.name();
-        MetricMessage message = new MetricMessage(body, reader, metadata, rules);
+        MetricMessage message = new MetricMessage(body, reader, metadata);
         List<PushedMetric> metrics = new ArrayList<>(1);
         for (int tag = reader.nextTag(); tag != 0; tag = reader.nextTag()) {
             if (tag == METRIC) {
@@ -128,7 +126,7 @@ public final class ProtobufParser {
                 default -> reader.skip(tag);
             }
         }
-        if (!rules.allowsMetric(name)) {
+        if (name.isEmpty()) {
             throw new MalformedPushException("invalid metric name " + GoQuote.quote(name));
         }
         return new FamilyMetadata(name, typeOf(type, name), help, unit);

@@ -9,7 +9,6 @@ import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.UnknownFieldSet;
 import dev.quorumgate.metrics.format.MalformedPushException;
-import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.format.Shown;
 import dev.quorumgate.metrics.model.PushedFamily;
 import dev.quorumgate.proto.client.Bucket;
@@ -180,7 +179,6 @@ public class ProtobufParserTest {
 
     static Stream<Arguments> refused() {
         return Stream.of(
-                refuses("a blank in a metric name", family("1 x", MetricType.GAUGE), "invalid metric name \"1 x\""),
                 refuses("an empty metric name", family("", MetricType.GAUGE), "invalid metric name \"\""),
                 refuses("no metric name", MetricFamily.getDefaultInstance(), "invalid metric name \"\""),
                 refuses(
@@ -201,10 +199,6 @@ public class ProtobufParserTest {
                                 .setUnitBytes(NOT_UTF8)
                                 .build(),
                         "unit of metric \"m\" is not UTF-8: \"x\\xff\""),
-                refuses(
-                        "a dash in a label name",
-                        family("m", MetricType.GAUGE, gauge(1, "a-b", "")),
-                        "invalid label name \"a-b\" of metric \"m\""),
                 refuses(
                         "an empty label name",
                         family("m", MetricType.GAUGE, gauge(1, "", "x")),
@@ -317,8 +311,7 @@ public class ProtobufParserTest {
     void acceptsAnyUtf8Name() throws Exception {
         byte[] body = delimited(List.of(family("m.n", MetricType.GAUGE, gauge(1, "a-b", "c"))));
 
-        assertThat(Shown.lines(ProtobufParser.parse(body, body.length, NameRules.UTF8)))
-                .containsExactly("gauge m.n{a-b=\"c\"} 1");
+        assertThat(Shown.lines(ProtobufParser.parse(body, body.length))).containsExactly("gauge m.n{a-b=\"c\"} 1");
     }
 
     @Test
@@ -361,7 +354,7 @@ public class ProtobufParserTest {
     void refusesWhatIsNoProtobuf(String name, String hex, String message) {
         byte[] body = HexFormat.of().parseHex(hex.replace(" ", ""));
 
-        assertThatThrownBy(() -> ProtobufParser.parse(body, body.length, NameRules.LEGACY))
+        assertThatThrownBy(() -> ProtobufParser.parse(body, body.length))
                 .message()
                 .startsWith(message + "\n");
     }
@@ -458,6 +451,6 @@ public class ProtobufParserTest {
     }
 
     static List<PushedFamily> parse(byte[] body) throws MalformedPushException {
-        return ProtobufParser.parse(body, body.length, NameRules.LEGACY);
+        return ProtobufParser.parse(body, body.length);
     }
 }

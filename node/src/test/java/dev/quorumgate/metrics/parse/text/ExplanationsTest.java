@@ -105,10 +105,10 @@ class ExplanationsTest {
         byte[] body = ProtobufParserTest.delimited(List.of(
                 ProtobufParserTest.family("a", MetricType.GAUGE, ProtobufParserTest.gauge(1)),
                 ProtobufParserTest.family(
-                        "b", MetricType.GAUGE, ProtobufParserTest.gauge(1), ProtobufParserTest.gauge(2, "x-y", "1"))));
+                        "b", MetricType.GAUGE, ProtobufParserTest.gauge(1), ProtobufParserTest.gauge(2, "", "1"))));
 
-        assertThatThrownBy(() -> ProtobufParser.parse(body, body.length, NameRules.LEGACY))
-                .hasMessage("invalid label name \"x-y\" of metric \"b\"\nmessage 2 (\"b\"), metric 2, before byte "
+        assertThatThrownBy(() -> ProtobufParser.parse(body, body.length))
+                .hasMessage("invalid label name \"\" of metric \"b\"\nmessage 2 (\"b\"), metric 2, before byte "
                         + (body.length - 11) + " of the decoded body");
     }
 
