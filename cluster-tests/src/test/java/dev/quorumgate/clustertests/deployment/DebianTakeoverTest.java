@@ -1,0 +1,112 @@
+package dev.quorumgate.clustertests.deployment;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.clustertests.harness.Build;
+import dev.quorumgate.clustertests.harness.Shell;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Goal: a new node of the Debian package gets the complete file of Debian's Pushgateway, or the log says why it does not.
+ *
+ * <p>Method: the script that runs before each start, on a folder in the place of the root. {@code scripts/try-deb} uses the real packages.
+ */
+@EnabledOnOs(OS.LINUX)
+class DebianTakeoverTest {
+    private static final String FILE = "/var/lib/prometheus/pushgateway.data";
+    private static final String FLAGS = "/etc/default/prometheus-pushgateway";
+
+    @TempDir
+    Path root;
+
+    @BeforeEach
+    void installThePushgateway() throws IOException {
+        write(FILE, "groups");
+        write("/bin/systemctl", "echo ${STATE:-inactive}");
+        write("/bin/setpriv", "shift 3; \"$@\"");
+        write("/bin/chgrp", "");
+    }
+
+    @Test
+    void aNewNodeGetsACopyOfTheDefaultFile() throws Exception {
+        assertThat(run(0)).contains("taking over", FILE);
+
+        assertThat(copy()).hasContent("groups");
+        assertThat(Files.getPosixFilePermissions(copy())).isEqualTo(PosixFilePermissions.fromString("rw-r-----"));
+        assertThat(copy().resolveSibling("environment")).hasContent("QUORUMGATE_PERSISTENCE_FILE=" + copy());
+    }
+
+    @Test
+    void readsTheFlagsOfThePushgateway() throws Exception {
+        write(FLAGS, "#ARGS=--persistence.file=/old\nARGS=\"--log.level=warn \\\n  --persistence.file '/srv/pg'\"\n");
+        write("/srv/pg", "other groups");
+
+        assertThat(run(0)).contains("do not apply");
+        assertThat(copy()).hasContent("other groups");
+    }
+
+    @Test
+    void waitsForAPushgatewayOnlyIfItHasTheSamePort() throws Exception {
+        assertThat(run(1, "STATE=active")).contains("uses port 9091", "systemctl disable --now");
+        run(1, "STATE=deactivating", "QUORUMGATE_WEB_LISTEN_ADDRESS=127.0.0.1:9091");
+        assertThat(run(0, "STATE=active", "QUORUMGATE_WEB_LISTEN_ADDRESS=:9092"))
+                .contains("quorumgate import");
+
+        assertThat(copy()).doesNotExist();
+    }
+
+    @Test
+    void aUsedFolderGetsTheFileOnlyAfterAnInterruptedTakeover() throws Exception {
+        write("/var/lib/quorumgate/identity", "");
+        assertThat(run(0)).isEmpty();
+
+        write("/var/lib/quorumgate/takeover", "begun\n");
+        assertThat(run(0)).contains("taking over");
+    }
+
+    @Test
+    void theOperatorChoosesTheFile() throws Exception {
+        assertThat(run(0, "QUORUMGATE_PERSISTENCE_FILE=")).isEmpty();
+        assertThat(run(0, "QUORUMGATE_PERSISTENCE_FILE=/other")).isEmpty();
+        assertThat(run(0, "QUORUMGATE_PERSISTENCE_FILE=" + FILE)).contains("taking over");
+    }
+
+    @Test
+    void protectedGroupsDoNotGoToAnOpenNode() throws Exception {
+        write(FLAGS, "ARGS=--web.config.file=/etc/web.yml");
+
+        assertThat(run(0)).contains("is not read", "quorumgate import " + FILE);
+        assertThat(copy()).doesNotExist();
+        assertThat(run(0, "QUORUMGATE_WEB_CONFIG_FILE=/etc/web.yml")).contains("taking over");
+    }
+
+    private Path copy() {
+        return root.resolve("run/quorumgate-takeover/pushgateway.data");
+    }
+
+    private void write(String name, String text) throws IOException {
+        Path file = Path.of(root + name);
+        Files.createDirectories(file.getParent());
+        Files.setPosixFilePermissions(Files.writeString(file, text), PosixFilePermissions.fromString("rwx------"));
+    }
+
+    private String run(int exitCode, String... variables) throws Exception {
+        List<String> command =
+                new ArrayList<>(List.of("env", "-i", "PATH=" + root + "/bin:/usr/bin:/bin", "DPKG_ROOT=" + root));
+        command.addAll(List.of(variables));
+        command.add(Build.root() + "/docker/package/debian/prepare-takeover");
+        Shell.Result result = Shell.run(command);
+        assertThat(result.exitCode()).as(result.output()).isEqualTo(exitCode);
+        return result.output();
+    }
+}
