@@ -1,6 +1,7 @@
 package dev.quorumgate.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
+import org.junit.jupiter.api.condition.OS;
 
 /** A connection on which a test sends what it likes, byte for byte: paths and bodies that no client library lets through. */
 public final class RawConnection implements Closeable {
@@ -71,6 +73,7 @@ public final class RawConnection implements Closeable {
 
     /** From 127.0.0.N, one of the many addresses that this host has for itself. */
     static RawConnection openFrom(int n, int port) throws IOException {
+        assumeTrue(n == 1 || OS.LINUX.isCurrentOs(), "skipped: needs a second loopback address");
         return new RawConnection(new InetSocketAddress(loopback(n), 0), new InetSocketAddress(loopback(1), port), 0);
     }
 

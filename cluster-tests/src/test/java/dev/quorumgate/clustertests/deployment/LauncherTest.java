@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * <p>Method: {@code scripts/launcher} as {@code bin/quorumgate} of a package, with a script in place of Java that prints the
  * storage path or its options.
  */
+@EnabledOnOs(OS.LINUX)
 class LauncherTest {
     private static final String JAVA = """
             #!/bin/sh

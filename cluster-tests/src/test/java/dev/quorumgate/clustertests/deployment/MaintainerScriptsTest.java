@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>Method: the scripts of the Debian package as dpkg calls them, on a folder in the place of the root, with programs that only write down how
  * they were called.
  */
+@EnabledOnOs(OS.LINUX)
 class MaintainerScriptsTest {
     private static final List<String> PROGRAMS =
             List.of("adduser", "quorumgate", "systemctl", "deb-systemd-helper", "deb-systemd-invoke");

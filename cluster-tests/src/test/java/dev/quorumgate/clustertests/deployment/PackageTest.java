@@ -15,6 +15,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /**
  * Goal: {@code scripts/package} creates a package that runs elsewhere, has only the files for its platform, and is
@@ -23,6 +25,7 @@ import org.junit.jupiter.api.Test;
  * <p>Method: two packages of one build. {@code MaintainerScriptsTest} covers the scripts of the Debian package.
  */
 @ClusterTest
+@EnabledOnOs(OS.LINUX)
 class PackageTest {
     private static final String NATIVES_OF_OTHERS =
             ".*(aarch64|aarch_64|musl|win|osx|darwin|\\.dll|\\.dylib|\\.jnilib).*";
@@ -84,6 +87,9 @@ class PackageTest {
                 .allMatch(line -> line.contains(" root/root "))
                 .noneMatch(line -> line.contains("./var/"));
         assertThat(installed.resolve("usr/bin/quorumgate")).isExecutable();
+        assertThat(installed.resolve("usr/lib/quorumgate/prepare-takeover")).isExecutable();
+        assertThat(installed.resolve("usr/lib/quorumgate/native/librocksdbjni-linux-aarch64.so"))
+                .isNotEmptyFile();
         assertThat(installed.resolve("usr/lib/systemd/system/quorumgate.service"))
                 .content()
                 .startsWith("[Unit]")

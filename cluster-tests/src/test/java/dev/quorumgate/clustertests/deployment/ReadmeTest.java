@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
 /**
  * Goal: the commands of the README for three nodes behind a load balancer with a password work as written.
  *
- * <p>Method: the test runs them in one shell on a separate host, where all ports are free.
+ * <p>Method: the test runs them in one shell on a separate host, where all ports are free. The folder has a space in its name, and the
+ * trial without a password is still running.
  */
 @ClusterTest
 class ReadmeTest {
@@ -31,7 +32,7 @@ class ReadmeTest {
         }
         Build.publishNodeJar();
         LonelyHost host = LonelyHost.create(run);
-        Path checkout = run.folder("checkout");
+        Path checkout = run.folder("a checkout");
         for (String name : List.of("scripts", "docker")) {
             Files.createSymbolicLink(checkout.resolve(name), Build.root().resolve(name));
         }
@@ -40,12 +41,15 @@ class ReadmeTest {
                 Guide.read(Build.root().resolve("README.md")).commands("Behind a load balancer, with a password");
 
         Shell.Result typed = host.shell(
-                "set -e; cd '" + checkout + "'\n" + String.join("\n", commands),
+                "set -e; cd '" + checkout + "'\nscripts/cluster up\n" + String.join("\n", commands),
                 Map.of("QUORUMGATE_JAVA_OPTS", "-Xmx256m"));
 
         assertThat(typed.exitCode()).as(typed.output()).isZero();
         assertThat(typed.output()).contains("some_metric{instance=\"\",job=\"some_job\"} 3.14");
         assertThat(checkout.resolve("data/cluster/n1/log")).content().contains("| curl -u USER --data-binary @- ");
+        Shell.Result again =
+                host.shell("cd '" + checkout + "'; ! scripts/cluster up -- --typo && scripts/cluster up", Map.of());
+        assertThat(again.output()).contains("keep running with their old flags", "n1 runs already");
         Shell.Result without =
                 host.shell("curl -s -o /dev/null -w '%{http_code}' http://localhost:9080/metrics", Map.of());
         assertThat(without.output()).isEqualTo("401");

@@ -146,6 +146,18 @@ class TestScriptTest {
     }
 
     @Test
+    void runsWhatItCanOnMacOs() throws Exception {
+        environment.putAll(ImitatedMac.environment(root.resolve("bin")));
+        Files.delete(root.resolve("bin/apt-get"));
+        Files.delete(root.resolve("bin/strace"));
+        write("scripts/peers", Files.readString(Build.root().resolve("scripts/peers")));
+
+        assertThat(run(0, "--long", "faults")).contains("there is no apt-get: strace", "need Linux", "1 passed");
+        assertThat(read("calls")).contains(" -Dtest=faults/StopTest.java ");
+        assertThat(run(1, "Kill")).contains("similar: KillTest");
+    }
+
+    @Test
     void aFailedFetchFailsTheRunInCi() throws Exception {
         environment.put("CI", "true");
         stub("scripts/peers", "echo 'peers: NOTICE: this is prometheus 2'");

@@ -1,5 +1,7 @@
 package dev.quorumgate.clustertests.harness;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -81,6 +83,7 @@ public final class NodeProcess {
 
     /** SIGSTOP: returns when not one of its threads runs any more. */
     public void pause() throws IOException, InterruptedException {
+        assumeTrue(Files.isDirectory(Path.of("/proc/self/task")), "skipped: pausing a node needs /proc");
         long pid = current().pid();
         Shell.require(List.of("kill", "-STOP", Long.toString(pid)));
         Waiting.until(this + " stands still", () -> allThreadsStopped(pid));

@@ -29,6 +29,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /**
  * Goal: members can be added, moved and removed during pushes and scrapes. No push to a remaining node fails, no scrape is
@@ -178,6 +180,7 @@ class MembershipTest {
 
     @Tag("long")
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs a second loopback address")
     void movesAMemberToANewAddressWithItsData(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().start();
         ClusterNode before = cluster.followers().get(0);

@@ -6,10 +6,11 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.RocksDB;
+import org.rocksdb.util.Environment;
 
 /**
- * Loads the native library of RocksDB, which is inside its archive and must be a file to be loaded. RocksDB itself writes it to
- * {@code java.io.tmpdir} and deletes it at the end of the process, so each killed process leaves 17 MB.
+ * Loads the native library of RocksDB. The launcher usually provides it on {@code java.library.path}. Otherwise, it must be copied from its
+ * archive to a file. RocksDB itself would use {@code java.io.tmpdir}, where each killed process leaves 17 MB.
  */
 final class NativeLibrary {
     private static final String PREFIX = "librocksdbjni";
@@ -19,7 +20,7 @@ final class NativeLibrary {
     private NativeLibrary() {}
 
     /**
-     * Loads the library from a file that is deleted right afterwards.
+     * Loads the library. If that needs a copy, the copy is deleted right afterwards.
      *
      * @param folder a folder in which this process can write
      */
@@ -28,14 +29,33 @@ final class NativeLibrary {
             return;
         }
         try {
+            loadFromFolder(folder);
+            RocksDB.loadLibrary();
+        } catch (UnsatisfiedLinkError | RuntimeException e) {
+            throw new IOException("cannot load the native library of RocksDB: " + cause(folder, e), e);
+        }
+        loaded = true;
+    }
+
+    private static String cause(Path folder, Throwable failure) {
+        if (RocksDB.class.getResource("/" + Environment.getJniLibraryFileName("rocksdb")) != null) {
+            return failure.getMessage() + ". Either '" + folder + "' or '" + System.getProperty("java.io.tmpdir")
+                    + "' must have free space and be mounted without noexec; the Java option -Djava.io.tmpdir sets another folder";
+        }
+        return Environment.isMuslLibc()
+                ? "this package needs glibc, but this system has musl, as Alpine does; use the Docker image, or a Linux with glibc"
+                : "this package is not for " + System.getProperty("os.name") + " on " + System.getProperty("os.arch")
+                        + "; use the package for this platform, the Docker image, or scripts/quorumgate in a checkout";
+    }
+
+    private static void loadFromFolder(Path folder) throws IOException {
+        try {
             NativeLibraryLoader.getInstance().loadLibrary(folder.toString());
         } catch (UnsatisfiedLinkError | IOException e) {
             // Files in that folder cannot be executed, or its disk is full. RocksDB's own choice may work.
         } finally {
             delete(folder);
         }
-        RocksDB.loadLibrary();
-        loaded = true;
     }
 
     private static void delete(Path folder) throws IOException {

@@ -3,6 +3,7 @@ import java.io.InputStream;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.Collections;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -11,10 +12,12 @@ import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 
 /**
- * Copies the jars of a folder without the native libraries of other platforms: {@code java StripNatives.java linux-x86_64 FROM
- * TO}. For scripts/package. All else stays as it is, in its order, so that the same jar gives the same bytes.
+ * Selects the native libraries of one platform from a folder of jars: {@code java Natives.java strip|unpack linux-x86_64 FROM TO}.
+ *
+ * <p>{@code strip} copies the jars without the libraries of other platforms. All else stays as it is, in its order, so that the same jar
+ * gives the same bytes. {@code unpack} writes the libraries as files, which the launcher passes to Java.
  */
-final class StripNatives {
+final class Natives {
     private static final Pattern NATIVE = Pattern.compile(".*\\.(so|dll|dylib|jnilib)(\\.\\d+)*");
 
     /** How the libraries that we ship name theirs for glibc: RocksDB, zstd-jni, snappy-java, Netty. */
@@ -25,18 +28,20 @@ final class StripNatives {
                     Pattern.compile(
                             ".*(-linux-aarch64\\.so|linux/aarch64/.*|/Linux/aarch64/.*|(linux|epoll)_aarch_64\\.so)"));
 
-    private StripNatives() {}
+    private Natives() {}
 
     public static void main(String[] arguments) throws IOException {
-        Pattern wanted = OF_PLATFORM.get(arguments[0]);
+        Pattern wanted = OF_PLATFORM.get(arguments[1]);
         if (wanted == null) {
-            System.err.println("unknown platform '" + arguments[0] + "'; known are " + OF_PLATFORM.keySet());
+            System.err.println("unknown platform '" + arguments[1] + "'; known are " + OF_PLATFORM.keySet());
             System.exit(2);
         }
-        try (DirectoryStream<Path> jars = Files.newDirectoryStream(Path.of(arguments[1]), "*.jar")) {
+        try (DirectoryStream<Path> jars = Files.newDirectoryStream(Path.of(arguments[2]), "*.jar")) {
             for (Path jar : jars) {
-                Path to = Path.of(arguments[2]).resolve(jar.getFileName());
-                if (hasNatives(jar)) {
+                Path to = Path.of(arguments[3]).resolve(jar.getFileName());
+                if (arguments[0].equals("unpack")) {
+                    unpack(jar, wanted, Path.of(arguments[3]));
+                } else if (hasNatives(jar)) {
                     strip(jar, wanted, to);
                 } else {
                     Files.copy(jar, to);
@@ -45,9 +50,22 @@ final class StripNatives {
         }
     }
 
+    /** Leaves out Netty's OpenSSL, because all TLS uses the provider of the JDK. */
+    private static void unpack(Path from, Pattern wanted, Path folder) throws IOException {
+        try (ZipFile jar = new ZipFile(from.toFile())) {
+            for (ZipEntry entry : Collections.list(jar.entries())) {
+                String name = entry.getName();
+                if (isNative(entry) && wanted.matcher(name).matches() && !name.contains("tcnative")) {
+                    Path file = folder.resolve(Path.of(name).getFileName());
+                    Files.copy(jar.getInputStream(entry), file, StandardCopyOption.REPLACE_EXISTING);
+                }
+            }
+        }
+    }
+
     private static boolean hasNatives(Path jar) throws IOException {
         try (ZipFile file = new ZipFile(jar.toFile())) {
-            return file.stream().anyMatch(StripNatives::isNative);
+            return file.stream().anyMatch(Natives::isNative);
         }
     }
 

@@ -1,0 +1,193 @@
+package dev.quorumgate.clustertests.deployment;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.quorumgate.clustertests.harness.Build;
+import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.NodeProcess;
+import dev.quorumgate.clustertests.harness.Shell;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.machine.LonelyHost;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.xerial.snappy.SnappyFramedOutputStream;
+
+/**
+ * Goal: the program starts on macOS, from a clone made on Windows, and with folders that are mounted noexec. Where it cannot start, it names
+ * the cause.
+ *
+ * <p>Method: the mounts and Git are real. macOS is an {@link ImitatedMac}, and a variable makes RocksDB assume musl.
+ */
+@ClusterTest
+class PlatformsTest {
+    private static final String ROOT = Build.root().toString();
+
+    /** A newer bash accepts all of this even in its mode for 3.2. */
+    @ParameterizedTest
+    @ValueSource(strings = {"quorumgate", "launcher", "cluster", "test"})
+    void usesNoSyntaxThatMacOsLacks(String script) {
+        assertThat(Build.root().resolve("scripts").resolve(script))
+                .content()
+                .contains("((BASH_VERSINFO[0] >= 5)) || set +u")
+                .doesNotContain(
+                        "mapfile", "readarray", "coproc", "&>>", "|&", ";&", "[[ -v", "wait -n", "[-1]", "(|", "|)")
+                .doesNotContainPattern("(declare|local) -[Agnlu]|\\{\\w+}[<>]|\\$\\{\\w+(\\[[^]]*])?[,^@]");
+    }
+
+    /** Maven and Java are stubs. */
+    @Test
+    void twoCommandsOnMacOsBuildOnceAndFindJava(TestRun run) throws Exception {
+        assumeTrue(Shell.has("perl"), "skipped: the program 'perl' is missing");
+        Path home = run.folder("a home");
+        Path bin = run.folder("bin");
+        Path jdk = home.resolve("Library/Java/JavaVirtualMachines/a.jdk/Contents/Home");
+        ImitatedMac.program(jdk.resolve("bin/java"), "echo \"java $*\"");
+        Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"99\"\n");
+        ImitatedMac.program(
+                bin.resolve("mvn"), "echo >>builds; sleep 1; : >node/target/quorumgate-node-1.jar; echo BUILD SUCCESS");
+        shell(
+                home,
+                Map.of(),
+                "mkdir -p {node,proto}/src; touch {.,node,proto}/pom.xml; cp -R \"$ROOT/scripts\" .; ln -s scripts/quorumgate q");
+
+        String output = shell(
+                home, ImitatedMac.environment(bin), "export HOME=$PWD JAVA_HOME=; ./q build & ./q status; wait $!");
+
+        assertThat(output)
+                .containsPattern("java -XX:AOTCache=.*/cli-classes-\\d+-\\d+-0-\\d+ .*Main status")
+                .doesNotContain("illegal option", "not found");
+        assertThat(home.resolve("builds")).content().isEqualTo("\n");
+    }
+
+    @Tag("long")
+    @Test
+    void aClusterRunsOnMacOs(TestRun run) throws Exception {
+        LonelyHost host = host(run);
+        Map<String, String> environment = new HashMap<>(ImitatedMac.environment(run.folder("bin")));
+        environment.putAll(Map.of(
+                "ROOT",
+                ROOT,
+                "JAVA_HOME",
+                System.getProperty("java.home"),
+                "QUORUMGATE_CLUSTER",
+                run.folder("a trial") + "/new/cluster"));
+
+        Shell.Result result = host.shell("""
+                set -e; cd "$ROOT"
+                scripts/cluster up --nodes 1
+                echo 'm 1' | curl -sSf --data-binary @- http://localhost:9091/metrics/job/on_a_mac
+                scripts/cluster kill n1
+                scripts/cluster start n1
+                scripts/quorumgate group list --timeout 60s
+                scripts/cluster down --wipe
+                """, environment);
+
+        assertThat(result.exitCode()).as(result.output()).isZero();
+        assertThat(result.output())
+                .contains("on_a_mac", "stopped 1 nodes")
+                .doesNotContain("illegal option", "not found");
+    }
+
+    @Test
+    void aCloneWithAutocrlfHasTheSameBytes(TestRun run) throws Exception {
+        assumeTrue(Shell.has("git"), "skipped: the program 'git' is missing");
+
+        assertThat(shell(run.folder("git"), Map.of(), """
+                mkdir -p origin/node/src/test/resources
+                cp -R "$ROOT"/{.gitattributes,scripts,docs/images} origin
+                printf 'a\\r\\nb\\n' >origin/node/src/test/resources/fixture
+                git -C origin init -q
+                git -C origin -c core.autocrlf=true add .
+                git -C origin -c core.autocrlf=true checkout-index -a --prefix="$PWD/clone/"
+                diff -rq -x .git origin clone
+                """)).doesNotContain("differ");
+    }
+
+    @Tag("long")
+    @Test
+    void aCheckoutServesWithNoexecFolders(TestRun run) throws Exception {
+        assertServesWithNoexecFolders(run, host(run), ROOT + "/scripts/quorumgate");
+    }
+
+    @Tag("long")
+    @Test
+    void aPackageServesWithNoexecFoldersAndNamesTheCauseIfItCannotStart(TestRun run) throws Exception {
+        LonelyHost host = host(run);
+        Path home = run.folder("a package");
+        shell(home, Map.of(), "tar --strip-components=1 -xzf \"$(\"$ROOT/scripts/package\" --unchecked --output .)\"");
+        String program = home + "/bin/quorumgate";
+
+        assertServesWithNoexecFolders(run, host, program);
+        Shell.Result musl = Shell.run(withNoexec(run, host, program), Map.of("ROCKSDB_MUSL_LIBC", "true"), "");
+        Files.move(home.resolve("native"), home.resolve("elsewhere"));
+        Shell.Result withoutLibraries = Shell.run(withNoexec(run, host, program));
+
+        assertThat(musl.output()).containsPattern("quorumgate serve: .*needs glibc, but this system has musl");
+        assertThat(withoutLibraries.output()).containsPattern("quorumgate serve: .*mounted without noexec");
+        assertThat(List.of(musl.exitCode(), withoutLibraries.exitCode())).containsOnly(1);
+    }
+
+    private static void assertServesWithNoexecFolders(TestRun run, LonelyHost host, String program) throws Exception {
+        Path body = run.folder("push").resolve("body");
+        try (OutputStream out = new SnappyFramedOutputStream(Files.newOutputStream(body))) {
+            // A short text would be stored without compression.
+            out.write(("# a comment\n".repeat(100) + "m 1\n").getBytes(StandardCharsets.UTF_8));
+        }
+        NodeProcess node = run.process("node", withNoexec(run, host, program));
+        node.start();
+        node.log().awaitSaying("is ready");
+
+        Shell.Result result = host.shell("""
+                curl -sSf -H 'Content-Encoding: snappy' --data-binary "@$BODY" http://localhost:9091/metrics/job/a &&
+                  curl -sSf -H 'Accept-Encoding: zstd' -D - -o /dev/null http://localhost:9091/metrics
+                """, Map.of("BODY", body.toString()));
+
+        assertThat(result.output()).containsIgnoringCase("Content-Encoding: zstd");
+        assertThat(node.log().lines()).noneMatch(line -> line.contains("cannot be executed"));
+        assertThat(node.stop()).isZero();
+    }
+
+    private static List<String> withNoexec(TestRun run, LonelyHost host, String program) {
+        List<String> command = new ArrayList<>(host.commandPrefix());
+        command.addAll(List.of(
+                "unshare",
+                "--mount",
+                "sh",
+                "-ec",
+                """
+                mount -t tmpfs -o noexec tmpfs "$1"
+                cd "$1"
+                QUORUMGATE_JAVA_OPTS=-Djava.io.tmpdir=. exec "$0" serve
+                """,
+                program,
+                run.folder("mount").toString()));
+        return command;
+    }
+
+    private static LonelyHost host(TestRun run) throws Exception {
+        LonelyHost host = LonelyHost.create(run);
+        run.atEnd(host::killAll);
+        Build.publishNodeJar();
+        return host;
+    }
+
+    private static String shell(Path folder, Map<String, String> environment, String commands) throws Exception {
+        Shell.Result result = Shell.run(
+                List.of("bash", "-c", "set -e; cd \"$0\"; ROOT=$1\n" + commands, folder.toString(), ROOT),
+                environment,
+                "");
+        assertThat(result.exitCode()).as(result.output()).isZero();
+        return result.output();
+    }
+}
