@@ -68,17 +68,21 @@ data:
     # TLS. If the nodes have a --web.route-prefix, set ROUTE_PREFIX to it, as in /gateway.
     # For OTLP over gRPC, set QUORUMGATE_GRPC_1 and so on to the --otlp.grpc-listen-address of each node. Clients use the same address
     # of HAProxy for gRPC as for HTTP.
+    # If the nodes have a tls_server_config, set NODES_CA to the file of their authority. All their certificates must have the DNS name
+    # in NODES_NAME; those from "quorumgate tls node" have its default. If the nodes demand a client certificate, set
+    # NODES_CLIENT_CERTIFICATE to a file tls.crt with tls.key beside it.
     global
       presetenv QUORUMGATE_1 quorumgate-1:9091
       presetenv QUORUMGATE_2 quorumgate-2:9091
       presetenv QUORUMGATE_3 quorumgate-3:9091
+      presetenv NODES_NAME quorumgate
       presetenv BALANCER :9091
       # The metrics of HAProxy need no password. Set this to :8405 for a Prometheus on another machine.
       presetenv BALANCER_METRICS 127.0.0.1:8405
       log stdout format raw local0 info
       # Idle connections of clients count as well. A process may need two files for each connection, so raise both limits together.
       maxconn 9000
-    .if defined(BALANCER_CERTIFICATE)
+    .if defined(BALANCER_CERTIFICATE) || defined(NODES_CLIENT_CERTIFICATE)
       # The key of tls.crt is in tls.key, as in the secrets of Kubernetes.
       ssl-load-extra-del-ext
     .endif
@@ -126,6 +130,17 @@ data:
       default-server check inter 1s fastinter 500ms fall 2 rise 1 init-addr last,libc,none
     .if defined(FOLLOW_DNS)
       default-server resolvers names
+    .endif
+    .if !defined(NODES_CA) && defined(NODES_CLIENT_CERTIFICATE) || !defined(NODES_CA) && strneq("${NODES_NAME}",quorumgate)
+      .alert "NODES_NAME and NODES_CLIENT_CERTIFICATE need NODES_CA, which turns on TLS to the nodes"
+    .endif
+    .if defined(NODES_CA)
+      default-server ssl verify required ca-file "${NODES_CA-none}" verifyhost "${NODES_NAME}"
+      # The SNI takes precedence over verifyhost, and newer versions would take it from the client's Host header.
+      default-server sni "str(${NODES_NAME})" check-sni "${NODES_NAME}"
+    .endif
+    .if defined(NODES_CLIENT_CERTIFICATE)
+      default-server crt "${NODES_CLIENT_CERTIFICATE-none}"
     .endif
 
     # There are no redirects: every node accepts every request, and forwards it to the leader if necessary.
@@ -215,6 +230,9 @@ data:
     .if defined(QUORUMGATE_GRPC_1)
     # These follow the checks of the two backends above.
     backend ready-grpc from tried-again
+    .if defined(NODES_CA)
+      default-server alpn h2
+    .endif
       server n1 "${QUORUMGATE_GRPC_1}" proto h2 no-check track ready/n1
     .if defined(QUORUMGATE_GRPC_2)
       server n2 "${QUORUMGATE_GRPC_2}" proto h2 no-check track ready/n2
@@ -230,6 +248,9 @@ data:
     .endif
 
     backend alive-grpc from tried-again
+    .if defined(NODES_CA)
+      default-server alpn h2
+    .endif
       server n1 "${QUORUMGATE_GRPC_1}" proto h2 no-check track alive/n1
     .if defined(QUORUMGATE_GRPC_2)
       server n2 "${QUORUMGATE_GRPC_2}" proto h2 no-check track alive/n2
@@ -365,7 +386,7 @@ spec:
         app.kubernetes.io/name: quorumgate-balancer
       annotations:
         # HAProxy reads this file only when it starts.
-        checksum/config: 168540ac9ebd5e4eee0952ce888d99b9cedd393c3cad29ab88c7d1ea7488c7a5
+        checksum/config: c49ea0d597f7d1dd94e7f41a64d02cdc16ac0d8fcabea5680f339cf631797d69
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false

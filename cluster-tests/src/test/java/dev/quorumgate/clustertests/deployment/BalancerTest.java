@@ -4,9 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorumgate.clustertests.harness.Build;
+import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.FreePorts;
 import dev.quorumgate.clustertests.harness.Gateway;
+import dev.quorumgate.clustertests.harness.NodeAddress;
+import dev.quorumgate.clustertests.harness.NodeProcess;
+import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.Waiting;
 import dev.quorumgate.clustertests.harness.proxy.StubNode;
@@ -19,6 +23,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -26,7 +32,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Goal: {@code docker/haproxy.cfg} sends a request to another node when one dies over it, and only if that may come twice. It and
- * {@code docker/nginx.conf} accept the requests that a node accepts, and name the client.
+ * {@code docker/nginx.conf} accept the requests that a node accepts, name the client, and verify nodes that use TLS.
  *
  * <p>Method: the real HAProxy before a node that dies over each request, one that answers 503, and one that works; each in its turn
  * is the first to be asked. The whole with real nodes is {@link ComposeTest}.
@@ -49,53 +55,69 @@ class BalancerTest {
     }
 
     private static Balancer balancer(TestRun run, List<StubNode> nodes, String prefix) throws Exception {
+        Balancer balancer = startHaProxy(run, "haproxy", addresses(nodes), prefix, List.of());
+        Waiting.until("HAProxy passes requests on", balancer.gateway()::isReady);
+        return balancer;
+    }
+
+    private static List<String> addresses(List<StubNode> nodes) {
+        return nodes.stream().map(StubNode::address).toList();
+    }
+
+    private static Balancer startHaProxy(
+            TestRun run, String name, List<String> nodes, String prefix, List<String> variables) throws Exception {
         assumeTrue(Files.isExecutable(PROGRAM), "skipped: the program 'haproxy' is missing");
         String address = "127.0.0.1:" + FreePorts.take();
         String metrics = "127.0.0.1:" + FreePorts.take();
         List<String> command = new ArrayList<>(List.of("env", "BALANCER=" + address, "BALANCER_METRICS=" + metrics));
+        command.addAll(variables);
         if (!prefix.isEmpty()) {
             command.add("ROUTE_PREFIX=" + prefix);
         }
         for (int i = 0; i < nodes.size(); i++) {
-            command.add("QUORUMGATE_" + (i + 1) + "=" + nodes.get(i).address());
+            command.add("QUORUMGATE_" + (i + 1) + "=" + nodes.get(i));
         }
         command.addAll(List.of(
                 PROGRAM.toString(),
                 "-db",
                 "-f",
                 Build.root().resolve("docker/haproxy.cfg").toString()));
-        run.process("haproxy", command).start();
+        run.process(name, command).start();
         Gateway balancer = new Gateway(URI.create("http://" + address + prefix));
-        Waiting.until("HAProxy passes requests on", balancer::isReady);
         return new Balancer(balancer, new Gateway(URI.create("http://" + metrics)));
     }
 
-    /** One worker, with the limit on open files that a service usually gets. */
     private static Gateway nginx(TestRun run, List<StubNode> nodes) throws Exception {
+        Gateway balancer = startNginx(run, "nginx", addresses(nodes), text -> text);
+        Waiting.until("nginx passes requests on", balancer::isReady);
+        return balancer;
+    }
+
+    /** One worker, with the limit on open files that a service usually gets. */
+    private static Gateway startNginx(TestRun run, String name, List<String> nodes, UnaryOperator<String> edit)
+            throws Exception {
         assumeTrue(Files.isExecutable(NGINX), "skipped: the program 'nginx' is missing");
-        Path folder = run.folder("nginx");
+        Path folder = run.folder(name);
         String address = "127.0.0.1:" + FreePorts.take();
         // The default folders are writable only for root.
         String temporary = Stream.of("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
                 .map(kind -> kind + "_temp_path " + folder.resolve(kind) + ";")
                 .collect(Collectors.joining());
-        String text = Files.readString(Build.root().resolve("docker/nginx.conf"))
+        String text = edit.apply(Files.readString(Build.root().resolve("docker/nginx.conf")))
                 .replace("worker_processes auto", "worker_processes 1")
                 .replace("listen 9091", "listen " + address)
                 .replace("listen 4317", "listen 127.0.0.1:" + FreePorts.take())
                 .replaceAll("quorumgate-\\d:4317", "127.0.0.1:" + FreePorts.take())
                 .replace("http {", "http {" + temporary);
         for (int i = 0; i < nodes.size(); i++) {
-            text = text.replace("quorumgate-" + (i + 1) + ":9091", nodes.get(i).address());
+            text = text.replace("quorumgate-" + (i + 1) + ":9091", nodes.get(i));
         }
         Path file = Files.writeString(folder.resolve("nginx.conf"), text);
         String options = "daemon off; pid " + folder.resolve("pid") + ";";
         List<String> command = new ArrayList<>(List.of("prlimit", "--nofile=1024:", NGINX.toString()));
         command.addAll(List.of("-c", file.toString(), "-g", options, "-e", "stderr"));
-        run.process("nginx", command).start();
-        Gateway balancer = new Gateway(URI.create("http://" + address));
-        Waiting.until("nginx passes requests on", balancer::isReady);
-        return balancer;
+        run.process(name, command).start();
+        return new Gateway(URI.create("http://" + address));
     }
 
     private static List<StubNode> nodes(TestRun run, int... statuses) throws IOException {
@@ -278,6 +300,119 @@ class BalancerTest {
             socket.shutdownOutput();
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         }
+    }
+
+    /** A real node, with certificates from {@code quorumgate tls}, that demands a client certificate. */
+    @Tag("long")
+    @Test
+    void bothVerifyTheAuthorityAndTheNameOfANode(TestRun run) throws Exception {
+        assumeTrue(Shell.has("curl"), "skipped: the program 'curl' is missing");
+        Path folder = run.folder("tls");
+        NodeAddress address = NodeAddress.onLoopback();
+        String grpc = "127.0.0.1:" + FreePorts.take();
+        startNodeWithTls(run, folder, address, grpc);
+        List<String> nodes = List.of(address.http(), address.http(), address.http());
+        Path client = folder.resolve("clients/balancer");
+        record Setting(String title, String authority, String name, boolean hasCertificate, boolean works) {}
+
+        for (Setting setting : List.of(
+                new Setting("right", "nodes", "quorumgate", true, true),
+                new Setting("own-name", "nodes", "host1", true, true),
+                new Setting("wrong-authority", "clients", "quorumgate", true, false),
+                new Setting("wrong-name", "nodes", "host2", true, false),
+                new Setting("no-certificate", "nodes", "quorumgate", false, false))) {
+            Path authority = folder.resolve(setting.authority()).resolve("ca.crt");
+            List<String> variables = new ArrayList<>(List.of("NODES_CA=" + authority, "QUORUMGATE_GRPC_1=" + grpc));
+            if (!setting.name().equals("quorumgate")) {
+                variables.add("NODES_NAME=" + setting.name());
+            }
+            if (setting.hasCertificate()) {
+                variables.add("NODES_CLIENT_CERTIFICATE=" + client.resolve("tls.crt"));
+            }
+            Balancer haProxy = startHaProxy(run, "haproxy-" + setting.title(), nodes, "", variables);
+            String nginxGrpc = "127.0.0.1:" + FreePorts.take();
+            Gateway nginx = startNginx(
+                    run,
+                    "nginx-" + setting.title(),
+                    nodes,
+                    text -> text.replaceAll(setting.hasCertificate() ? "#(tls|client) " : "#tls ", "")
+                            .replace("/etc/nginx/quorumgate/ca.crt", authority.toString())
+                            .replace("/etc/nginx/quorumgate", client.toString())
+                            .replace("_ssl_name quorumgate", "_ssl_name " + setting.name())
+                            .replace("listen 4317", "listen " + nginxGrpc)
+                            .replaceAll("quorumgate-\\d:4317", grpc));
+
+            String checked = setting.works()
+                    ? "haproxy_server_check_code{proxy=\"ready\",server=\"n1\"} 200\n"
+                    : "haproxy_backend_active_servers{proxy=\"alive\"} 0\n";
+            Waiting.until(
+                    "HAProxy has checked the node: " + setting,
+                    () -> curl(haProxy.metrics().url() + "/metrics", "")
+                            .output()
+                            .contains(checked));
+            Waiting.until(
+                    "nginx listens", () -> curl(nginx.url() + "/-/ready", "").succeeded());
+            assertThat(haProxy.gateway().push("/job/x", "m 1\n").status())
+                    .as("%s", setting)
+                    .isEqualTo(setting.works() ? 200 : 503);
+            assertThat(nginx.push("/job/x", "m 1\n").status()).as("%s", setting).isEqualTo(setting.works() ? 200 : 502);
+            assertThat(nginx.isReady()).as("%s", setting).isEqualTo(setting.works());
+            for (String url : List.of(haProxy.gateway().url(), "http://" + nginxGrpc)) {
+                String answer = exportNothing(url);
+                assertThat(answer.contains("grpc-status: 0"))
+                        .as("%s: %s", setting, answer)
+                        .isEqualTo(setting.works());
+            }
+        }
+    }
+
+    private static void startNodeWithTls(TestRun run, Path folder, NodeAddress address, String grpc) throws Exception {
+        Cli cli = Cli.of(run, List.of(address.admin()));
+        cli.require("tls", "init", "--dir=" + folder.resolve("nodes"));
+        cli.require("tls", "node", "host1", "--dir=" + folder.resolve("nodes"));
+        cli.require("tls", "init", "--dir=" + folder.resolve("clients"));
+        cli.require("tls", "operator", "balancer", "--dir=" + folder.resolve("clients"));
+        Path config = Files.writeString(folder.resolve("web.yml"), """
+                tls_server_config:
+                  cert_file: nodes/host1/tls.crt
+                  key_file: nodes/host1/tls.key
+                  client_auth_type: RequireAndVerifyClientCert
+                  client_ca_file: clients/ca.crt
+                  client_allowed_sans: [balancer]
+                """);
+        NodeProcess node = run.node(
+                "n1",
+                List.of(
+                        "--web.listen-address=" + address.http(),
+                        "--cluster.listen-address=" + address.raft(),
+                        "--admin.listen-address=" + address.admin(),
+                        "--otlp.grpc-listen-address=" + grpc,
+                        "--storage.path=" + run.folder("data"),
+                        "--web.config.file=" + config));
+        node.start();
+        node.log().awaitSaying("is ready");
+    }
+
+    /** Sends an empty OTLP export over gRPC, and returns the headers and trailers of the response. */
+    private static String exportNothing(String url) throws Exception {
+        return curl(
+                        url + "/opentelemetry.proto.collector.metrics.v1.MetricsService/Export",
+                        "\0".repeat(5),
+                        "--http2-prior-knowledge",
+                        "-HContent-Type: application/grpc",
+                        "-HTE: trailers",
+                        "-D-",
+                        "--data-binary",
+                        "@-")
+                .output();
+    }
+
+    private static Shell.Result curl(String url, String input, String... options) throws Exception {
+        return Shell.run(
+                Stream.concat(Stream.of("curl", "-sS", "-m30", url), Stream.of(options))
+                        .toList(),
+                Map.of(),
+                input);
     }
 
     /** As in an election, through which nodes hold requests. */
