@@ -15,6 +15,10 @@ tests:
       - {series: 'quorumgate_backup_timestamp_seconds{job="quorumgate-nodes", instance="n1"}', values: '0x2000'}
       - {series: 'quorumgate_backup_timestamp_seconds{job="quorumgate-nodes", instance="n2"}', values: '300x10 0x1989'}
       - {series: 'quorumgate_backup_timestamp_seconds{job="quorumgate-north", instance="n1"}', values: '0x1574 94500x425'}
+      # Weekly backups are not old after a day.
+      - {series: 'quorumgate_backup_timestamp_seconds{job="quorumgate-weekly", instance="n1"}', values: '300x2000'}
+      - {series: 'quorumgate_backup_interval_seconds{job="quorumgate-weekly", instance="n1"}', values: '604800x2000'}
+      - {series: 'quorumgate_backup_interval_seconds{job="quorumgate-nodes", instance="n2"}', values: '3600x2000'}
     promql_expr_test:
       - {expr: 'ALERTS{alertname!="QuorumgateNoBackup"}', eval_time: 30m, exp_samples: []}
       - expr: ALERTS{alertstate="firing"}

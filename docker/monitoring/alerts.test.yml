@@ -637,3 +637,14 @@ tests:
       - expr: quorumgate_docs:info
         eval_time: 11m
         exp_samples: [{labels: 'quorumgate_docs:info{url="http://host2:9091"}', value: 1}]
+  - name: scheduled backups fail on one node for long, and on another one briefly
+    interval: 1m
+    input_series:
+      - {series: 'quorumgate_backup_failing{job="quorumgate-nodes", instance="n1"}', values: '1x15 0x5'}
+      - {series: 'quorumgate_backup_failing{job="quorumgate-nodes", instance="n2"}', values: '0x9 1x3 0x7'}
+    promql_expr_test:
+      - expr: ALERTS{alertname="QuorumgateBackupFails", alertstate="firing"}
+        eval_time: 12m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="QuorumgateBackupFails", alertstate="firing", severity="warning", job="quorumgate-nodes", instance="n1"}', value: 1}
+      - {expr: 'ALERTS{alertname="QuorumgateBackupFails"}', eval_time: 18m, exp_samples: []}

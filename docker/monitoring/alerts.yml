@@ -177,11 +177,20 @@ groups:
           summary: The certificate of {{ $labels.instance }} for {{ $labels.use }} expires soon.
           description: It expires in {{ $value | humanizeDuration }}. After that, new connections to this node fail.
           runbook_url: '{{ query "quorumgate_docs:info" | first | label "url" }}/docs?page=docs/runbooks/QuorumgateCertificateEnds.md'
+      - alert: QuorumgateBackupFails
+        expr: quorumgate_backup_failing == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }} cannot take its scheduled backups.'
+          description: Its backup folder may be full, missing or read-only. "quorumgate doctor" names the cause.
+          runbook_url: '{{ query "quorumgate_docs:info" | first | label "url" }}/docs?page=docs/runbooks/QuorumgateBackupFails.md'
       - alert: QuorumgateBackupOld
-        # For daily backups. Only the node that has sent a backup knows of it. The range covers a node that is down or was replaced.
+        # For daily backups, or a longer --backup.interval. Only the node that has taken a backup knows of it. The range covers a node that is down or was replaced.
         expr: |
           time() - (max by (job) (max_over_time(quorumgate_backup_timestamp_seconds[7d])) > 0) > 26 * 3600
           and on (job) quorumgate_backup_timestamp_seconds
+          unless on (job) time() - quorumgate_backup_timestamp_seconds < quorumgate_backup_interval_seconds + 2 * 3600
         labels: {severity: warning}
         annotations:
           summary: The last backup of Quorumgate is too old.
@@ -195,7 +204,7 @@ groups:
         labels: {severity: info}
         annotations:
           summary: Quorumgate has no backup.
-          description: No node has sent a backup. If the data of all nodes is lost, each metric is missing until its job pushes again.
+          description: No node has taken a backup. If the data of all nodes is lost, each metric is missing until its job pushes again.
           runbook_url: '{{ query "quorumgate_docs:info" | first | label "url" }}/docs?page=docs/runbooks/QuorumgateNoBackup.md'
 
       # Pushes, scrapes and jobs

@@ -24,9 +24,11 @@ import dev.quorumgate.app.wiring.NodeAlarms;
 import dev.quorumgate.app.wiring.NodeBackups;
 import dev.quorumgate.app.wiring.NodeReporter;
 import dev.quorumgate.app.wiring.NodeTls;
+import dev.quorumgate.app.wiring.ScheduledBackups;
 import dev.quorumgate.cluster.alarms.DiskWatch;
 import dev.quorumgate.cluster.log.CommandLog;
 import dev.quorumgate.cluster.log.GroupsReader;
+import dev.quorumgate.cluster.model.BackupSource;
 import dev.quorumgate.cluster.model.Configuration;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.peer.BootstrapHandshake;
@@ -179,7 +181,20 @@ final class NodeAssembly implements Closeable {
         supervisor.readiness().askAlso(node.foreignMembership()::refusal);
         NodeAdmin admin = parts.opened("node admin", nodeAdmin(own, bootstrap, node, client));
         LastBackup lastBackup = new LastBackup(config.storage(), Clock.systemUTC());
+        NodeBackups backups =
+                new NodeBackups(admin.self().name(), build.version(), node, Clock.systemUTC(), alarms::damaged);
+        alarms.checkSnapshotsBy(backups::isReadable);
+        Optional<ScheduledBackups> schedule = config.backups()
+                .map(any -> new ScheduledBackups(
+                        config,
+                        backups,
+                        () -> !node.latest().byKey().isEmpty(),
+                        lastBackup,
+                        Instant::now,
+                        System::nanoTime));
+        HostDiagnosticsCollector host = new HostDiagnosticsCollector(config, webConfig, schedule);
         NodeMetrics metrics = metrics(identity, node, lastBackup);
+        metrics.showScheduledBackups(() -> schedule.map(ScheduledBackups::status));
         RuleMetrics ruleMetrics = metrics.showRules(node::latest);
         metrics.showCertificates(() -> certificateEnds(tls, webConfig));
         CommandAppender appender = new CommandAppender(commands);
@@ -187,7 +202,8 @@ final class NodeAssembly implements Closeable {
         PeerEndpoint peers = parts.opened(
                 "peer service", new PeerEndpoint(own::clusterId, handshake, node, admin::reportAt, alarms));
         AdminEndpoint operators = parts.opened(
-                "admin service", adminEndpoint(admin, channels, services, node, appender, webConfig, lastBackup));
+                "admin service",
+                adminEndpoint(admin, channels, services, node, appender, lastBackup.recording(backups), host));
         RpcServer rpc = parts.opened(
                 "admin port",
                 startRpcServer(
@@ -225,6 +241,7 @@ final class NodeAssembly implements Closeable {
         parts.opened("expiry", LeaderTasks.startExpiry(node, commands, ruleMetrics));
         parts.opened("backlog", LeaderTasks.startBacklogWatch(node, commands));
         parts.opened("first scrape", FirstScrape.start(node.latest(), alarms.readMemory()));
+        schedule.ifPresent(each -> parts.opened("scheduled backups", each.start(own.get())));
         parts.opened("heap sizer", HeapSizer.start());
         if (!config.scrape().maxStaleness().isZero()) {
             parts.opened("freshness", keepConfirming(node, config.scrape().maxStaleness()));
@@ -321,11 +338,8 @@ final class NodeAssembly implements Closeable {
             NodeServices services,
             RaftNode node,
             CommandAppender appender,
-            WebConfigFile webConfig,
-            LastBackup lastBackup) {
-        NodeBackups backups =
-                new NodeBackups(admin.self().name(), build.version(), node, Clock.systemUTC(), alarms::damaged);
-        alarms.checkSnapshotsBy(backups::isReadable);
+            BackupSource backups,
+            HostDiagnosticsCollector host) {
         return new AdminEndpoint(
                 admin,
                 node,
@@ -335,8 +349,8 @@ final class NodeAssembly implements Closeable {
                 services.pushes(),
                 services.deletions(),
                 refusals.tally(),
-                lastBackup.recording(backups),
-                new HostDiagnosticsCollector(config, webConfig),
+                backups,
+                host,
                 config.shownFlags().ofNewNodes());
     }
 

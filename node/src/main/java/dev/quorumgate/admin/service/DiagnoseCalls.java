@@ -17,6 +17,7 @@ import dev.quorumgate.proto.admin.AdminServiceGrpc;
 import dev.quorumgate.proto.admin.DiagnoseReply;
 import dev.quorumgate.proto.admin.DiagnoseRequest;
 import io.grpc.StatusRuntimeException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -122,6 +123,12 @@ final class DiagnoseCalls {
                     .setSubject(each.subject())
                     .setNotAfterSeconds(each.end().getEpochSecond());
         }
+        around.backups()
+                .ifPresent(status -> reply.getBackupsBuilder()
+                        .setPath(status.folder().toString())
+                        .setIntervalSeconds(status.interval().toSeconds())
+                        .setNewestFile(status.newest().map(Path::toString).orElse(""))
+                        .setProblem(status.problem().orElse("")));
         reached.forEach(each -> reply.addReach(each.join()));
         return reply.build();
     }

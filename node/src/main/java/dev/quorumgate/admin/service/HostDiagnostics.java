@@ -1,9 +1,11 @@
 package dev.quorumgate.admin.service;
 
 import dev.quorumgate.gateway.rules.Logins;
+import dev.quorumgate.gateway.telemetry.BackupStatus;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What a node knows about its machine.
@@ -19,7 +21,8 @@ public record HostDiagnostics(
         String storageKind,
         List<Certificate> certificates,
         Logins logins,
-        List<String> flagWarnings) {
+        List<String> flagWarnings,
+        Optional<BackupStatus> backups) {
     public HostDiagnostics {
         certificates = List.copyOf(certificates);
     }

@@ -1,5 +1,6 @@
 package dev.quorumgate.admin.service;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import dev.quorumgate.admin.service.base.CallDeadline;
 import dev.quorumgate.admin.service.base.Operators;
 import dev.quorumgate.gateway.audit.Actor;
@@ -8,14 +9,18 @@ import dev.quorumgate.gateway.push.PushResult;
 import dev.quorumgate.gateway.push.PushService;
 import dev.quorumgate.gateway.push.RawBody;
 import dev.quorumgate.gateway.request.Client;
+import dev.quorumgate.gateway.request.Reason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.gateway.request.RequestLine;
+import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.proto.admin.AdminServiceGrpc;
 import dev.quorumgate.proto.admin.PushReply;
 import dev.quorumgate.proto.admin.PushRequest;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Hint;
+import dev.quorumgate.state.command.SavedGroup;
+import dev.quorumgate.storage.codec.SavedGroupCodec;
 import java.util.Optional;
 
 /** Pushes by operators, with the same checks and texts as over HTTP. */
@@ -37,21 +42,36 @@ final class PushCalls {
                 key(client, request),
                 request.getReplaceGroup() ? Command.Scope.GROUP : Command.Scope.NAMED_FAMILIES,
                 request.getContentType(),
-                request.hasPushedAtNanos()
+                request.hasPushedAtNanos() || request.hasSavedGroup()
                         ? Optional.of(new Command.Times(
                                 request.getPushedAtNanos(),
                                 request.getFailedAtNanos(),
                                 request.getUndoDeletion(),
-                                request.getAddToTotals()))
+                                request.getAddToTotals(),
+                                savedGroup(request)))
                         : Optional.empty());
         RawBody body = RawBody.of(request.getBody().asReadOnlyByteBuffer());
         return reply(deadline.await(
                 request.getDryRun() ? service.dryRun(client, push, body) : service.push(client, push, body)));
     }
 
+    private static Optional<SavedGroup> savedGroup(PushRequest request) {
+        try {
+            return request.hasSavedGroup()
+                    ? Optional.of(SavedGroupCodec.decode(request.getSavedGroup()))
+                    : Optional.empty();
+        } catch (InvalidProtocolBufferException e) {
+            throw new RequestException(Reason.MALFORMED, "saved_group cannot be read: " + e.getMessage());
+        }
+    }
+
     private GroupingKey key(Client client, PushRequest request) {
         try {
-            return GroupKeys.of(request.getLabelsList(), service.settings().names());
+            return GroupKeys.of(
+                    request.getLabelsList(),
+                    request.hasSavedGroup()
+                            ? NameRules.UTF8
+                            : service.settings().names());
         } catch (RequestException malformed) {
             boolean isImport = request.hasPushedAtNanos();
             throw request.getDryRun() || isImport ? malformed : service.refuse(client, malformed);
@@ -82,6 +102,9 @@ final class PushCalls {
                 .setUnchanged(hint instanceof Hint.Unchanged);
         if (hint instanceof Hint.OwnTotals totals) {
             reply.setOwnTotals(PushReply.OwnTotals.valueOf(totals.name()));
+        } else if (hint instanceof Hint.FromBackup backup) {
+            reply.addAllBackupEffects(
+                    backup.effects().stream().map(Enum::name).sorted().toList());
         } else if (hint instanceof Hint.Treatment treatment) {
             reply.setHint(treatment.sentence());
         } else if (hint instanceof Hint.Repeated) {

@@ -29,10 +29,12 @@ public final class HostDiagnosticsCollector implements Supplier<HostDiagnostics>
 
     private final NodeConfig config;
     private final WebConfigFile webConfig;
+    private final Optional<ScheduledBackups> backups;
 
-    public HostDiagnosticsCollector(NodeConfig config, WebConfigFile webConfig) {
+    public HostDiagnosticsCollector(NodeConfig config, WebConfigFile webConfig, Optional<ScheduledBackups> backups) {
         this.config = config;
         this.webConfig = webConfig;
+        this.backups = backups;
     }
 
     @Override
@@ -51,7 +53,8 @@ public final class HostDiagnosticsCollector implements Supplier<HostDiagnostics>
                 kind(storage),
                 certificates(),
                 logins(webConfig.state().config()),
-                config.warnings());
+                config.warnings(),
+                backups.map(ScheduledBackups::status));
     }
 
     static Logins logins(WebConfig web) {

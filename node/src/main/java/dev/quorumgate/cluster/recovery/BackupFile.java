@@ -1,6 +1,7 @@
 package dev.quorumgate.cluster.recovery;
 
 import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.storage.backup.BackupManifest;
 import dev.quorumgate.storage.backup.BackupReader;
@@ -12,6 +13,7 @@ import dev.quorumgate.storage.rocks.StoreLoader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 
 /** A backup file on this machine. */
 public final class BackupFile {
@@ -70,6 +72,28 @@ public final class BackupFile {
                     file,
                     new Facts(manifest, reader.sha256(), reader.bytes(), cursor.records),
                     content.groups().rules().document());
+        }
+    }
+
+    /**
+     * What a backup has besides its groups.
+     *
+     * @param rules their text; empty if there are none
+     */
+    public record Outline(BackupManifest manifest, String rules) {}
+
+    /** Reads the groups with one of them in memory at a time. Damage may be reported after some were taken. */
+    public static Outline readGroups(Path file, Consumer<Group> taker) throws IOException {
+        try (BackupReader reader = BackupReader.open(Files.newInputStream(file))) {
+            BackupManifest manifest = reader.manifest();
+            long[] groups = {0};
+            String rules = StoreLoader.readGroups(
+                    "the store in '" + file + "'",
+                    manifest.clusterId(),
+                    new Cursor(reader),
+                    taker.andThen(group -> groups[0]++));
+            requireEqual("number of groups", manifest.groups(), groups[0]);
+            return new Outline(manifest, rules);
         }
     }
 

@@ -11,6 +11,7 @@ import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.metrics.format.BodyTooLargeException;
 import dev.quorumgate.metrics.format.ByteBuilder;
 import dev.quorumgate.metrics.format.MalformedPushException;
+import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.PushedFamily;
 import dev.quorumgate.metrics.parse.PushBody;
@@ -164,7 +165,11 @@ public final class PushService {
     /** A push that contradicts itself becomes a {@link Command.RecordFailure}, which moves the failure time of its group. */
     private Command command(Client client, Push push, PushBody body, ParseLimits.Usage usage) {
         try {
-            List<PushedFamily> families = body.parse(push.contentType(), settings.names());
+            // A backup keeps its names, whatever the flags of this node are.
+            boolean isFromBackup =
+                    push.importedTimes().flatMap(Command.Times::saved).isPresent();
+            List<PushedFamily> families =
+                    body.parse(push.contentType(), isFromBackup ? NameRules.UTF8 : settings.names());
             usage.addFamilies(push.key(), families);
             if (settings.dropsTimestamps()) {
                 families =

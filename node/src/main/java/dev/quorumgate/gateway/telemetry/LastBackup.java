@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The time of the last backup that this node has sent completely. A file in the data folder keeps it across restarts. It is not
+ * The time of the last backup that this node has sent or written completely. A file in the data folder keeps it across restarts. It is not
  * replicated, because a node can be backed up without a majority. The alerts take the newest time of all nodes. Thread-safe.
  */
 public final class LastBackup {
@@ -49,8 +49,8 @@ public final class LastBackup {
         return time;
     }
 
-    /** A node with a full disk must still deliver backups. */
-    private synchronized void record(Instant begun) {
+    /** Records a complete backup. It does not fail, because a node with a full disk must still deliver backups. */
+    public synchronized void record(Instant begun) {
         time = Optional.of(begun);
         try {
             DurableFile.replace(file, (begun + "\n").getBytes(StandardCharsets.UTF_8));

@@ -16,6 +16,7 @@ import io.prometheus.metrics.core.metrics.Info;
 import io.prometheus.metrics.core.metrics.Summary;
 import io.prometheus.metrics.instrumentation.jvm.JvmMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -217,9 +218,23 @@ public final class NodeMetrics {
     public void showLastBackup(LastBackup backup) {
         gauge(
                 "quorumgate_backup_timestamp_seconds",
-                "Unix time of the last backup that this node has sent completely; 0 without one.",
+                "Unix time of the last backup that this node has sent or written completely; 0 without one.",
                 () -> Optional.of(backup.time().orElse(Instant.EPOCH)),
                 time -> time.toEpochMilli() / 1e3);
+    }
+
+    /** Adds the state of the scheduled backups; empty if they are off. */
+    public void showScheduledBackups(Supplier<Optional<BackupStatus>> status) {
+        gauge(
+                "quorumgate_backup_interval_seconds",
+                "Time between the scheduled backups of this node; 0 if it takes none.",
+                () -> Optional.of(status.get().map(BackupStatus::interval).orElse(Duration.ZERO)),
+                interval -> interval.toMillis() / 1e3);
+        gauge(
+                "quorumgate_backup_failing",
+                "1 while this node cannot take its scheduled backups, otherwise 0.",
+                () -> Optional.of(status.get().flatMap(BackupStatus::problem).isPresent()),
+                fails -> fails ? 1 : 0);
     }
 
     public RuleMetrics showRules(Supplier<Groups> latest) {

@@ -35,6 +35,9 @@ record CommandDispatcher(EntryContext entry, Caller caller) implements Command.C
 
     @Override
     public Outcome push(Command.Push push) {
+        if (push.imported().flatMap(Command.Times::saved).isPresent()) {
+            return new BackupImportExecutor(entry, caller, push).apply();
+        }
         return push.imported().isEmpty()
                 ? new PushExecutor(entry, caller).one(push)
                 : new ImportExecutor(entry, caller, push).apply();

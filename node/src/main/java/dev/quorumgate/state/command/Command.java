@@ -98,8 +98,18 @@ public sealed interface Command {
      * @param failedAtNanos 0 for never
      * @param undoesDeletion whether a group that was deleted here later is stored nevertheless
      * @param addsToTotals whether the values are added to totals that were pushed here, once
+     * @param saved present if the push is a group of a backup, which has rules of its own
      */
-    record Times(long pushedAtNanos, long failedAtNanos, boolean undoesDeletion, boolean addsToTotals) {
+    record Times(
+            long pushedAtNanos,
+            long failedAtNanos,
+            boolean undoesDeletion,
+            boolean addsToTotals,
+            Optional<SavedGroup> saved) {
+        public Times(long pushedAtNanos, long failedAtNanos, boolean undoesDeletion, boolean addsToTotals) {
+            this(pushedAtNanos, failedAtNanos, undoesDeletion, addsToTotals, Optional.empty());
+        }
+
         public Times(long pushedAtNanos, long failedAtNanos) {
             this(pushedAtNanos, failedAtNanos, false, false);
         }
@@ -109,7 +119,8 @@ public sealed interface Command {
                     Math.max(0, Math.min(pushedAtNanos, nanos)),
                     Math.max(0, Math.min(failedAtNanos, nanos)),
                     undoesDeletion,
-                    addsToTotals);
+                    addsToTotals,
+                    saved);
         }
     }
 

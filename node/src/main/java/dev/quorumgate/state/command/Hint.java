@@ -1,5 +1,7 @@
 package dev.quorumgate.state.command;
 
+import java.util.Set;
+
 /** An observation about an accepted command, which may not have had the intended effect. */
 public sealed interface Hint {
     /** Returns whether a command was accepted with a hint of this kind. */
@@ -48,6 +50,27 @@ public sealed interface Hint {
         IMPORTED_BEFORE,
         /** The import was stored with labels that pushes lose, so it stands apart from their totals. */
         APART
+    }
+
+    /** What the import of a group from a backup did. Without any effect, the cluster had all of it already. */
+    record FromBackup(Set<BackupEffect> effects) implements Hint {}
+
+    /** The log and the admin port use these names. */
+    enum BackupEffect {
+        /** The group, or metrics of it, came back as the backup has them. */
+        STORED,
+        /** Counts were added to totals that began again after the backup. */
+        ADDED,
+        /** Runs came back. */
+        RUNS,
+        /** Metrics stay as they are, because they were pushed after the backup. */
+        PUSHED_SINCE,
+        /** Totals stay as they are, because they began before the backup. */
+        TOTALS_KEPT,
+        /** Summed gauges stay as they are, because it is unknown whether they include the saved values. */
+        GAUGES_KEPT,
+        /** The trash has a later state of the group. */
+        NEWER_IN_TRASH
     }
 
     /** An import did not change a group, because the group was pushed here later. */

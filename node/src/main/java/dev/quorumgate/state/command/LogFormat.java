@@ -28,7 +28,7 @@ public final class LogFormat {
     /** A bound on the work of each entry, and the backlog for the rest. Imports respect deletions. Single series change and expire, and sums are checked. Runs are recorded, and OTLP exports are added up. */
     public static final int BOUNDED_WORK = 7;
 
-    /** Each series has the labels of its grouping key. The work that a request may do grows with its size. The view stores its format. */
+    /** Each series has the labels of its grouping key. The work that a request may do grows with its size. The view stores its format. Groups are imported from backups. */
     public static final int FITTING_KEYS = 8;
 
     /** The highest format that the oldest compatible version reads. */

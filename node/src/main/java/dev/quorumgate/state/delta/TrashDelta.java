@@ -5,6 +5,8 @@ import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.EntryWork;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.Trash;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -96,6 +98,18 @@ public final class TrashDelta {
             trash = trash.withSeries(series);
         }
         return fits;
+    }
+
+    /** Returns the deletions of series from one group. */
+    public List<DeletedGroup> seriesOf(GroupingKey key) {
+        work.spendExcused(trash.series().size(), 0);
+        List<DeletedGroup> found = new ArrayList<>();
+        trash.series().forEachEntry((id, deleted) -> {
+            if (groups.presentKey(deleted.key()).equals(key) && !deleted.isExpired(timeNanos)) {
+                found.add(deleted);
+            }
+        });
+        return found;
     }
 
     /** Replaces the series of a deletion by some of them. */

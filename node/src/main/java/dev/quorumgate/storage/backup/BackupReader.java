@@ -8,6 +8,8 @@ import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -53,6 +55,13 @@ public final class BackupReader implements Closeable {
         } catch (IOException | RuntimeException e) {
             frames.close();
             throw e;
+        }
+    }
+
+    /** Returns whether a file begins like a backup. */
+    public static boolean isBackup(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            return Arrays.equals(in.readNBytes(BackupFormat.magic().length), BackupFormat.magic());
         }
     }
 

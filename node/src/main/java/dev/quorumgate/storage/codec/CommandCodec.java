@@ -148,6 +148,9 @@ public final class CommandCodec {
     }
 
     private static int formatOf(Push push) {
+        if (push.getImported().hasSaved()) {
+            return LogFormat.FITTING_KEYS;
+        }
         if (push.getImported().getAddsToTotals()) {
             return LogFormat.BOUNDED_WORK;
         }

@@ -204,7 +204,11 @@ final class CommandDecoder {
                                 push.getImported().getPushedAtNanos(),
                                 push.getImported().getFailedAtNanos(),
                                 push.getImported().getUndoesDeletion(),
-                                push.getImported().getAddsToTotals()))
+                                push.getImported().getAddsToTotals(),
+                                push.getImported().hasSaved()
+                                        ? Optional.of(SavedGroupCodec.decode(
+                                                push.getImported().getSaved()))
+                                        : Optional.empty()))
                         : Optional.empty());
     }
 

@@ -210,6 +210,9 @@ final class CommandEncoder implements Command.Cases<dev.quorumgate.proto.log.Com
                         .setFailedAtNanos(times.failedAtNanos())
                         .setUndoesDeletion(times.undoesDeletion())
                         .setAddsToTotals(times.addsToTotals()));
+        push.imported()
+                .flatMap(Command.Times::saved)
+                .ifPresent(saved -> encoded.getImportedBuilder().setSaved(SavedGroupCodec.encode(saved)));
         if (!push.limits().equals(StoreLimits.UNLIMITED)) {
             encoded.setLimits(encode(push.limits()));
         }

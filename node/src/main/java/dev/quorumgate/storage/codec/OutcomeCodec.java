@@ -9,6 +9,7 @@ import dev.quorumgate.state.command.Outcome;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Encodes and decodes the results of the commands of an entry. They are kept for a while, so they are small. */
 public final class OutcomeCodec {
@@ -103,6 +104,10 @@ public final class OutcomeCodec {
             encoded.setTreatment(treatment.sentence());
         } else if (hint instanceof Hint.OwnTotals totals) {
             encoded.setOwnTotals(totals.name());
+        } else if (hint instanceof Hint.FromBackup backup) {
+            encoded.getBackupEffectsBuilder()
+                    .addAllNames(
+                            backup.effects().stream().map(Enum::name).sorted().toList());
         }
     }
 
@@ -157,6 +162,10 @@ public final class OutcomeCodec {
                     case REPEATED_KEY -> Optional.of(new Hint.Repeated());
                     case TREATMENT -> Optional.of(new Hint.Treatment(one.getTreatment()));
                     case OWN_TOTALS -> Optional.of(Hint.OwnTotals.valueOf(one.getOwnTotals()));
+                    case BACKUP_EFFECTS ->
+                        Optional.of(new Hint.FromBackup(one.getBackupEffects().getNamesList().stream()
+                                .map(Hint.BackupEffect::valueOf)
+                                .collect(Collectors.toUnmodifiableSet())));
                     case HINT_NOT_SET -> Optional.empty();
                 });
     }

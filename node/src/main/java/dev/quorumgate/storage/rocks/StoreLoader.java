@@ -5,6 +5,7 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.proto.store.GroupRecord;
 import dev.quorumgate.proto.store.JobRecord;
 import dev.quorumgate.proto.store.MetaRecord;
+import dev.quorumgate.proto.store.RulesRecord;
 import dev.quorumgate.state.apply.ViewBuilder;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.view.DeletedGroup;
@@ -12,6 +13,7 @@ import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamilies;
 import dev.quorumgate.state.view.Groups;
 import java.io.IOException;
+import java.util.function.Consumer;
 
 /** Creates a view from the records of a store, and checks that they are complete and unchanged. For one use. */
 public final class StoreLoader {
@@ -62,6 +64,55 @@ public final class StoreLoader {
                 builder.finish(StoreRecords.position(meta), meta.getLogFormat()), meta.getAppliedTerm());
     }
 
+    /**
+     * Reads the stored groups one at a time, and builds no view. It throws like {@link #load}, but cannot check the state hash.
+     *
+     * @return the text of the rules; empty if there are none
+     */
+    public static String readGroups(String name, String clusterId, RecordCursor records, Consumer<Group> taker)
+            throws IOException {
+        try {
+            return new StoreLoader(name, clusterId, records).readGroups(taker);
+        } catch (InvalidProtocolBufferException
+                | IllegalArgumentException
+                | IllegalStateException
+                | IndexOutOfBoundsException e) {
+            throw new CorruptStoreException(name + " is damaged: " + e.getMessage(), e);
+        }
+    }
+
+    private String readGroups(Consumer<Group> taker) throws IOException {
+        String rules = "";
+        advance();
+        if (atRecord) {
+            meta(records.key(), records.value());
+        }
+        while (atRecord) {
+            byte[] key = records.key();
+            if (key[0] == StoreKeys.GROUP) {
+                GroupRecord record = GroupRecord.parseFrom(records.value());
+                taker.accept(StoreRecords.groupOf(
+                        StoreKeys.groupOf(key),
+                        record,
+                        GroupFamilies.of(familiesOf(key).finish())));
+            } else {
+                if (key[0] == StoreKeys.RULES) {
+                    rules = RulesRecord.parseFrom(records.value()).getDocument().getText();
+                }
+                advance();
+            }
+        }
+        return rules;
+    }
+
+    private FamilyRecords familiesOf(byte[] groupKey) throws IOException {
+        FamilyRecords families = new FamilyRecords(groupKey);
+        for (advance(); atRecord && StoreKeys.isFamilyOf(groupKey, records.key()); advance()) {
+            families.read(records.key(), records.value());
+        }
+        return families;
+    }
+
     private void advance() throws IOException {
         atRecord = records.next();
     }
@@ -96,10 +147,7 @@ public final class StoreLoader {
         while (atRecord && StoreKeys.hasFamilies(records.key())) {
             byte[] groupKey = records.key();
             GroupRecord record = GroupRecord.parseFrom(records.value());
-            FamilyRecords families = new FamilyRecords(groupKey);
-            for (advance(); atRecord && StoreKeys.isFamilyOf(groupKey, records.key()); advance()) {
-                families.read(records.key(), records.value());
-            }
+            FamilyRecords families = familiesOf(groupKey);
             GroupingKey key = StoreKeys.groupOf(groupKey);
             switch (groupKey[0]) {
                 case StoreKeys.DELETED -> builder.deleted(deleted(key, record, families));

@@ -6,6 +6,7 @@ import dev.quorumgate.cluster.recovery.BackupFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code backup inspect}: describes a backup file and checks that it is intact. */
@@ -13,13 +14,20 @@ import picocli.CommandLine.Parameters;
         name = "inspect",
         description = "Show what a backup contains, and check that the file is undamaged. Needs no running node.")
 public final class BackupInspectVerb extends Verb {
-    @Parameters(paramLabel = "FILE", description = "The backup.")
-    private Path file = Path.of("");
+    @Parameters(paramLabel = "FILE|DIR", description = BackupChoice.DESCRIPTION)
+    private Path path = Path.of("");
+
+    @Option(names = "--rules", description = "Print only the rules of the backup, as 'rules apply' takes them.")
+    private boolean printsRules;
 
     @Override
     protected ExitCode run() throws IOException {
-        BackupReport.requireFile(file);
-        show(BackupReport.of(file, BackupFile.inspect(file)));
+        Path file = BackupChoice.newest(path, this::say);
+        if (printsRules) {
+            out().print(BackupFile.readGroups(file, group -> {}).rules());
+        } else {
+            show(BackupReport.of(file, BackupFile.inspect(file)));
+        }
         return ExitCode.DONE;
     }
 }

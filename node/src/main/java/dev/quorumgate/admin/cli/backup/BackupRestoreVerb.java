@@ -49,7 +49,7 @@ public final class BackupRestoreVerb extends Verb {
     @Option(
             names = "--without-rules",
             description = "Leave out the rules of the backup, so that the node needs no users and no group expires."
-                    + " For a rehearsal, or to import groups from the node.")
+                    + " For a rehearsal.")
     private boolean isWithoutRules;
 
     @Option(names = "--dry-run", description = "Check the backup and the folder, but restore nothing.")

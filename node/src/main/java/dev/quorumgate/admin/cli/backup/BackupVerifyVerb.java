@@ -16,12 +16,12 @@ import picocli.CommandLine.Parameters;
                 "Check that a node could start with a backup, by reading it as a node does at its start. Needs no running"
                         + " node.")
 public final class BackupVerifyVerb extends Verb {
-    @Parameters(paramLabel = "FILE", description = "The backup.")
-    private Path file = Path.of("");
+    @Parameters(paramLabel = "FILE|DIR", description = BackupChoice.DESCRIPTION)
+    private Path path = Path.of("");
 
     @Override
     protected ExitCode run() throws IOException {
-        BackupReport.requireFile(file);
+        Path file = BackupChoice.newest(path, this::say);
         show(BackupReport.of(file, BackupFile.verify(file)).fact("intact", Cell.of(true, "yes")));
         return ExitCode.DONE;
     }

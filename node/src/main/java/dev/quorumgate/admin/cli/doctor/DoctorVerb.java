@@ -138,6 +138,7 @@ public final class DoctorVerb extends OnlineVerb {
                 findings.unasked(name, String.valueOf(Status.fromThrowable(e).getDescription()));
             }
         });
+        BackupCheck.run(replies, findings);
         AccessCheck.run(replies, findings);
         return replies;
     }

@@ -2,13 +2,14 @@ package dev.quorumgate.admin.cli.importing;
 
 import dev.quorumgate.admin.cli.base.CliException;
 import dev.quorumgate.admin.cli.base.ExitCode;
-import dev.quorumgate.state.select.GroupSelector;
+import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.storage.pushgateway.PersistenceFile;
 import dev.quorumgate.storage.pushgateway.PushgatewayGroup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** Reads the file of a Pushgateway. A damaged file is refused before any group is sent. */
 record FileSource(Path file) implements Source {
@@ -26,11 +27,11 @@ record FileSource(Path file) implements Source {
     }
 
     @Override
-    public void read(GroupSelector selector, ImportWarnings losses, Consumer<PushgatewayGroup> taker) {
+    public void read(Predicate<GroupingKey> selector, ImportWarnings losses, Consumer<PushgatewayGroup> taker) {
         try (PersistenceFile groups = PersistenceFile.open(file, GROUP_BYTES_MAX)) {
             PersistenceFile.check(file, GROUP_BYTES_MAX);
             for (Optional<PushgatewayGroup> next = groups.next(); next.isPresent(); next = groups.next()) {
-                next.filter(group -> selector.matches(group.key()) && losses.admits(group))
+                next.filter(group -> selector.test(group.key()) && losses.admits(group))
                         .ifPresent(taker);
             }
         } catch (IOException e) {

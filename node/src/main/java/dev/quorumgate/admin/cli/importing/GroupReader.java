@@ -8,12 +8,12 @@ import dev.quorumgate.proto.client.MetricFamily;
 import dev.quorumgate.proto.client.MetricType;
 import dev.quorumgate.state.command.ReservedFamilies;
 import dev.quorumgate.state.command.TimeFamilies;
-import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.storage.pushgateway.PushgatewayGroup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Builds groups from the query API. The API shows the state of one moment, so no group is half old and half new. The scrape
@@ -23,12 +23,12 @@ final class GroupReader {
     private static final String LABELS = "labels";
 
     private final ScrapeIndex scrape;
-    private final GroupSelector selector;
+    private final Predicate<GroupingKey> selector;
     private final ImportWarnings losses;
     private final boolean isScraped;
 
     /** @param isScraped whether there was a scrape */
-    GroupReader(ScrapeIndex scrape, GroupSelector selector, boolean isScraped, ImportWarnings losses) {
+    GroupReader(ScrapeIndex scrape, Predicate<GroupingKey> selector, boolean isScraped, ImportWarnings losses) {
         this.scrape = scrape;
         this.selector = selector;
         this.isScraped = isScraped;
@@ -63,7 +63,7 @@ final class GroupReader {
 
     private Optional<PushgatewayGroup> read(GroupingKey key, Map<?, ?> told) throws SourceException {
         String group = Label.format(key.labels());
-        boolean isChosen = selector.matches(key);
+        boolean isChosen = selector.test(key);
         List<MetricFamily> families = new ArrayList<>();
         for (Map.Entry<?, ?> each : told.entrySet()) {
             String name = String.valueOf(each.getKey());

@@ -6,7 +6,10 @@ import dev.quorumgate.admin.cli.base.Endpoints;
 import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.admin.cli.base.OnlineVerb;
 import dev.quorumgate.admin.cli.output.OutputFormat;
+import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.proto.admin.AdminServiceGrpc.AdminServiceBlockingStub;
+import dev.quorumgate.proto.admin.GetRulesRequest;
+import dev.quorumgate.proto.admin.PushReply;
 import dev.quorumgate.proto.admin.PushRequest;
 import dev.quorumgate.proto.admin.StatusReply;
 import dev.quorumgate.proto.admin.StatusRequest;
@@ -14,6 +17,7 @@ import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.InvalidParameterException;
 import dev.quorumgate.state.select.SelectorParser;
+import dev.quorumgate.storage.backup.BackupReader;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,27 +27,31 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code import}: copies the groups of a Pushgateway. */
+/** {@code import}: copies the groups of a Pushgateway or of a backup. */
 @Command(
         name = "import",
         description = {
-            "Copy the groups of a running Pushgateway, or of its file.",
+            "Copy the groups of a running Pushgateway, of its file, or of a backup.",
             "Each group is copied exactly, with the time of its last push. The later event wins: a group does not change if it was"
-                    + " pushed or deleted here after that time. The command can be repeated."
+                    + " pushed or deleted here after that time. The command can be repeated.",
+            "From a backup, deleted groups come back too, with their totals and runs. Rules are not imported."
         })
 public final class ImportVerb extends OnlineVerb {
     private static final Duration BETWEEN_WORDS = Duration.ofSeconds(5);
 
     @Parameters(
-            paramLabel = "URL|FILE",
+            paramLabel = "URL|FILE|DIR",
             description =
                     "URL of the Pushgateway, including its path prefix: http://HOST:9091/prefix. Or the file that its"
-                            + " --persistence.file names.")
+                            + " --persistence.file names. Or a backup. A folder stands for the newest backup of this cluster"
+                            + " that has a matching group.")
     private String origin = "";
 
     @Option(
@@ -52,18 +60,23 @@ public final class ImportVerb extends OnlineVerb {
             description = "Only groups that match, such as job=~\"etl-.*\",zone!=\"eu\". Can be given several times.")
     private List<String> match = List.of();
 
+    @Option(names = "--job", paramLabel = "NAME", description = "Only this job. Can be given several times.")
+    private List<String> jobs = List.of();
+
     @Option(names = "--dry-run", description = "Check each group, but store nothing.")
     private boolean isDryRun;
 
     @Option(
             names = "--undo-deletions",
-            description = "Also copy groups that were deleted here after their last push, or have expired.")
+            description =
+                    "Also copy groups that were deleted here after their last push, or have expired. A backup does not need it.")
     private boolean undoesDeletions;
 
     @Option(
             names = "--add-to-totals",
             description =
-                    "Add the values to aggregated groups that have counts of their own. Each group gets them only once.")
+                    "Add the values to aggregated groups that have counts of their own. Each group gets them only once."
+                            + " A backup does not need it.")
     private boolean addsToTotals;
 
     @Option(names = "--user", paramLabel = "NAME", description = "User name for the Pushgateway.")
@@ -96,20 +109,24 @@ public final class ImportVerb extends OnlineVerb {
 
     @Override
     protected ExitCode run(Endpoints endpoints) throws Exception {
-        GroupSelector selector = selector();
+        Predicate<GroupingKey> selector = selector();
         Optional<SourceAddress> address = address();
         AdminServiceBlockingStub cluster = endpoints.stubWithoutDeadline();
+        Function<PushRequest, PushReply> push =
+                request -> cluster.withDeadlineAfter(timeout().toNanos(), TimeUnit.NANOSECONDS)
+                        .push(request.toBuilder().setDryRun(isDryRun).build());
+        if (address.isEmpty() && isBackup(Path.of(origin))) {
+            return importBackup(endpoints, selector, push);
+        }
         Source source =
                 address.isPresent() ? UrlSource.open(address.get(), timeout()) : new FileSource(Path.of(origin));
         if (addsToTotals) {
-            requireVersionThatAdds(endpoints);
+            requireFormat(status(endpoints), LogFormat.BOUNDED_WORK, "--add-to-totals");
         }
         ImportWarnings losses = new ImportWarnings();
         try (Transfer transfer = new Transfer(
-                request -> cluster.withDeadlineAfter(timeout().toNanos(), TimeUnit.NANOSECONDS)
-                        .push(request),
+                push,
                 PushRequest.newBuilder()
-                        .setDryRun(isDryRun)
                         .setUndoDeletion(undoesDeletions)
                         .setAddToTotals(addsToTotals)
                         .build())) {
@@ -135,22 +152,53 @@ public final class ImportVerb extends OnlineVerb {
         }
     }
 
-    /** An older node would overlook the option, and replace the totals. */
-    private void requireVersionThatAdds(Endpoints endpoints) {
-        for (StatusReply.Row member : endpoints
+    private static boolean isBackup(Path path) throws IOException {
+        return Files.isDirectory(path) || (Files.isRegularFile(path) && BackupReader.isBackup(path));
+    }
+
+    private ExitCode importBackup(
+            Endpoints endpoints, Predicate<GroupingKey> selector, Function<PushRequest, PushReply> push)
+            throws IOException {
+        StatusReply status = status(endpoints);
+        requireFormat(status, LogFormat.FITTING_KEYS, "the import of a backup");
+        String rules = endpoints
                 .stub(timeout())
-                .status(StatusRequest.getDefaultInstance())
-                .getMembersList()) {
-            if (member.getSilentBecause().isEmpty() && member.getReport().getLogFormatMax() < LogFormat.BOUNDED_WORK) {
-                throw usage("--add-to-totals needs a newer version on "
+                .getRules(GetRulesRequest.getDefaultInstance())
+                .getText();
+        BackupImport backup = BackupImport.open(Path.of(origin), status.getClusterId(), selector, this::say);
+        BackupImportReport report = new BackupImportReport(isDryRun, format() == OutputFormat.TABLE);
+        try {
+            backup.run(push, group -> {
+                report.add(group);
+                sayProgress(report.groups());
+            });
+        } catch (IOException | StatusRuntimeException e) {
+            say("ended after " + report.groups() + " groups; it is safe to repeat with '" + backup.file() + "'");
+            throw e;
+        }
+        show(report.of(backup, rules));
+        report.messages().forEach(this::say);
+        return report.hasRefusals() ? ExitCode.FAILED : ExitCode.DONE;
+    }
+
+    private StatusReply status(Endpoints endpoints) {
+        return endpoints.stub(timeout()).status(StatusRequest.getDefaultInstance());
+    }
+
+    /** An older node would overlook a field of the request, and replace the totals. */
+    private void requireFormat(StatusReply status, int format, String feature) {
+        for (StatusReply.Row member : status.getMembersList()) {
+            if (member.getSilentBecause().isEmpty() && member.getReport().getLogFormatMax() < format) {
+                throw usage(feature + " needs a newer version on "
                         + member.getReport().getMember().getName() + "; upgrade it first");
             }
         }
     }
 
-    private GroupSelector selector() {
+    private Predicate<GroupingKey> selector() {
         try {
-            return SelectorParser.selector(match);
+            GroupSelector selector = SelectorParser.selector(match);
+            return key -> (jobs.isEmpty() || jobs.contains(key.job())) && selector.matches(key);
         } catch (InvalidParameterException e) {
             throw usage("--match: " + e.getMessage());
         }
@@ -185,7 +233,7 @@ public final class ImportVerb extends OnlineVerb {
                 authorityFile == null ? address : address.trusting(authorities("--source-ca-file", authorityFile)));
     }
 
-    private void sayProgress(int groups) {
+    private void sayProgress(long groups) {
         if (System.nanoTime() - spokenNanos > BETWEEN_WORDS.toNanos()) {
             spokenNanos = System.nanoTime();
             say(groups + " groups so far");

@@ -1,8 +1,9 @@
 package dev.quorumgate.admin.cli.importing;
 
-import dev.quorumgate.state.select.GroupSelector;
+import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.storage.pushgateway.PushgatewayGroup;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** The origin of the groups of an import. */
 interface Source {
@@ -17,6 +18,6 @@ interface Source {
      *
      * @param losses receives what cannot be imported
      */
-    void read(GroupSelector selector, ImportWarnings losses, Consumer<PushgatewayGroup> taker)
+    void read(Predicate<GroupingKey> selector, ImportWarnings losses, Consumer<PushgatewayGroup> taker)
             throws InterruptedException;
 }

@@ -7,22 +7,14 @@ import dev.quorumgate.proto.admin.PushRequest;
 import dev.quorumgate.storage.pushgateway.PushgatewayGroup;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.function.Function;
 
 /** Pushes groups, several at the same time. Used by one thread. */
 public final class Transfer implements AutoCloseable {
-    private static final int AT_A_TIME = 8;
-    private static final int STATUS_OK = 200;
+    static final int STATUS_OK = 200;
 
     /** Errors that concern a single group. All others would fail the remaining groups as well. */
     private static final Set<Status.Code> OF_ONE_GROUP =
@@ -38,13 +30,8 @@ public final class Transfer implements AutoCloseable {
 
     private final Function<PushRequest, PushReply> cluster;
     private final PushRequest options;
-    private final ExecutorService threads = Executors.newFixedThreadPool(AT_A_TIME, task -> {
-        Thread thread = new Thread(task, "import");
-        thread.setDaemon(true);
-        return thread;
-    });
-    private final Deque<Future<Pushed>> underWay = new ArrayDeque<>();
     private final List<Pushed> pushed = new ArrayList<>();
+    private final Pipeline<Pushed> calls = new Pipeline<>(pushed::add);
 
     /** The effect of the import on a group. */
     public enum Result {
@@ -84,17 +71,12 @@ public final class Transfer implements AutoCloseable {
      * @throws StatusRuntimeException of an earlier group, if it makes no sense to continue
      */
     public void push(PushgatewayGroup group) {
-        while (underWay.size() >= AT_A_TIME) {
-            settleOne();
-        }
-        underWay.add(threads.submit((Callable<Pushed>) () -> send(group)));
+        calls.submit(() -> send(group));
     }
 
     /** Waits for all groups; throws like {@link #push}. */
     public void finish() {
-        while (!underWay.isEmpty()) {
-            settleOne();
-        }
+        calls.finish();
     }
 
     /** The results so far, in the order of the groups. */
@@ -104,21 +86,7 @@ public final class Transfer implements AutoCloseable {
 
     @Override
     public void close() {
-        threads.shutdownNow();
-    }
-
-    private void settleOne() {
-        try {
-            pushed.add(underWay.remove().get());
-        } catch (ExecutionException e) {
-            if (e.getCause() instanceof StatusRuntimeException status) {
-                throw status;
-            }
-            throw new IllegalStateException(e.getCause());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException(e);
-        }
+        calls.close();
     }
 
     private Pushed send(PushgatewayGroup group) throws InterruptedException {
@@ -131,7 +99,7 @@ public final class Transfer implements AutoCloseable {
                 .setReplaceGroup(true)
                 .setPushedAtNanos(group.pushedAtNanos())
                 .setFailedAtNanos(group.failedAtNanos());
-        PushReply reply = reply(request.build());
+        PushReply reply = reply(cluster, request.build());
         return new Pushed(
                 group.key(),
                 group.families().size(),
@@ -164,7 +132,7 @@ public final class Transfer implements AutoCloseable {
     }
 
     /** The response of the cluster. An error that concerns this group alone is returned as a refusal. */
-    private PushReply reply(PushRequest request) throws InterruptedException {
+    static PushReply reply(Function<PushRequest, PushReply> cluster, PushRequest request) throws InterruptedException {
         for (int attempt = 1; ; attempt++) {
             try {
                 return cluster.apply(request);

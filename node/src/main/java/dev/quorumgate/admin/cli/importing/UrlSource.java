@@ -3,7 +3,7 @@ package dev.quorumgate.admin.cli.importing;
 import dev.quorumgate.admin.cli.base.CliException;
 import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.admin.cli.importing.ImportWarnings.Loss;
-import dev.quorumgate.state.select.GroupSelector;
+import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.storage.pushgateway.PushgatewayGroup;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** Reads a running Pushgateway: first its scrape, then its query API, group by group. Used by one thread. */
 public final class UrlSource implements Source {
@@ -59,7 +60,7 @@ public final class UrlSource implements Source {
     }
 
     @Override
-    public void read(GroupSelector selector, ImportWarnings losses, Consumer<PushgatewayGroup> taker)
+    public void read(Predicate<GroupingKey> selector, ImportWarnings losses, Consumer<PushgatewayGroup> taker)
             throws InterruptedException {
         ScrapeIndex scrape = scrape(losses);
         boolean isScraped = losses.count(Loss.SCRAPE) == 0;

@@ -10,7 +10,6 @@ import dev.quorumgate.proto.client.LabelPair;
 import dev.quorumgate.proto.client.Metric;
 import dev.quorumgate.proto.client.MetricFamily;
 import dev.quorumgate.proto.client.MetricType;
-import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.storage.pushgateway.PushgatewayGroup;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -117,7 +116,7 @@ class GroupReaderTest {
     }
 
     private List<PushgatewayGroup> read(ScrapeIndex scrape, String group) throws Exception {
-        GroupReader reader = new GroupReader(scrape, GroupSelector.ALL, true, losses);
+        GroupReader reader = new GroupReader(scrape, key -> true, true, losses);
         List<PushgatewayGroup> groups = new ArrayList<>();
         JsonTrees.readData(
                 in("{\"status\":\"success\",\"data\":[" + group + "]}"),

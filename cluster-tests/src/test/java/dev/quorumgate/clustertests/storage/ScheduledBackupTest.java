@@ -1,0 +1,118 @@
+package dev.quorumgate.clustertests.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.clustertests.harness.Build;
+import dev.quorumgate.clustertests.harness.Cli;
+import dev.quorumgate.clustertests.harness.ClusterNode;
+import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.Gateway;
+import dev.quorumgate.clustertests.harness.Shell;
+import dev.quorumgate.clustertests.harness.TestCluster;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.Waiting;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Goal: nodes take backups by themselves, and a wiped job comes back from one. Method: real nodes that share a folder. */
+@ClusterTest
+class ScheduledBackupTest {
+    @Tag("long")
+    @Test
+    void aWipedJobComesBackFromAFolderThatWasMissingAtFirst(TestRun run) throws Exception {
+        Path folder = run.folder("backups").resolve("shared");
+        TestCluster cluster = run.cluster()
+                .flags("--backup.path=" + folder, "--backup.interval=1d", "--push.enable-utf8-names")
+                .start();
+        Cli cli = cluster.cli();
+        Gateway gateway = cluster.followers().get(0).gateway();
+        String rules = "rules: [{match: '{job=\"etl\"}', aggregate: true}]\n";
+        cli.applyRules(rules);
+        assertThat(gateway.push("/job/etl", "rows_total 100\n{\"größe.max\"} 3\n")
+                        .status())
+                .isEqualTo(200);
+        gateway.push("/job/other", "other 1\n");
+        gateway.get("/ping/job/etl/3");
+        Waiting.until("the backups fail", () -> gateway.nodeMetrics().valueOf("quorumgate_backup_failing") == 1);
+        assertThat(cli.run("doctor", "-o", "json").out()).contains("scheduled backups fail", "no such file or folder");
+
+        Files.createDirectory(folder);
+        for (ClusterNode node : cluster.all()) {
+            Waiting.until(
+                    "there is a backup",
+                    () -> node.gateway().nodeMetrics().valueOf("quorumgate_backup_timestamp_seconds") > 0);
+        }
+        assertThat(cli.require("backup", "inspect", folder.toString(), "--rules")
+                        .out())
+                .isEqualTo(rules);
+        gateway.delete("/job/etl");
+        gateway.delete("/job/other");
+        cli.require("backup", "save", folder.resolve("too-late.qgb").toString());
+        gateway.push("/job/etl", "rows_total 5\n");
+        String total = "rows_total{instance=\"\",job=\"etl\"} ";
+
+        assertThat(cli.require("import", folder.toString(), "--job", "etl", "--dry-run")
+                        .out())
+                .contains("would be added to the totals", "the same rules");
+        assertThat(gateway.scrapePushed().text()).contains(total + "5\n");
+        for (int added : List.of(1, 0)) {
+            assertThat(cli.require("import", folder.toString(), "--job", "etl", "-o", "json")
+                            .json()
+                            .get("totals_added")
+                            .getAsInt())
+                    .isEqualTo(added);
+            assertThat(cluster.awaitEqualStates().text())
+                    .contains(total + "105\n", "quorumgate_last_run_exit_code")
+                    .doesNotContain("job=\"other\"");
+        }
+        assertThat(gateway.get("/api/v1/metrics").text()).contains("größe.max");
+        assertThat(cli.run("import", folder.toString(), "--job", "typo").exitCode())
+                .isEqualTo(3);
+    }
+
+    @Tag("long")
+    @Test
+    void aPipeGetsAWholeBackupOrFails(TestRun run) throws Exception {
+        TestCluster cluster = run.cluster().nodes(1).start();
+        ClusterNode node = cluster.node("n1");
+        node.gateway().push("/job/etl", "rows 7\n");
+        Path object = run.folder("backups").resolve("object");
+        assertThat(saveThroughPipe(node, object).exitCode()).isZero();
+        node.gateway().delete("/job/etl");
+        byte[] bytes = Files.readAllBytes(object);
+        Path cut = Files.write(object.resolveSibling("cut"), Arrays.copyOf(bytes, bytes.length - 1));
+
+        assertThat(cluster.cli().run("import", cut.toString()).err()).contains("nothing was imported", "cut off");
+        assertThat(node.gateway().scrapePushed().text()).doesNotContain("etl");
+        cluster.cli().require("import", object.toString());
+        assertThat(node.gateway().scrapePushed().text()).contains("rows{instance=\"\",job=\"etl\"} 7");
+
+        node.kill();
+        assertThat(saveThroughPipe(node, object).exitCode()).isEqualTo(4);
+    }
+
+    private static Shell.Result saveThroughPipe(ClusterNode node, Path object) throws Exception {
+        return Shell.run(
+                List.of(
+                        "bash",
+                        "-c",
+                        "set -o pipefail; \"$JAVA\" dev.quorumgate.app.Main backup save - | cat >\"$OBJECT\""),
+                Map.of(
+                        "JAVA",
+                        System.getProperty("java.home") + "/bin/java",
+                        "CLASSPATH",
+                        Build.nodeClassPath(),
+                        "OBJECT",
+                        object.toString(),
+                        "QUORUMGATE_ENDPOINTS",
+                        node.address().admin(),
+                        "QUORUMGATE_TIMEOUT",
+                        "20s"),
+                "");
+    }
+}

@@ -1,0 +1,38 @@
+package dev.quorumgate.admin.cli.doctor;
+
+import dev.quorumgate.common.text.Quantities;
+import dev.quorumgate.proto.admin.DiagnoseReply;
+import java.time.Duration;
+import java.util.List;
+
+/** Checks the scheduled backups of the members that take some. */
+final class BackupCheck {
+    private static final String BACKUPS = "backups";
+
+    private BackupCheck() {}
+
+    static void run(List<DiagnoseReply> replies, Findings findings) {
+        replies.stream()
+                .filter(DiagnoseReply::hasBackups)
+                .forEach(reply -> check(reply.getReport().getMember().getName(), reply.getBackups(), findings));
+    }
+
+    private static void check(String member, DiagnoseReply.Backups backups, Findings findings) {
+        if (backups.getProblem().isEmpty()) {
+            findings.ok(
+                    BACKUPS,
+                    member,
+                    "every " + Quantities.shortText(Duration.ofSeconds(backups.getIntervalSeconds()))
+                            + (backups.getNewestFile().isEmpty()
+                                    ? "; the first one is not complete yet"
+                                    : "; the newest is " + backups.getNewestFile()));
+        } else {
+            findings.error(
+                    BACKUPS,
+                    member,
+                    "scheduled backups fail: " + backups.getProblem(),
+                    "check that '" + backups.getPath()
+                            + "' exists, has room, and is writable for the node; it tries again each minute");
+        }
+    }
+}

@@ -1,0 +1,106 @@
+package dev.quorumgate.admin.cli.importing;
+
+import dev.quorumgate.admin.cli.backup.BackupChoice;
+import dev.quorumgate.admin.cli.base.CliException;
+import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.cluster.recovery.BackupFile;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.proto.admin.PushReply;
+import dev.quorumgate.proto.admin.PushRequest;
+import dev.quorumgate.state.command.Hint.BackupEffect;
+import dev.quorumgate.state.view.Group;
+import dev.quorumgate.storage.backup.DamagedBackupException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** The selected groups of a backup that was read once, and is intact. */
+record BackupImport(Path file, BackupFile.Outline outline, Predicate<GroupingKey> selected) {
+    /**
+     * The result for a group.
+     *
+     * @param refusal why it was refused; empty if it was not
+     */
+    record Imported(
+            GroupingKey key,
+            int families,
+            long series,
+            boolean hasExports,
+            Set<BackupEffect> effects,
+            Optional<String> refusal) {}
+
+    /** Checks a file, or finds the newest backup of this cluster in a folder that has a selected group. */
+    static BackupImport open(Path path, String clusterId, Predicate<GroupingKey> selected, Consumer<String> warnings)
+            throws IOException {
+        if (!Files.isDirectory(path)) {
+            return checked(path, selected)
+                    .orElseThrow(() -> new CliException(ExitCode.NOT_FOUND, "'" + path + "' has no matching group"));
+        }
+        List<BackupChoice.Found> all = BackupChoice.in(path, warnings);
+        for (BackupChoice.Found each : all) {
+            Optional<BackupImport> found =
+                    each.manifest().clusterId().equals(clusterId) ? checked(each.file(), selected) : Optional.empty();
+            if (found.isPresent()) {
+                return found.get();
+            }
+        }
+        throw new CliException(
+                ExitCode.NOT_FOUND,
+                "'" + path + "' has no backup of this cluster (" + clusterId + ") with a matching group"
+                        + BackupChoice.newestOfEachCluster(all));
+    }
+
+    private static Optional<BackupImport> checked(Path file, Predicate<GroupingKey> selected) throws IOException {
+        boolean[] hasMatch = {false};
+        try {
+            BackupFile.Outline outline =
+                    BackupFile.readGroups(file, group -> hasMatch[0] |= selected.test(group.key()));
+            return hasMatch[0] ? Optional.of(new BackupImport(file, outline, selected)) : Optional.empty();
+        } catch (DamagedBackupException e) {
+            throw new CliException(ExitCode.FAILED, "nothing was imported from '" + file + "': " + e.getMessage());
+        }
+    }
+
+    /** @param cluster is called by several threads */
+    void run(Function<PushRequest, PushReply> cluster, Consumer<Imported> results) throws IOException {
+        try (Pipeline<Imported> calls = new Pipeline<>(results)) {
+            BackupFile.readGroups(file, group -> {
+                if (selected.test(group.key())) {
+                    calls.submit(() -> send(cluster, group));
+                }
+            });
+            calls.finish();
+        }
+    }
+
+    private Imported send(Function<PushRequest, PushReply> cluster, Group group) throws InterruptedException {
+        Set<BackupEffect> effects = EnumSet.noneOf(BackupEffect.class);
+        Optional<String> refusal = Optional.empty();
+        for (PushRequest part :
+                GroupParts.of(group, outline.manifest().position().timeNanos())) {
+            PushReply reply = Transfer.reply(cluster, part);
+            if (reply.getStatus() != Transfer.STATUS_OK) {
+                refusal = Optional.of(reply.getText());
+                break;
+            }
+            Stream.of(BackupEffect.values())
+                    .filter(effect -> reply.getBackupEffectsList().contains(effect.name()))
+                    .forEach(effects::add);
+        }
+        return new Imported(
+                group.key(),
+                group.families().size(),
+                group.families().seriesCount(),
+                group.hasExports(),
+                effects,
+                refusal);
+    }
+}

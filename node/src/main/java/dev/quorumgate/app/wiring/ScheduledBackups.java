@@ -1,0 +1,195 @@
+package dev.quorumgate.app.wiring;
+
+import dev.quorumgate.cluster.model.BackupSource;
+import dev.quorumgate.cluster.model.NoQuorumException;
+import dev.quorumgate.cluster.model.NodeException;
+import dev.quorumgate.cluster.recovery.BackupFile;
+import dev.quorumgate.common.concurrent.OwnerThread;
+import dev.quorumgate.common.text.FileFailure;
+import dev.quorumgate.common.text.Quantities;
+import dev.quorumgate.config.NodeConfig;
+import dev.quorumgate.gateway.telemetry.BackupStatus;
+import dev.quorumgate.gateway.telemetry.LastBackup;
+import dev.quorumgate.storage.backup.BackupFolder;
+import dev.quorumgate.storage.backup.ReserveGuard;
+import dev.quorumgate.storage.folder.DataFolder;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes a backup whenever the newest one in the folder is an interval old. So a restart neither adds a backup nor postpones one. Only its
+ * own thread touches the folder, and no other thread waits for that, because a mount can hang.
+ */
+public final class ScheduledBackups {
+    private static final Logger logger = LoggerFactory.getLogger(ScheduledBackups.class);
+
+    private static final Duration CHECK_PERIOD = Duration.ofSeconds(5);
+    private static final Duration RETRY_PAUSE = Duration.ofMinutes(1);
+    private static final Duration ATTEMPT_MAX = Duration.ofMinutes(10);
+
+    private final NodeConfig config;
+    private final NodeConfig.Backups settings;
+    private final BackupSource source;
+    private final BooleanSupplier hasGroups;
+    private final LastBackup lastBackup;
+    private final Supplier<Instant> clock;
+    private final LongSupplier nanoTime;
+
+    /** Limits the rate of attempts, also if the clock jumps back and forth. */
+    private long pausedUntilNanos;
+
+    private volatile OptionalLong busySinceNanos = OptionalLong.empty();
+    private volatile Optional<Path> newest = Optional.empty();
+    private volatile Optional<String> failure = Optional.empty();
+
+    public ScheduledBackups(
+            NodeConfig config,
+            BackupSource source,
+            BooleanSupplier hasGroups,
+            LastBackup lastBackup,
+            Supplier<Instant> clock,
+            LongSupplier nanoTime) {
+        this.config = config;
+        this.settings = config.backups().orElseThrow();
+        this.source = source;
+        this.hasGroups = hasGroups;
+        this.lastBackup = lastBackup;
+        this.clock = clock;
+        this.nanoTime = nanoTime;
+        this.pausedUntilNanos = nanoTime.getAsLong();
+    }
+
+    /** Starts the schedule. The node must have caught up with its cluster. */
+    public Closeable start(DataFolder.Identity identity) {
+        BackupFolder folder =
+                new BackupFolder(settings.folder(), identity.node(), identity.clusterId() + identity.incarnation());
+        OwnerThread worker = new OwnerThread("backups");
+        worker.run(() -> check(folder));
+        worker.every(atMostHalfAnInterval(CHECK_PERIOD).toMillis(), () -> check(folder));
+        OwnerThread watch = new OwnerThread("backup-watch");
+        watch.every(ATTEMPT_MAX.toMillis() / 2, () -> stall().ifPresent(this::log));
+        return () -> {
+            worker.close();
+            watch.close();
+        };
+    }
+
+    /** Any thread may call this. It does not touch the folder. */
+    public BackupStatus status() {
+        return new BackupStatus(settings.folder(), settings.interval(), newest, stall().or(() -> failure));
+    }
+
+    private Optional<String> stall() {
+        OptionalLong since = busySinceNanos;
+        return since.isPresent() && nanoTime.getAsLong() - since.getAsLong() > ATTEMPT_MAX.toNanos()
+                ? Optional.of(
+                        "an attempt has not ended within " + Quantities.shortText(ATTEMPT_MAX) + "; the mount may hang")
+                : Optional.empty();
+    }
+
+    /** Takes a backup if one is due. */
+    void check(BackupFolder folder) {
+        busySinceNanos = OptionalLong.of(nanoTime.getAsLong());
+        try {
+            List<BackupFolder.Entry> entries = folder.list();
+            newest = entries.stream().findFirst().map(BackupFolder.Entry::file);
+            if (!isDue(entries)) {
+                failure = Optional.empty();
+            } else if ((entries.isEmpty() && failure.isEmpty()) || nanoTime.getAsLong() - pausedUntilNanos >= 0) {
+                take(folder);
+                failure = Optional.empty();
+            }
+        } catch (IOException e) {
+            fail(FileFailure.describe(e));
+        } catch (NoQuorumException e) {
+            fail("no majority confirms that this node is up to date");
+        } catch (NodeException | RuntimeException | OutOfMemoryError e) {
+            fail(e.toString());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            busySinceNanos = OptionalLong.empty();
+        }
+    }
+
+    /** An empty backup does not postpone the first one with groups. Neither does one from the future, after the clock was set back. */
+    private boolean isDue(List<BackupFolder.Entry> entries) {
+        boolean needsGroups = hasGroups.getAsBoolean();
+        return entries.stream()
+                .filter(entry -> !(needsGroups && entry.isEmpty()))
+                .findFirst()
+                .map(entry -> Duration.between(entry.taken(), clock.get()))
+                .map(age -> age.isNegative() || age.compareTo(settings.interval()) >= 0)
+                .orElse(true);
+    }
+
+    private void take(BackupFolder folder) throws IOException, NodeException, InterruptedException {
+        Instant begun = clock.get();
+        pause(atMostHalfAnInterval(RETRY_PAUSE));
+        folder.prune(settings.keep()); // so that a lower --backup.keep makes room in a full folder
+        try {
+            try (FileChannel file = folder.begin()) {
+                source.writeTo(
+                        ReserveGuard.around(
+                                Channels.newOutputStream(file),
+                                settings.folder(),
+                                config.storage(),
+                                config.storageReserveBytes()),
+                        false);
+                file.force(true);
+            }
+            BackupFile.Facts facts = BackupFile.inspect(folder.partial());
+            long groups = facts.manifest().groups();
+            Path file = folder.publish(begun, groups == 0);
+            newest = Optional.of(file);
+            lastBackup.record(begun);
+            pause(groups == 0 ? Duration.ZERO : settings.interval().dividedBy(2));
+            logger.atInfo()
+                    .addKeyValue("file", file.toString())
+                    .addKeyValue("groups", groups)
+                    .addKeyValue("bytes", facts.bytes())
+                    .log("took and verified a scheduled backup");
+        } finally {
+            Files.deleteIfExists(folder.partial());
+        }
+        folder.prune(settings.keep());
+    }
+
+    private void pause(Duration time) {
+        pausedUntilNanos = nanoTime.getAsLong() + time.toNanos();
+    }
+
+    private Duration atMostHalfAnInterval(Duration time) {
+        return Collections.min(List.of(time, settings.interval().dividedBy(2)));
+    }
+
+    private void fail(String cause) {
+        // A folder that comes back without its files needs a backup soon.
+        if (pausedUntilNanos - nanoTime.getAsLong() > RETRY_PAUSE.toNanos()) {
+            pause(Duration.ZERO);
+        }
+        if (!failure.equals(Optional.of(cause))) {
+            log(cause);
+        }
+        failure = Optional.of(cause);
+    }
+
+    private void log(String cause) {
+        logger.error("cannot take a scheduled backup in '{}': {}", settings.folder(), cause);
+    }
+}

@@ -1,0 +1,78 @@
+package dev.quorumgate.metrics.sum;
+
+import com.google.protobuf.Timestamp;
+import dev.quorumgate.metrics.model.Label;
+import dev.quorumgate.metrics.model.MetricCursor;
+import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.proto.client.Metric;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Combines the totals of a backup with the present ones. A total that was created after the backup has none of its counts, so they are
+ * added. The sum gets the creation time of the saved total, so they are never added again, from this backup or from another one.
+ *
+ * @param changed the series that are to be written
+ * @param hasStored whether some of them are as the backup has them
+ * @param hasAdded whether some of them are sums
+ * @param hasKept whether a present series differs from the saved one, and stays
+ */
+public record SavedTotals(MetricFamily changed, boolean hasStored, boolean hasAdded, boolean hasKept) {
+    /**
+     * Combines two families of the same type.
+     *
+     * @param present only series that {@code saved} has too
+     * @param isPushedSince whether the present family was pushed later than the saved one
+     */
+    public static SavedTotals combine(
+            MetricFamily saved, MetricFamily present, GaugeMode mode, long savedAtNanos, boolean isPushedSince)
+            throws NotAddableException {
+        SeriesSum sum = new SeriesSum(saved.type(), mode, Increment.Origin.PUSH, savedAtNanos);
+        boolean isExtreme = saved.type().isPlain()
+                && !GaugeMode.isIgnoredFor(saved.type())
+                && (mode == GaugeMode.MAX || mode == GaugeMode.MIN);
+        MetricFamily.Builder changed = new MetricFamily.Builder();
+        boolean hasStored = false;
+        boolean hasAdded = false;
+        boolean hasKept = false;
+        MetricCursor now = present.cursor();
+        boolean hasNow = now.nextMetric();
+        for (MetricCursor old = saved.cursor(); old.nextMetric(); ) {
+            if (!hasNow || !now.hasLabelsOf(old)) {
+                changed.add(old);
+                hasStored = true;
+                continue;
+            }
+            Metric before = Amounts.value(old);
+            Metric since = Amounts.value(now);
+            hasNow = now.nextMetric();
+            boolean hasBegunAgain = createdNanos(since) > Math.max(savedAtNanos, createdNanos(before));
+            Metric next = !isPushedSince && createdNanos(since) == createdNanos(before) ? before : since;
+            if (hasBegunAgain || isExtreme) {
+                try {
+                    next = sum.add(Optional.of(before), since);
+                } catch (NotAddableException e) {
+                    throw e.about(saved.name() + Label.format(old.labels()));
+                }
+            }
+            if (next.equals(since)) {
+                hasKept |= isPushedSince || !since.equals(before);
+            } else {
+                changed.add(old, next.toByteArray());
+                hasAdded |= hasBegunAgain;
+                hasStored |= !hasBegunAgain;
+            }
+        }
+        return new SavedTotals(changed.build(present.metadata()), hasStored, hasAdded, hasKept);
+    }
+
+    /** Returns 0 for a series without a creation time, such as a gauge. */
+    private static long createdNanos(Metric metric) {
+        Timestamp created = metric.hasCounter()
+                ? metric.getCounter().getCreatedTimestamp()
+                : metric.hasSummary()
+                        ? metric.getSummary().getCreatedTimestamp()
+                        : metric.getHistogram().getCreatedTimestamp();
+        return TimeUnit.SECONDS.toNanos(created.getSeconds()) + created.getNanos();
+    }
+}

@@ -1,0 +1,33 @@
+package dev.quorumgate.state.command;
+
+import java.util.List;
+import java.util.Map;
+
+/**
+ * What a backup has of a group besides its pushed metrics. Times are Unix nanoseconds.
+ *
+ * @param savedAtNanos the latest time in the log when the backup was taken
+ * @param familyTimes when each family was pushed, by name
+ * @param runGauges the values of the gauges that pings set, by name
+ * @param runs those of pings and those of pushes, each with the oldest one first
+ * @param output of the last failed run
+ * @param replacedBy the host of the last PUT; empty if there was none
+ * @param oldestPushNanos the time of the oldest pushed family of the whole group
+ */
+public record SavedGroup(
+        long savedAtNanos,
+        Map<String, Long> familyTimes,
+        Map<String, Double> runGauges,
+        List<SavedRun> runs,
+        String output,
+        String failureReason,
+        String failureSource,
+        String replacedBy,
+        long oldestPushNanos,
+        boolean isExpired,
+        boolean hasExports,
+        boolean isRenamed) {
+    /** The fields of a {@code Run}, with the code of its kind. */
+    public record SavedRun(
+            int kind, long timeNanos, long startNanos, long id, double value, String detail, String source) {}
+}

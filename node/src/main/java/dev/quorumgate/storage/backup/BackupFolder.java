@@ -1,0 +1,118 @@
+package dev.quorumgate.storage.backup;
+
+import dev.quorumgate.common.text.Sha256;
+import dev.quorumgate.storage.folder.DurableFile;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The scheduled backups of one data folder, in a folder that others may share. Files of other owners are never changed. The id of the
+ * cluster would not do as the owner: a cluster that is created again from the same member list has the same id. For one thread.
+ */
+public final class BackupFolder {
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmssX", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+    private final Path folder;
+    private final String owner;
+    private final Pattern names;
+
+    /**
+     * A complete backup.
+     *
+     * @param number orders the backups, whatever the clock does
+     * @param isEmpty whether it has no groups
+     */
+    public record Entry(Path file, Instant taken, long number, boolean isEmpty) {}
+
+    /** @param dataFolderId differs for each data folder */
+    public BackupFolder(Path folder, String node, String dataFolderId) {
+        this.folder = folder;
+        this.owner =
+                node + "-" + HexFormat.of().formatHex(Sha256.of(dataFolderId.getBytes(StandardCharsets.UTF_8)), 0, 4);
+        this.names = Pattern.compile("(\\d{8}T\\d{6}Z)-" + Pattern.quote(owner) + "-(\\d{1,18})(-empty)?\\.qgb");
+    }
+
+    /** Returns the backups of this owner, the newest one first. */
+    public List<Entry> list() throws IOException {
+        List<Entry> entries = new ArrayList<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(folder)) {
+            files.forEach(file -> entryOf(file).ifPresent(entries::add));
+        } catch (DirectoryIteratorException e) {
+            throw new IOException("cannot list '" + folder + "': " + e.getMessage(), e);
+        }
+        entries.sort(Comparator.comparingLong(Entry::number).reversed());
+        return entries;
+    }
+
+    private Optional<Entry> entryOf(Path file) {
+        Matcher name = names.matcher(String.valueOf(file.getFileName()));
+        try {
+            return name.matches()
+                    ? Optional.of(new Entry(
+                            file,
+                            TIME.parse(name.group(1), Instant::from),
+                            Long.parseLong(name.group(2)),
+                            name.group(3) != null))
+                    : Optional.empty();
+        } catch (DateTimeException e) {
+            return Optional.empty(); // no node has chosen this name
+        }
+    }
+
+    /** Returns the file for a backup that is being written. Its name is constant, so crashes leave at most one behind. */
+    public Path partial() {
+        return folder.resolve("." + owner + ".part");
+    }
+
+    /** Creates the {@link #partial} file. Only its owner can read it, because the output of jobs can contain secrets. */
+    public FileChannel begin() throws IOException {
+        Files.deleteIfExists(partial());
+        return FileChannel.open(
+                partial(),
+                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    }
+
+    /** Gives the {@link #partial} file its final name, and returns that. */
+    public Path publish(Instant taken, boolean isEmpty) throws IOException {
+        long number = list().stream().mapToLong(Entry::number).max().orElse(0) + 1;
+        Path file =
+                folder.resolve(TIME.format(taken) + "-" + owner + "-" + number + (isEmpty ? "-empty" : "") + ".qgb");
+        Files.move(partial(), file, StandardCopyOption.ATOMIC_MOVE);
+        DurableFile.sync(folder);
+        return file;
+    }
+
+    /** Deletes the oldest backups. An empty one does not count, and stays only while it is the newest. */
+    public void prune(int keep) throws IOException {
+        List<Entry> entries = list();
+        int withGroups = 0;
+        for (int i = 0; i < entries.size(); i++) {
+            if (entries.get(i).isEmpty() ? i > 0 : ++withGroups > keep) {
+                Files.deleteIfExists(entries.get(i).file());
+            }
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package dev.quorumgate.admin.cli.importing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.metrics.format.NameRules;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Label;
+import dev.quorumgate.metrics.parse.PushBody;
+import dev.quorumgate.proto.admin.PushRequest;
+import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.LogFormat;
+import dev.quorumgate.state.command.PushCommands;
+import dev.quorumgate.state.command.PushLimits;
+import dev.quorumgate.state.command.PushRules;
+import dev.quorumgate.state.rules.StoreLimits;
+import dev.quorumgate.state.view.Group;
+import dev.quorumgate.storage.codec.CommandCodec;
+import dev.quorumgate.storage.codec.EncodedCommand;
+import dev.quorumgate.storage.codec.SavedGroupCodec;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The commands that a node makes of the requests for a group of a backup, after their way through the log. */
+public final class BackupCommands {
+    private BackupCommands() {}
+
+    public static List<Command> of(Group group, long savedAtNanos) throws Exception {
+        List<EncodedCommand> commands = new ArrayList<>();
+        for (PushRequest part : GroupParts.of(group, savedAtNanos)) {
+            Command command = PushCommands.command(
+                    GroupingKey.of(part.getLabelsList().stream()
+                            .map(label -> new Label(label.getName(), label.getValue()))
+                            .toList()),
+                    PushBody.of(part.getBody().toByteArray()).parse(part.getContentType(), NameRules.UTF8),
+                    Command.Scope.NAMED_FAMILIES,
+                    new PushRules(true, PushLimits.UNLIMITED, StoreLimits.UNLIMITED),
+                    "");
+            if (!(command instanceof Command.Push push)) {
+                return List.of(); // format 7 could store a group that contradicts itself, which a node refuses
+            }
+            commands.add(CommandCodec.encode(push.importedWith(new Command.Times(
+                    part.getPushedAtNanos(),
+                    part.getFailedAtNanos(),
+                    false,
+                    false,
+                    Optional.of(SavedGroupCodec.decode(part.getSavedGroup()))))));
+        }
+        Batch batch = CommandCodec.decode(1, ByteBuffer.wrap(CommandCodec.encode(commands)));
+        assertThat(batch.format()).isEqualTo(LogFormat.FITTING_KEYS);
+        return batch.commands();
+    }
+}

@@ -1,0 +1,211 @@
+package dev.quorumgate.app.wiring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.cluster.model.BackupSource;
+import dev.quorumgate.cluster.model.NoQuorumException;
+import dev.quorumgate.config.NodeConfig;
+import dev.quorumgate.config.NodeConfigReader;
+import dev.quorumgate.gateway.telemetry.LastBackup;
+import dev.quorumgate.storage.backup.BackupFolder;
+import dev.quorumgate.storage.backup.BackupManifest;
+import dev.quorumgate.storage.backup.BackupWriter;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Goal: backups are taken on time, and nothing displaces good ones early. Method: a real folder, and clocks that the test sets. */
+class ScheduledBackupsTest {
+    @TempDir
+    Path temp;
+
+    private Instant now = Instant.parse("2026-11-21T10:00:00Z");
+    private long nanoTime;
+    private long groups = 1;
+    private BackupSource source = this::write;
+
+    @BeforeEach
+    void createFolder() throws IOException {
+        Files.createDirectory(temp.resolve("backups"));
+    }
+
+    @Test
+    void restartsNeitherAddNorPostponeABackup() throws Exception {
+        for (int i = 0; i < 13; i++) {
+            started().check(folder("a"));
+            pass(10);
+        }
+
+        assertThat(folder("a").list())
+                .extracting(entry -> entry.taken().toString())
+                .containsExactly("2026-11-21T12:00:00Z", "2026-11-21T11:00:00Z");
+        assertThat(Files.getPosixFilePermissions(folder("a").list().get(0).file()))
+                .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        assertThat(temp.resolve("last-backup")).hasContent("2026-11-21T12:00:00Z");
+    }
+
+    @Test
+    void deletesNoFileOfAnotherDataFolderOrOfAnOperator() throws Exception {
+        runHours(2, "a");
+        Path own = Files.writeString(temp.resolve("backups/monday.qgb"), "mine");
+
+        runHours(5, "b");
+
+        assertThat(numbers("a")).containsExactly(2L, 1L);
+        assertThat(numbers("b")).containsExactly(5L, 4L);
+        assertThat(own).exists();
+    }
+
+    @Test
+    void emptyBackupsDisplaceNoneAndPostponeNone() throws Exception {
+        runHours(2, "a");
+        groups = 0;
+        runHours(5, "a");
+        assertThat(numbers("a")).containsExactly(7L, 2L, 1L);
+
+        groups = 1;
+        started().check(folder("a"));
+        assertThat(numbers("a")).containsExactly(8L, 2L);
+    }
+
+    @Test
+    void continuesAfterTheClockWasSetBack() throws Exception {
+        runHours(2, "a");
+        now = now.minus(Duration.ofDays(400));
+
+        runHours(2, "a");
+
+        assertThat(numbers("a")).containsExactly(4L, 3L);
+    }
+
+    @Test
+    void aFlappingClockDisplacesNothing() throws Exception {
+        ScheduledBackups backups = started();
+        for (int i = 0; i < 10; i++) {
+            now = now.plus(Duration.ofDays(i % 2 == 0 ? 1 : -1));
+            backups.check(folder("a"));
+        }
+
+        assertThat(numbers("a")).containsExactly(1L);
+    }
+
+    @Test
+    void aDamagedBackupIsDiscardedAndTriedAgain() throws Exception {
+        runHours(2, "a");
+        source = (out, stale) -> {
+            write(out, stale);
+            out.write(0);
+            return groups;
+        };
+        ScheduledBackups backups = runHours(3, "a");
+        assertThat(backups.status().problem().orElseThrow()).contains("damaged");
+        assertThat(numbers("a")).containsExactly(2L, 1L);
+        assertThat(folder("a").partial()).doesNotExist();
+
+        source = this::write;
+        Files.writeString(folder("a").partial(), "left by a crash");
+        pass(1);
+        backups.check(folder("a"));
+        assertThat(backups.status().problem()).isEmpty();
+        assertThat(numbers("a")).containsExactly(3L, 2L);
+    }
+
+    @Test
+    void leavesTheReserveOfTheDataDisk() throws Exception {
+        ScheduledBackups backups = started("--storage.reserve=1000000GiB");
+
+        backups.check(folder("a"));
+
+        assertThat(backups.status().problem().orElseThrow()).contains("twice --storage.reserve");
+        assertThat(temp.resolve("backups")).isEmptyDirectory();
+        assertThat(temp.resolve("last-backup")).doesNotExist();
+    }
+
+    @Test
+    void reportsAnAttemptThatHangsAndAMissingMajority() throws Exception {
+        ScheduledBackups backups = started();
+        source = (out, stale) -> {
+            pass(11);
+            assertThat(backups.status().problem().orElse("")).contains("may hang");
+            throw new NoQuorumException("no leader", 3, List.of());
+        };
+
+        backups.check(folder("a"));
+
+        assertThat(backups.status().problem().orElseThrow()).contains("no majority");
+    }
+
+    private ScheduledBackups runHours(int hours, String dataFolder) throws Exception {
+        ScheduledBackups backups = started();
+        for (int i = 0; i < hours; i++) {
+            pass(60);
+            backups.check(folder(dataFolder));
+        }
+        return backups;
+    }
+
+    private ScheduledBackups started() throws Exception {
+        return started("--storage.reserve=16MiB");
+    }
+
+    private ScheduledBackups started(String reserve) throws Exception {
+        NodeConfig config = NodeConfigReader.read(
+                List.of(
+                        "--storage.path=" + temp,
+                        "--backup.path=" + temp.resolve("backups"),
+                        "--backup.interval=1h",
+                        "--backup.keep=2",
+                        reserve),
+                Map.of());
+        return new ScheduledBackups(
+                config,
+                (out, stale) -> source.writeTo(out, stale),
+                () -> groups > 0,
+                new LastBackup(temp, Clock.systemUTC()),
+                () -> now,
+                () -> nanoTime);
+    }
+
+    private long write(OutputStream out, boolean allowStale) throws IOException {
+        assertThat(allowStale).isFalse();
+        new BackupWriter(
+                        out,
+                        new BackupManifest(
+                                "c",
+                                "n1",
+                                new BackupManifest.Position(1, 1, 1, 1, 1),
+                                groups,
+                                0,
+                                now,
+                                "test",
+                                1,
+                                List.of()))
+                .finish();
+        return groups;
+    }
+
+    private BackupFolder folder(String dataFolder) {
+        return new BackupFolder(temp.resolve("backups"), "n1", dataFolder);
+    }
+
+    private List<Long> numbers(String dataFolder) throws IOException {
+        return folder(dataFolder).list().stream()
+                .map(BackupFolder.Entry::number)
+                .toList();
+    }
+
+    private void pass(int minutes) {
+        now = now.plus(Duration.ofMinutes(minutes));
+        nanoTime += Duration.ofMinutes(minutes).toNanos();
+    }
+}

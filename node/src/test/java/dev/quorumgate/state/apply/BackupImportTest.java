@@ -1,0 +1,289 @@
+package dev.quorumgate.state.apply;
+
+import static dev.quorumgate.state.command.Hint.BackupEffect.ADDED;
+import static dev.quorumgate.state.command.Hint.BackupEffect.GAUGES_KEPT;
+import static dev.quorumgate.state.command.Hint.BackupEffect.NEWER_IN_TRASH;
+import static dev.quorumgate.state.command.Hint.BackupEffect.PUSHED_SINCE;
+import static dev.quorumgate.state.command.Hint.BackupEffect.RUNS;
+import static dev.quorumgate.state.command.Hint.BackupEffect.STORED;
+import static dev.quorumgate.state.command.Hint.BackupEffect.TOTALS_KEPT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.Seeds;
+import dev.quorumgate.admin.cli.importing.BackupCommands;
+import dev.quorumgate.cluster.recovery.BackupFile;
+import dev.quorumgate.gateway.scrape.ScrapeCache;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Hint;
+import dev.quorumgate.state.command.LogFormat;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.rules.StoreLimits;
+import dev.quorumgate.state.runs.Pings;
+import dev.quorumgate.state.runs.Run;
+import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.GroupFamily;
+import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.Views;
+import dev.quorumgate.storage.codec.OutcomeCodec;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Goal: groups come back from a backup as if they had not been deleted, and nothing counts twice. */
+class BackupImportTest {
+    private static final GroupingKey KEY = GroupingKey.of(Map.of("job", "etl"));
+
+    private final TotalsReplica cluster = new TotalsReplica();
+    private final TestReplica replica = cluster.replica;
+    private final List<Outcome> refusals = new ArrayList<>();
+
+    @Test
+    void addsOnceToATotalThatBeganAgain() throws Exception {
+        cluster.rule("aggregate: true");
+        Groups older = post("rows_total 60");
+        Groups backup = post("rows_total 40;level 1");
+        for (int round = 0; round < 2; round++) {
+            wipe();
+            Groups after = post("rows_total 5;level 2");
+
+            assertThat(importAll(backup)).contains(ADDED);
+            for (Groups again : List.of(backup, older, after)) {
+                assertThat(importAll(again)).contains(TOTALS_KEPT).doesNotContain(ADDED, STORED);
+            }
+            assertThat(cluster.samples()).containsExactly("level 2", "rows_total 105");
+        }
+    }
+
+    @Test
+    void leavesATotalThatWasNeverLostOrCameBackFromTheTrash() throws Exception {
+        cluster.rule("aggregate: true");
+        Groups backup = post("rows_total 100");
+        post("rows_total 5");
+        assertThat(importAll(backup)).containsExactly(TOTALS_KEPT);
+        wipe();
+        run(new Command.Restore(List.of(KEY), true, StoreLimits.UNLIMITED));
+
+        assertThat(importAll(backup)).containsExactly(TOTALS_KEPT);
+        assertThat(cluster.samples()).containsExactly("rows_total 105");
+    }
+
+    @Test
+    void anUndoAfterTheImportDoesNotCountASeriesTwice() throws Exception {
+        cluster.rule("aggregate: true");
+        Groups backup = post("rows_total{t=\"a\"} 100;other 1");
+        post("rows_total{t=\"b\"} 7");
+        long deletion = cluster.delete(KEY, "rows_total", "").deletion();
+
+        importAll(backup);
+        cluster.restore(KEY, deletion);
+
+        assertThat(cluster.samples()).containsExactly("other 1", "rows_total{t=\"a\"} 100", "rows_total{t=\"b\"} 7");
+    }
+
+    @Test
+    void combinesExtremesAndReportsSummedGauges() throws Exception {
+        cluster.rule("aggregate: true, gauges: {peak: max, queue: sum}");
+        Groups backup = post("peak 9;queue 9");
+        wipe();
+        post("peak 1;queue 1");
+
+        assertThat(importAll(backup)).containsExactly(STORED, GAUGES_KEPT);
+        assertThat(cluster.samples()).containsExactly("peak 9", "queue 1");
+    }
+
+    @Test
+    void aPingSinceTheWipeKeepsNothingAway() throws Exception {
+        run(TestRules.put(KEY, "rows 7\n"));
+        Groups backup = ping(3, "disk full");
+        wipe();
+        ping(0, "");
+
+        assertThat(importAll(backup)).containsExactly(STORED, RUNS);
+        assertThat(importAll(backup)).isEmpty();
+        assertThat(cluster.samples()).contains("rows 7");
+        Pings pings =
+                Objects.requireNonNull(replica.view().byKey().get(KEY)).runs().pings();
+        assertThat(pings.ended()).extracting(Run::value).containsExactly(3.0, 0.0);
+        assertThat(pings.output()).isEqualTo("disk full");
+    }
+
+    @Test
+    void aLaterPostReplacesOnlyItsMetrics() throws Exception {
+        Groups backup = post("a 1;b 1");
+        wipe();
+        post("a 2");
+
+        assertThat(importAll(backup)).containsExactly(STORED, PUSHED_SINCE);
+        assertThat(cluster.samples()).containsExactly("a 2", "b 1");
+    }
+
+    @Test
+    void theLatestPutWinsInAnyOrder() throws Exception {
+        Groups older = run(TestRules.put(KEY, "a 1\nb 1\n"));
+        Groups newer = run(TestRules.put(KEY, "a 2\n"));
+        wipe();
+
+        assertThat(importAll(older)).containsExactly(STORED, NEWER_IN_TRASH);
+        assertThat(importAll(newer)).containsExactly(STORED);
+        assertThat(importAll(older)).containsExactly(PUSHED_SINCE);
+        assertThat(cluster.samples()).containsExactly("a 2");
+    }
+
+    @Test
+    void anImportedGroupGetsItsWholeLifetime() throws Exception {
+        cluster.rule("expire_after: 20s");
+        Groups backup = post("a 1");
+        cluster.pass(30);
+        assertThat(cluster.samples()).isEmpty();
+
+        importAll(backup);
+        cluster.pass(15);
+        assertThat(cluster.samples()).containsExactly("a 1");
+        cluster.pass(15);
+        assertThat(cluster.samples()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLargeGroupComesBackInParts(boolean isSum) throws Exception {
+        cluster.rule("aggregate: " + isSum);
+        Groups backup = post(IntStream.range(0, 7000)
+                .mapToObj(i -> "rows_total{i=\"" + i + "\"} " + i)
+                .collect(Collectors.joining(";")));
+        List<String> before = cluster.samples();
+        wipe();
+
+        assertThat(importAll(backup)).containsExactly(STORED);
+        assertThat(importAll(backup)).isEmpty();
+        assertThat(cluster.samples()).hasSize(7000).isEqualTo(before);
+    }
+
+    static LongStream seeds() {
+        return LongStream.range(0, Long.getLong("mixed.seeds", Seeds.count(5, 200)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void anyStateComesBackIntoAnEmptyCluster(long seed) throws Exception {
+        Groups backup = after(new MixedLog(seed, false), Groups.EMPTY, LogFormat.NEWEST);
+        replica.pass(Duration.ofDays(30_000));
+
+        importAll(backup);
+
+        assertThat(refusals).isEmpty();
+        assertThat(contents(replica.view())).isEqualTo(contents(backup));
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void aRepeatedImportChangesNoStateOfAnyMix(long seed) throws Exception {
+        MixedLog log = new MixedLog(seed, false);
+        Groups backup = after(log, Groups.EMPTY, seed % 2 == 0 ? LogFormat.NEWEST : LogFormat.BOUNDED_WORK);
+        replica.continueWith(after(log, backup, LogFormat.NEWEST));
+        replica.pass(Duration.ofDays(30_000));
+        importAll(backup);
+        Map<String, Double> once = Samples.scraped(replica.view(), new ScrapeCache(0));
+
+        importAll(backup);
+
+        assertThat(Samples.scraped(replica.view(), new ScrapeCache(0))).containsAllEntriesOf(once);
+    }
+
+    @Test
+    void importsTheBackupOfTheFirstVersion() throws Exception {
+        List<Group> groups = new ArrayList<>();
+        BackupFile.Outline outline =
+                BackupFile.readGroups(Path.of("src/test/resources/formats/v0.1/backup.qgb"), groups::add);
+        replica.pass(Duration.ofDays(30_000));
+
+        importAll(groups, outline.manifest().position().timeNanos());
+
+        assertThat(contents(replica.view()))
+                .isNotEmpty()
+                .isEqualTo(groups.stream().map(BackupImportTest::content).toList());
+    }
+
+    private static Groups after(MixedLog log, Groups start, int format) {
+        Groups view = start;
+        for (int i = 0; i < 80; i++) {
+            view = CommandExecutor.apply(view, log.next(view, format)).next();
+        }
+        return view;
+    }
+
+    private static List<List<Object>> contents(Groups view) {
+        return groupsOf(view).stream().map(BackupImportTest::content).toList();
+    }
+
+    private static List<Object> content(Group group) {
+        return List.of(
+                group.key(),
+                group.pushTimeNanos(),
+                group.failure(),
+                group.isExpired(),
+                group.hasExports(),
+                group.isRenamed(),
+                group.runs().pings().ended(),
+                group.runs().pushes(),
+                group.families().all().stream().map(GroupFamily::family).toList());
+    }
+
+    private static List<Group> groupsOf(Groups view) {
+        List<Group> groups = new ArrayList<>();
+        view.byKey().forEachEntry((key, group) -> groups.add(group));
+        return groups;
+    }
+
+    private Set<Hint.BackupEffect> importAll(Groups backup) throws Exception {
+        return importAll(groupsOf(backup), backup.position().timeNanos());
+    }
+
+    private Set<Hint.BackupEffect> importAll(List<Group> groups, long savedAtNanos) throws Exception {
+        Set<Hint.BackupEffect> effects = EnumSet.noneOf(Hint.BackupEffect.class);
+        for (Group group : groups) {
+            for (Command part : BackupCommands.of(group, savedAtNanos)) {
+                Outcome outcome = OutcomeCodec.decode(OutcomeCodec.encode(List.of(replica.run(part))))
+                        .get(0);
+                if (outcome instanceof Outcome.Accepted accepted) {
+                    effects.addAll(((Hint.FromBackup) accepted.hint().orElseThrow()).effects());
+                } else {
+                    refusals.add(outcome);
+                }
+            }
+        }
+        assertThat(Views.derived(Views.restored(replica.view()))).isEqualTo(Views.derived(replica.view()));
+        return effects;
+    }
+
+    private Groups post(String text) {
+        return run(TotalsReplica.post(KEY, text));
+    }
+
+    private Groups ping(int exitCode, String output) {
+        return run(
+                new Command.Ping(KEY, Command.Signal.EXIT, exitCode, 0, output, true, StoreLimits.UNLIMITED, "host:1"));
+    }
+
+    private void wipe() {
+        run(new Command.Wipe());
+    }
+
+    private Groups run(Command command) {
+        replica.pass(Duration.ofSeconds(1));
+        assertThat(replica.run(command)).isNotInstanceOf(Outcome.Rejected.class);
+        return replica.view();
+    }
+}
