@@ -26,9 +26,13 @@ import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.state.view.Views;
 import dev.quorumgate.storage.codec.OutcomeCodec;
+import dev.quorumgate.storage.rocks.ReadOnlyStore;
+import dev.quorumgate.storage.rocks.StoreLoader;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +41,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -210,6 +216,35 @@ class BackupImportTest {
         replica.pass(Duration.ofDays(30_000));
 
         importAll(groups, outline.manifest().position().timeNanos());
+
+        assertThat(contents(replica.view()))
+                .isNotEmpty()
+                .isEqualTo(groups.stream().map(BackupImportTest::content).toList());
+    }
+
+    /** A backup has the records of a snapshot as they are. */
+    @ParameterizedTest
+    @ValueSource(strings = {"v0.1-log4", "v0.1-log5", "v0.1-log6", "v0.1-log7"})
+    void importsTheRecordsOfEarlierVersions(String version, @TempDir Path temp) throws Exception {
+        String archive = "src/test/resources/formats/" + version + "/data.tar.gz";
+        assertThat(new ProcessBuilder("tar", "-xzf", archive, "-C", temp.toString())
+                        .start()
+                        .waitFor())
+                .isZero();
+        Path snapshot;
+        try (Stream<Path> files = Files.walk(temp)) {
+            snapshot = files.filter(path -> path.toString().contains("/raft/") && Files.exists(path.resolve("CURRENT")))
+                    .max(Comparator.naturalOrder())
+                    .orElseThrow();
+        }
+        List<Group> groups = new ArrayList<>();
+        replica.pass(Duration.ofDays(30_000));
+
+        try (ReadOnlyStore store = ReadOnlyStore.open(snapshot, snapshot)) {
+            ReadOnlyStore.About about = store.about();
+            StoreLoader.readGroups(version, about.clusterId(), store, groups::add);
+            importAll(groups, about.position().timeNanos());
+        }
 
         assertThat(contents(replica.view()))
                 .isNotEmpty()
