@@ -237,6 +237,39 @@ public class TlsClusterTest {
         TestCluster.awaitReady(node);
     }
 
+    @Tag("long")
+    @Test
+    void theFilesOfTheVerbAreRenewedOneByOneWithoutAnAlarm(TestRun run) throws Exception {
+        Path tls = run.folder("tls");
+        TestCluster cluster =
+                run.cluster().flags(flagsOfPort(run, "all", "cluster", "node")).build();
+        Cli cli = Cli.of(run, List.of(cluster.node("n1").address().admin()));
+        cli.require("tls", "init", "--dir=" + tls);
+        cli.require("tls", "node", "host1", "--dir=" + tls);
+        cli.require("tls", "operator", "alice", "--dir=" + tls);
+        Files.copy(tls.resolve("host1/ca.crt"), file(run, "all", "ca.crt"));
+        Files.copy(tls.resolve("host1/tls.crt"), file(run, "all", "node.crt"));
+        Files.copy(tls.resolve("host1/tls.key"), file(run, "all", "node.key"));
+        cluster.startAll();
+        ClusterNode node = cluster.node("n1");
+        TestCluster.awaitReady(node);
+        cli.with("QUORUMGATE_TLS_CA_FILE", "overridden").require("member", "list", "--tls-dir=" + tls.resolve("alice"));
+
+        cli.require("tls", "renew", "--authority", "--dir=" + tls);
+        Files.write(file(run, "all", "node.crt"), Files.readAllBytes(tls.resolve("host1/tls.crt")));
+        node.log().awaitSaying("authorities reloaded");
+        Files.write(file(run, "all", "ca.crt"), Files.readAllBytes(tls.resolve("host1/ca.crt")));
+        Waiting.until(
+                "the second reload",
+                () -> node.log().lines().stream()
+                                .filter(line -> line.contains("authorities reloaded"))
+                                .count()
+                        == 2);
+
+        assertThat(node.log().lines()).noneMatch(line -> line.contains("unusable"));
+        cli.with("QUORUMGATE_TLS_DIR", tls.resolve("alice").toString()).require("verify");
+    }
+
     private static TestCluster secured(TestRun run, Certificates members, Certificates operators) throws Exception {
         TestCluster.Builder builder = run.cluster();
         for (String name : NAMES) {
