@@ -151,9 +151,63 @@ class DrainTest {
         assertThat(second.get().exitCode()).as(second.get().toString()).isZero();
     }
 
+    @Tag("long")
+    @Test
+    void aPermissionToStopIsKnownToTheOthers(TestRun run) throws Exception {
+        TestCluster cluster = run.cluster().start();
+        cluster.cli().require("drain", "n3", "--wait=60s");
+
+        Cli.Result removal = cluster.cli().run("member", "remove", "n1", "--dry-run");
+        assertThat(removal.exitCode()).as(removal.toString()).isEqualTo(REFUSED);
+        assertThat(removal.err()).contains("n3 may stop at any moment", "quorumgate undrain n3");
+        for (String name : List.of("n2", "n1")) {
+            Cli.Result next = cluster.cli().run("drain", name, "--wait=3s");
+            assertThat(next.exitCode()).as(next.toString()).isEqualTo(REFUSED);
+            assertThat(next.err()).contains("n3 may stop at any moment", "quorumgate undrain n3");
+        }
+
+        cluster.cli().require("undrain", "n3");
+        cluster.cli().require("drain", "n2", "--wait=60s");
+    }
+
+    @Tag("long")
+    @Test
+    void twoNodesThatAskAtOnceRestartInTurn(TestRun run) throws Exception {
+        TestCluster cluster = run.cluster().start();
+        ClusterNode staying = cluster.followers().get(0);
+        List<ClusterNode> leaving = cluster.except(staying);
+        Scenario scenario = Scenario.begin(run, cluster);
+        PushLoad load = scenario.load(List.of(staying));
+
+        List<CompletableFuture<Cli.Result>> drains = leaving.stream()
+                .map(node -> CompletableFuture.supplyAsync(
+                        () -> drain(cluster, node.name()), task -> new Thread(task).start()))
+                .toList();
+        Waiting.until("one node may stop", () -> drains.stream().anyMatch(CompletableFuture::isDone));
+        int first = drains.get(0).isDone() ? 0 : 1;
+        int second = 1 - first;
+        assertThat(drains.get(first).get().exitCode()).isZero();
+        load.awaitMore(PUSHES);
+        assertThat(leaving.get(first).process().stop()).isZero();
+        load.awaitMore(PUSHES);
+        assertThat(drains.get(second)).isNotDone();
+
+        load.pause();
+        leaving.get(first).start();
+        assertThat(drains.get(second).get().exitCode()).isZero();
+        load.resume();
+        assertThat(leaving.get(second).process().stop()).isZero();
+        load.awaitMore(PUSHES);
+        load.pause();
+        leaving.get(second).start();
+        cluster.awaitAllReady();
+        load.resume();
+        scenario.endAndCheck();
+    }
+
     private static Cli.Result drain(TestCluster cluster, String name) {
         try {
-            return cluster.cli().run("drain", name, "--wait=60s");
+            return cluster.cli().run("drain", name, "--wait=3m");
         } catch (IOException | InterruptedException e) {
             throw new CompletionException(e);
         }

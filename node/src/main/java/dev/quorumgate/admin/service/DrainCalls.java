@@ -3,21 +3,31 @@ package dev.quorumgate.admin.service;
 import dev.quorumgate.admin.service.base.CallDeadline;
 import dev.quorumgate.admin.service.base.Round;
 import dev.quorumgate.cluster.model.ClusterAdmin;
-import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.Member;
-import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RefusedException;
+import dev.quorumgate.cluster.model.StopPermission;
+import dev.quorumgate.proto.admin.NodeReport.StopState;
 import dev.quorumgate.proto.admin.SetDrainedReply;
+import dev.quorumgate.proto.admin.SetDrainedReply.Stop;
 import dev.quorumgate.proto.admin.SetDrainedRequest;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Drains this node before a stop. */
 final class DrainCalls {
+    private static final Logger logger = LoggerFactory.getLogger(DrainCalls.class);
     private static final long PAUSE_MILLIS = 50;
+
+    /** A client that has not repeated its call for this long no longer waits. */
+    private static final long QUEUED_MILLIS_MAX = 10_000;
 
     private final ClusterAdmin admin;
     private final StopCheck stopCheck;
+    private volatile List<String> loggedAway = List.of();
 
     DrainCalls(ClusterAdmin admin) {
         this.admin = admin;
@@ -26,33 +36,69 @@ final class DrainCalls {
 
     /** Returns when another node leads, or when this one has to stay the leader. */
     SetDrainedReply set(SetDrainedRequest request, CallDeadline deadline) throws Exception {
-        boolean isForced = request.getForceClusterId().equals(admin.clusterId());
-        if (request.getDrained()) {
-            ClusterView view = Round.ask(admin, deadline);
-            boolean hasReadyOther = hasReadyOther(view);
-            // A node that is to be stopped is drained at once, even if it has to wait: the other nodes then know about
-            // it.
-            boolean isLeaving =
-                    request.getBeforeStop() && view.configuration().voters().size() > 1;
-            if (!hasReadyOther && !isForced && !isLeaving) {
-                throw new RefusedException(
-                        admin.self().name()
-                                + " is the last ready member that is not drained: clients could not use any node",
-                        Optional.empty(),
-                        "repair the other members first: quorumgate status",
-                        true);
-            }
-            boolean before = admin.setDrained(true);
-            while (hasReadyOther && leads() && !deadline.isOver()) {
-                TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
-            }
-            SetDrainedReply.Builder reply = reply(before);
-            if (request.getBeforeStop()) {
-                stopCheck.run(reply, deadline);
-            }
-            return reply.build();
+        if (!request.getDrained()) {
+            admin.stopPermission().revoke();
+            return reply(admin.setDrained(false)).build();
         }
-        return reply(admin.setDrained(false)).build();
+        OtherVoters others = new OtherVoters(
+                Round.ask(admin, deadline),
+                admin.self(),
+                request.getForceClusterId().equals(admin.clusterId()));
+        boolean isLeaving = request.getBeforeStop()
+                && others.view().configuration().voters().size() > 1;
+        if (!others.hasReady() && !others.isForced() && !isLeaving) {
+            throw new RefusedException(
+                    admin.self().name()
+                            + " is the last ready member that is not drained: clients could not use any node",
+                    Optional.empty(),
+                    "repair the other members first: quorumgate status",
+                    true);
+        }
+        return request.getBeforeStop()
+                ? beforeStop(request, others, deadline)
+                : reply(drain(others, deadline.left())).build();
+    }
+
+    private SetDrainedReply beforeStop(SetDrainedRequest request, OtherVoters others, CallDeadline deadline)
+            throws InterruptedException {
+        StopPermission permission = admin.stopPermission();
+        long waitMillis = request.hasWaitMillis() ? Math.max(0, request.getWaitMillis()) : QUEUED_MILLIS_MAX;
+        permission.queueFor(Duration.ofMillis(Math.min(waitMillis, QUEUED_MILLIS_MAX)));
+        if (others.olderVersionGoesFirst() && permission.state() != StopState.PERMITTED) {
+            return answer(admin.setDrained(false), new StopCheck.Result(Stop.COSTS_MAJORITY, others));
+        }
+        // A check without any time left would find no majority.
+        boolean before = drain(others, deadline.left().dividedBy(2));
+        return answer(before, stopCheck.run(others, request.getAcceptNoMajority(), deadline));
+    }
+
+    /** Drains this node, and waits for another leader. Returns whether it was drained before. */
+    private boolean drain(OtherVoters others, Duration time) throws InterruptedException {
+        long end = System.nanoTime() + time.toNanos();
+        boolean before = admin.setDrained(true);
+        while (others.hasReady() && leads() && end - System.nanoTime() > 0) {
+            TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+        }
+        return before;
+    }
+
+    private SetDrainedReply answer(boolean before, StopCheck.Result result) {
+        List<String> away = result.others().unreadyNames();
+        List<String> stopping = result.others().stoppingNames();
+        boolean waits = result.stop() == Stop.COSTS_MAJORITY;
+        if (waits && !away.equals(loggedAway)) {
+            logger.atInfo()
+                    .addKeyValue("away", String.join(",", away))
+                    .addKeyValue("may_stop", String.join(",", stopping))
+                    .log(
+                            "this node continues to run although it is to be stopped: the other nodes are no majority without it");
+        }
+        loggedAway = waits ? away : List.of();
+        return reply(before)
+                .setStop(result.stop())
+                .addAllAway(away)
+                .addAllStopping(stopping)
+                .build();
     }
 
     private SetDrainedReply.Builder reply(boolean before) {
@@ -65,12 +111,5 @@ final class DrainCalls {
         return admin.leader()
                 .filter(leader -> leader.id().equals(admin.self().id()))
                 .isPresent();
-    }
-
-    private boolean hasReadyOther(ClusterView view) {
-        return view.configuration().voters().stream()
-                .filter(voter -> !voter.id().equals(admin.self().id()))
-                .flatMap(voter -> view.of(voter.id()).stream())
-                .anyMatch(NodeReport::isReady);
     }
 }

@@ -11,6 +11,7 @@ import dev.quorumgate.cluster.model.NoQuorumException;
 import dev.quorumgate.cluster.model.NodeException;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.SilentMemberException;
+import dev.quorumgate.cluster.model.StopPermission;
 import dev.quorumgate.cluster.peer.PeerClient;
 import dev.quorumgate.cluster.raft.RaftNode;
 import dev.quorumgate.common.concurrent.Futures;
@@ -182,6 +183,11 @@ public final class NodeAdmin implements ClusterAdmin, Closeable {
     @Override
     public boolean setDrained(boolean drained) {
         return drain.apply(drained);
+    }
+
+    @Override
+    public StopPermission stopPermission() {
+        return reporter.stopPermission();
     }
 
     @Override

@@ -6,6 +6,7 @@ import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.model.ReplicationStatistics;
+import dev.quorumgate.cluster.model.StopPermission;
 import dev.quorumgate.cluster.model.WaitingNode;
 import dev.quorumgate.cluster.raft.RaftNode;
 import dev.quorumgate.gateway.telemetry.Readiness;
@@ -63,6 +64,10 @@ public final class NodeReporter {
         return self.get();
     }
 
+    StopPermission stopPermission() {
+        return readiness.stopPermission();
+    }
+
     NodeReport reportWithRefusedPushes() {
         return report().withRefusedPushes(refusals.entries());
     }
@@ -97,6 +102,7 @@ public final class NodeReporter {
                 .addAllAlarms(
                         alarms.board().all().stream().map(Alarm::toMessage).toList())
                 .setDrained(readiness.isDrained())
+                .setStopState(readiness.stopState())
                 .setUnreadyBecause(readiness.unreadyBecause().orElse(""))
                 .setTakingOver(readiness.isTakingOver())
                 .setUptimeSeconds(Duration.between(startedAt, now).toSeconds())

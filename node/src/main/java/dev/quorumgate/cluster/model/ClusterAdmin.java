@@ -76,6 +76,9 @@ public interface ClusterAdmin {
      */
     boolean setDrained(boolean drained);
 
+    /** The permission to stop this node. */
+    StopPermission stopPermission();
+
     /**
      * Sends a member, which may be this node, the result of a comparison: whether it has the same data as the majority. Failures are
      * only logged.

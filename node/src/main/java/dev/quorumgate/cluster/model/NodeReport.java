@@ -2,6 +2,7 @@ package dev.quorumgate.cluster.model;
 
 import dev.quorumgate.proto.admin.MemberAddress;
 import dev.quorumgate.proto.admin.NodeReport.Follower;
+import dev.quorumgate.proto.admin.NodeReport.StopState;
 import dev.quorumgate.storage.folder.NodeId;
 import java.time.Instant;
 import java.util.Arrays;
@@ -81,6 +82,15 @@ public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
 
     public boolean drained() {
         return message.getDrained();
+    }
+
+    public StopState stopState() {
+        return message.getStopState();
+    }
+
+    /** Whether the node reports that it may stop at any moment. */
+    public boolean mayStop() {
+        return stopState() == StopState.CLAIMING || stopState() == StopState.PERMITTED;
     }
 
     /** Why the node is not ready; empty if it is. */

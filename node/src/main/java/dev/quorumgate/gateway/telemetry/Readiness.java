@@ -1,5 +1,7 @@
 package dev.quorumgate.gateway.telemetry;
 
+import dev.quorumgate.cluster.model.StopPermission;
+import dev.quorumgate.proto.admin.NodeReport.StopState;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -14,6 +16,7 @@ public final class Readiness {
 
     private volatile Optional<String> unreadyBecause = Optional.of("this node is starting");
     private final AtomicBoolean isDrained = new AtomicBoolean();
+    private final StopPermission stopPermission = new StopPermission();
     private volatile boolean isTakingOver;
     private volatile Optional<String> stoppingBecause = Optional.empty();
     private volatile Optional<String> brokenBecause = Optional.empty();
@@ -41,6 +44,15 @@ public final class Readiness {
 
     public boolean isDrained() {
         return isDrained.get();
+    }
+
+    public StopPermission stopPermission() {
+        return stopPermission;
+    }
+
+    /** To the other members, a node that is shutting down is like one that has the permission. */
+    public StopState stopState() {
+        return stoppingBecause.isPresent() || brokenBecause.isPresent() ? StopState.PERMITTED : stopPermission.state();
     }
 
     /** Sets whether the node has yet to store the file of its Pushgateway, which other new members wait for. */

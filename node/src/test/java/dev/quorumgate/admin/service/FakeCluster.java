@@ -7,7 +7,9 @@ import dev.quorumgate.cluster.model.Configuration;
 import dev.quorumgate.cluster.model.GroupDigest;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NodeReport;
+import dev.quorumgate.cluster.model.StopPermission;
 import dev.quorumgate.proto.admin.NodeReport.Follower;
+import dev.quorumgate.proto.admin.NodeReport.StopState;
 import dev.quorumgate.proto.admin.Role;
 import dev.quorumgate.storage.folder.NodeId;
 import java.io.IOException;
@@ -22,7 +24,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /** Members that hold what a test says, and answer at once. */
-public final class FakeCluster implements ClusterAdmin {
+public class FakeCluster implements ClusterAdmin {
     /** Group digests of each member, in the order of their keys. */
     public final Map<String, List<GroupDigest>> held = new TreeMap<>();
 
@@ -33,6 +35,11 @@ public final class FakeCluster implements ClusterAdmin {
     final Set<String> silent = new TreeSet<>();
 
     final Set<String> drained = new TreeSet<>();
+
+    /** Members of a version that reports no permission to stop. */
+    final Set<String> older = new TreeSet<>();
+
+    private final Map<String, StopPermission> permissions = new TreeMap<>();
 
     /** Who holds what the majority does, as they were told. */
     final Map<String, Boolean> told = new TreeMap<>();
@@ -104,6 +111,10 @@ public final class FakeCluster implements ClusterAdmin {
                         .map(Member::toMessage)
                         .toList())
                 .setDrained(drained.contains(member.name()))
+                .setStopState(
+                        older.contains(member.name())
+                                ? StopState.STOP_STATE_UNSPECIFIED
+                                : permissionOf(member.name()).state())
                 .setMarkedIndex(marked)
                 .setMarkedHash(hash)
                 .setMarkedGroups(groups)
@@ -119,7 +130,7 @@ public final class FakeCluster implements ClusterAdmin {
                 .toList();
     }
 
-    private static Member member(String name) {
+    static Member member(String name) {
         return new Member(NodeId.of(name), name + ":1", name + ":2");
     }
 
@@ -163,6 +174,15 @@ public final class FakeCluster implements ClusterAdmin {
     @Override
     public boolean setDrained(boolean drained) {
         throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public StopPermission stopPermission() {
+        return permissionOf(self().name());
+    }
+
+    public StopPermission permissionOf(String name) {
+        return permissions.computeIfAbsent(name, any -> new StopPermission());
     }
 
     @Override

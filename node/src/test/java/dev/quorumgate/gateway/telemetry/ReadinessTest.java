@@ -2,10 +2,22 @@ package dev.quorumgate.gateway.telemetry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.proto.admin.NodeReport.StopState;
 import org.junit.jupiter.api.Test;
 
 class ReadinessTest {
     private final Readiness readiness = new Readiness();
+
+    @Test
+    void aShutdownCannotBeRevoked() {
+        Readiness stopping = new Readiness();
+        assertThat(stopping.stopState()).isEqualTo(StopState.STAYING);
+
+        stopping.stopping("this node is stopping");
+        stopping.stopPermission().revoke();
+
+        assertThat(stopping.stopState()).isEqualTo(StopState.PERMITTED);
+    }
 
     @Test
     void isHealthyAndNotReadyAtFirst() {

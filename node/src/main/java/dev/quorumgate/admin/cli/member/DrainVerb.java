@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -25,10 +26,9 @@ import picocli.CommandLine.Parameters;
         name = "drain",
         description = {
             "Move clients and leadership away from a node before it is stopped. Lasts until its next start.",
-            "With --wait, also wait until the other members are a majority without it. The node keeps serving "
-                    + "and voting"
-                    + " meanwhile. The command does not wait if all others are drained, too, or if there is "
-                    + "no majority anyway.",
+            "With --wait, also wait for the permission to stop it: the other members must be a majority without it and "
+                    + "without all nodes that have this permission. The node keeps serving and voting meanwhile. "
+                    + "The command does not wait if all others are being stopped, too, or if there is no majority anyway.",
             "Exit code 6: do not stop the node."
         })
 public final class DrainVerb extends OnlineVerb {
@@ -47,7 +47,9 @@ public final class DrainVerb extends OnlineVerb {
             names = "--force",
             paramLabel = "ID",
             defaultValue = "",
-            description = "Drain the node even if no other member is ready. Takes the id of the cluster.")
+            description =
+                    "Drain the node even if no other member is ready. With --wait, do not wait if all others are drained. "
+                            + "Takes the id of the cluster.")
     private String force = "";
 
     @Option(
@@ -66,7 +68,12 @@ public final class DrainVerb extends OnlineVerb {
 
     @Override
     protected ExitCode run(Endpoints endpoints) throws InterruptedException {
-        show(report(name, true, wait.isPresent() ? untilItMayBeStopped(endpoints) : drain(endpoints)));
+        show(report(
+                name,
+                true,
+                wait.isPresent()
+                        ? untilItMayBeStopped(endpoints)
+                        : endpoints.stub(timeout()).setDrained(request().build())));
         return ExitCode.DONE;
     }
 
@@ -77,7 +84,14 @@ public final class DrainVerb extends OnlineVerb {
         do {
             boolean isNeeded = System.nanoTime() - lastNeeded < BRIEF.toNanos();
             try {
-                SetDrainedReply reply = drain(endpoints);
+                SetDrainedReply reply = endpoints
+                        .stub(timeout())
+                        .setDrained(request()
+                                .setBeforeStop(true)
+                                .setWaitMillis(Math.max(
+                                        0, TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime()) - PAUSE_MILLIS))
+                                .setAcceptNoMajority(!isNeeded)
+                                .build());
                 unanswered = Optional.empty();
                 if (reply.getStop() == Stop.STOP_UNSPECIFIED) {
                     throw new CliException(
@@ -106,25 +120,23 @@ public final class DrainVerb extends OnlineVerb {
         }
         throw new CliException(
                 ExitCode.REFUSED,
-                "do not stop " + name + ": the others are no majority without it\nIt stays drained. "
-                        + "To undo that: quorumgate undrain " + name);
+                "do not stop " + name + ": the others are no majority without it\n"
+                        + "To return it to service: quorumgate undrain " + name);
     }
 
-    private SetDrainedReply drain(Endpoints endpoints) {
-        return endpoints
-                .stub(timeout())
-                .setDrained(SetDrainedRequest.newBuilder()
-                        .setName(name)
-                        .setDrained(true)
-                        .setForceClusterId(force)
-                        .setBeforeStop(wait.isPresent())
-                        .build());
+    private SetDrainedRequest.Builder request() {
+        return SetDrainedRequest.newBuilder().setName(name).setDrained(true).setForceClusterId(force);
     }
 
     private void print(SetDrainedReply reply) {
         String away = String.join(", ", reply.getAwayList());
         String text = "waiting: without " + name + " the others are no majority"
-                + (away.isEmpty() ? "" : "; not ready: " + away);
+                + (away.isEmpty() ? "" : "; not ready: " + away)
+                + reply.getStoppingList().stream()
+                        .map(other -> "\n" + other
+                                + " may stop at any moment. Restart it, or take its permission back: quorumgate undrain "
+                                + other)
+                        .collect(Collectors.joining());
         if (!text.equals(printed)) {
             say(text);
             printed = text;

@@ -58,12 +58,35 @@ final class ChangeGuard {
             throws RefusedException {
         Predicate<NodeId> isHealthy = id -> added.filter(id::equals).isPresent() || isHealthy(id);
         QuorumChange change = QuorumChange.of(from, to, isHealthy);
+        requireMajorityAfterStops(action, from, to, isHealthy);
         boolean passes = change.verdict() == QuorumChange.Verdict.SAFE || (isForced && change.mayBeForced());
         if (!passes) {
             throw new RefusedException(
                     refusal(action, change), Optional.of(change), instead(from, change), change.mayBeForced());
         }
         return change;
+    }
+
+    /** Checks that the voters with a permission to stop can still use it after a change. */
+    private void requireMajorityAfterStops(
+            String action, Configuration from, Configuration to, Predicate<NodeId> isHealthy) throws RefusedException {
+        Predicate<NodeId> mayStop =
+                id -> view.of(id).filter(NodeReport::mayStop).isPresent();
+        Optional<String> stopping = to.voters().stream()
+                .filter(voter -> mayStop.test(voter.id()))
+                .map(Member::name)
+                .findFirst();
+        if (isForced || stopping.isEmpty() || from.voters().equals(to.voters())) {
+            return;
+        }
+        QuorumChange change = QuorumChange.of(from, to, isHealthy.and(mayStop.negate()));
+        if (change.verdict() == QuorumChange.Verdict.LOSES) {
+            throw new RefusedException(
+                    stopping.get() + " may stop at any moment, so " + refusal(action, change),
+                    Optional.of(change),
+                    "restart it first, or take its permission back: quorumgate undrain " + stopping.get(),
+                    true);
+        }
     }
 
     private static String refusal(String action, QuorumChange change) {
@@ -105,8 +128,9 @@ final class ChangeGuard {
      * @param added a new member, which counts as healthy before it is in the configuration, because it catches up first
      */
     void requireMajority(Configuration from, Configuration to, Member added) throws RefusedException {
-        QuorumChange step =
-                QuorumChange.of(from, to, id -> isHealthy(id) || (id.equals(added.id()) && !from.has(added.id())));
+        Predicate<NodeId> isHealthy = id -> isHealthy(id) || (id.equals(added.id()) && !from.has(added.id()));
+        requireMajorityAfterStops("a step of the replacement", from, to, isHealthy);
+        QuorumChange step = QuorumChange.of(from, to, isHealthy);
         if (step.verdict() == QuorumChange.Verdict.LOSES && !(isForced && step.mayBeForced())) {
             throw new RefusedException(
                     refusal("removing the old member first", step),

@@ -40,6 +40,18 @@ class ReplaceCallTest {
     }
 
     @Test
+    void keepsAVoterThatIsNeededWhileAnotherMayStop() {
+        hasMembers("n1", "n2", "n3");
+        assertThat(cluster.permissionOf("n3").claim().grant()).isTrue();
+
+        assertThatThrownBy(() -> replace("n2", address("n2", "127.0.0.1:1", "127.0.0.1:2")))
+                .hasMessageStartingWith("n3 may stop at any moment")
+                .isInstanceOfSatisfying(
+                        RefusedException.class,
+                        refused -> assertThat(refused.instead()).endsWith("quorumgate undrain n3"));
+    }
+
+    @Test
     void refusesToReplaceAVoterWithAnotherVoter() {
         hasMembers("n1", "n2", "n3", "n4", "n5");
 
