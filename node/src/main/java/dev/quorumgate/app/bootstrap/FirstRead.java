@@ -23,7 +23,7 @@ public final class FirstRead {
 
     private FirstRead() {}
 
-    /** @param unready receives the reason after each failed attempt */
+    /** Repeats a read until one succeeds, and passes the reason for each failure to {@code unready}. */
     public static void await(RaftNode node, Consumer<String> unready) throws InterruptedException {
         while (true) {
             try {
