@@ -141,7 +141,11 @@ public final class ScheduledBackups {
     private void take(BackupFolder folder) throws IOException, NodeException, InterruptedException {
         Instant begun = clock.get();
         pause(atMostHalfAnInterval(RETRY_PAUSE));
-        folder.prune(settings.keep()); // so that a lower --backup.keep makes room in a full folder
+        try {
+            folder.prune(settings.keep()); // so that a lower --backup.keep makes room in a full folder
+        } catch (IOException e) {
+            logger.debug("an old backup cannot be deleted; the attempt after the new one reports that", e);
+        }
         try {
             try (FileChannel file = folder.begin()) {
                 source.writeTo(

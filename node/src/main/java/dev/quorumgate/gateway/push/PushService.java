@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
@@ -129,13 +130,15 @@ public final class PushService {
 
     /** Returns the result that a push would have now, and stores nothing. */
     public CompletableFuture<PushResult> dryRun(Client client, Push push, RawBody body) {
+        long nowNanos = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
         return run(
                 client,
                 push,
                 body,
                 command -> reader.linearizable()
-                        .thenApplyAsync(view ->
-                                CommandExecutor.tried(view, command).outcomes().get(0)));
+                        .thenApplyAsync(view -> CommandExecutor.tried(view, command, nowNanos)
+                                .outcomes()
+                                .get(0)));
     }
 
     private CompletableFuture<PushResult> run(

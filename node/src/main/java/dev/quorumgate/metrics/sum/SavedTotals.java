@@ -47,7 +47,10 @@ public record SavedTotals(MetricFamily changed, boolean hasStored, boolean hasAd
             Metric since = Amounts.value(now);
             hasNow = now.nextMetric();
             boolean hasBegunAgain = createdNanos(since) > Math.max(savedAtNanos, createdNanos(before));
-            Metric next = !isPushedSince && createdNanos(since) == createdNanos(before) ? before : since;
+            // A total can grow without a later push time, as by an import or while the time of the log stands still.
+            boolean isOutdated =
+                    !isPushedSince && createdNanos(since) == createdNanos(before) && count(since) <= count(before);
+            Metric next = isOutdated ? before : since;
             if (hasBegunAgain || isExtreme) {
                 try {
                     next = sum.add(Optional.of(before), since);
@@ -64,6 +67,18 @@ public record SavedTotals(MetricFamily changed, boolean hasStored, boolean hasAd
             }
         }
         return new SavedTotals(changed.build(present.metadata()), hasStored, hasAdded, hasKept);
+    }
+
+    /** Returns the value of a counter, or the number of observations; 0 for a gauge. */
+    private static double count(Metric metric) {
+        if (metric.hasHistogram()) {
+            return Amounts.count(
+                    metric.getHistogram().getSampleCountFloat(),
+                    metric.getHistogram().getSampleCount());
+        }
+        return metric.hasSummary()
+                ? metric.getSummary().getSampleCount()
+                : metric.getCounter().getValue();
     }
 
     /** Returns 0 for a series without a creation time, such as a gauge. */

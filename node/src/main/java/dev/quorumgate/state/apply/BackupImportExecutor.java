@@ -28,6 +28,7 @@ import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.History;
 import dev.quorumgate.state.view.RecentPushers;
 import dev.quorumgate.state.view.Refusal;
+import java.time.Instant;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -56,6 +57,9 @@ final class BackupImportExecutor {
     private final Set<BackupEffect> effects = EnumSet.noneOf(BackupEffect.class);
     private final SortedMap<String, GroupFamily> written = new TreeMap<>(CodePointOrder.INSTANCE);
 
+    /** The ids of the deletions of series from the target group. To find them takes a search of the whole trash. */
+    private List<Long> deletions = List.of();
+
     BackupImportExecutor(EntryContext entry, Caller caller, Command.Push push) {
         this.entry = entry;
         this.caller = caller;
@@ -70,6 +74,14 @@ final class BackupImportExecutor {
         Optional<String> tooLong = delta.tooLong(push.key());
         if (tooLong.isPresent()) {
             return new Outcome.Rejected(Outcome.Cause.TOO_LARGE, tooLong.get(), 0);
+        }
+        if (saved.savedAtNanos() > entry.timeNanos()) {
+            // Later pushes would look older than the backup.
+            return new Outcome.Rejected(
+                    Outcome.Cause.INCONSISTENT,
+                    "the backup is from " + Instant.EPOCH.plusNanos(saved.savedAtNanos())
+                            + ", which is later than the clock of this cluster; import it after that time, or use 'backup restore'",
+                    0);
         }
         GroupsDelta.Savepoint groupsBefore = delta.savepoint();
         History historyBefore = entry.history().savepoint();
@@ -96,6 +108,9 @@ final class BackupImportExecutor {
                 .spendExcused(
                         present.families().size() + saved.runs().size(),
                         present.families().workToUnpack());
+        deletions = entry.trash().seriesOf(present.key()).stream()
+                .map(DeletedGroup::deletion)
+                .toList();
         boolean isPushedSince = isPushedSince(present);
         boolean usesPut = aggregation.isEmpty() && !saved.replacedBy().isEmpty();
         for (MetricFamily family : push.families()) {
@@ -168,12 +183,12 @@ final class BackupImportExecutor {
         } else if (present == null
                 || present.pushedAtNanos() < timeOf(family.name())
                 || present.metadata().type() != family.type()) {
-            store(group, family);
+            store(family);
         } else {
             // It is the same push. Series are missing if they were deleted, or if the family comes in parts.
             SeriesTree series = totals.seriesOf(present);
             if (series.among(family, totals::spend).size() < family.metricCount()) {
-                overlay(group, present, series, family);
+                overlay(present, series, family);
                 effects.add(BackupEffect.STORED);
             }
         }
@@ -197,7 +212,7 @@ final class BackupImportExecutor {
         long addsAfterNanos = family.equals(original) ? saved.savedAtNanos() : Long.MAX_VALUE;
         GroupFamily present = group.families().get(family.name());
         if (present == null) {
-            store(group, family);
+            store(family);
             return;
         }
         if (!present.metadata().type().fits(family.type())) {
@@ -230,7 +245,7 @@ final class BackupImportExecutor {
                             : mode == GaugeMode.SUM ? BackupEffect.GAUGES_KEPT : BackupEffect.PUSHED_SINCE);
         }
         if (result.changed().metricCount() > 0) {
-            overlay(group, present, series, result.changed());
+            overlay(present, series, result.changed());
         }
     }
 
@@ -254,18 +269,18 @@ final class BackupImportExecutor {
         }
     }
 
-    private void store(Group group, MetricFamily family) {
+    private void store(MetricFamily family) {
         entry.work().spendExcused(0, family.byteCount());
         written.put(family.name(), asSaved(family));
         effects.add(BackupEffect.STORED);
-        removeFromTrash(group.key(), family);
+        removeFromTrash(family);
     }
 
     private GroupFamily asSaved(MetricFamily family) {
         return new GroupFamily(family, caller.sequence(), notAfterNow(timeOf(family.name())), delta.renewal());
     }
 
-    private void overlay(Group group, GroupFamily present, SeriesTree series, MetricFamily changed) {
+    private void overlay(GroupFamily present, SeriesTree series, MetricFamily changed) {
         written.put(
                 changed.name(),
                 totals.compact(new GroupFamily(
@@ -274,17 +289,20 @@ final class BackupImportExecutor {
                         0,
                         Math.max(present.pushedAtNanos(), notAfterNow(timeOf(changed.name()))),
                         present.tree() == null ? 0 : present.renewedNanos())));
-        removeFromTrash(group.key(), changed);
+        removeFromTrash(changed);
     }
 
     /** To undo the deletion of these series would add their counts a second time. */
-    private void removeFromTrash(GroupingKey key, MetricFamily restored) {
-        for (DeletedGroup deleted : entry.trash().seriesOf(key)) {
-            GroupFamilies families = deleted.group().families();
-            GroupFamily family = families.get(restored.name());
-            if (family == null) {
+    private void removeFromTrash(MetricFamily restored) {
+        totals.spend(deletions.size());
+        for (long id : deletions) {
+            DeletedGroup deleted = entry.trash().series(id);
+            GroupFamily family =
+                    deleted == null ? null : deleted.group().families().get(restored.name());
+            if (deleted == null || family == null) {
                 continue;
             }
+            GroupFamilies families = deleted.group().families();
             SeriesTree series = totals.seriesOf(family);
             SeriesTree rest = series.without(series.among(restored, totals::spend), totals::spend);
             if (rest.size() < series.size() && family.pushedAtNanos() > timeOf(family.name())) {

@@ -48,12 +48,17 @@ public final class CommandExecutor {
 
     /** Returns the effect that a command would have on a view. */
     public static Transition tried(Groups view, Command command) {
+        return tried(view, command, view.position().timeNanos());
+    }
+
+    /** The same at a later time than that of the last entry. */
+    public static Transition tried(Groups view, Command command, long timeNanos) {
         // The view raises this format to that of real entries.
         return apply(
                 view,
                 new Batch(
                         view.position().appliedIndex() + 1,
-                        view.position().timeNanos(),
+                        timeNanos,
                         List.of(command),
                         LogFormat.HISTORY,
                         OptionalLong.of(Long.MAX_VALUE)));

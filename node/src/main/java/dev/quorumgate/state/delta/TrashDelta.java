@@ -59,8 +59,14 @@ public final class TrashDelta {
 
     /** Returns the series of a deletion that can be restored; null if there are none. */
     public @Nullable DeletedGroup series(GroupingKey key, long deletion) {
+        DeletedGroup deleted = series(deletion);
+        return deleted == null || !deleted.key().equals(key) ? null : deleted;
+    }
+
+    /** The same for any group. */
+    public @Nullable DeletedGroup series(long deletion) {
         DeletedGroup deleted = trash.series().get(deletion);
-        return deleted == null || !deleted.key().equals(key) || deleted.isExpired(timeNanos) ? null : deleted;
+        return deleted == null || deleted.isExpired(timeNanos) ? null : deleted;
     }
 
     /**

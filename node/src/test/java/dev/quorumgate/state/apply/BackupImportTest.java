@@ -87,6 +87,31 @@ class BackupImportTest {
     }
 
     @Test
+    void leavesATotalThatGrewWhileTheTimeStoodStill() throws Exception {
+        cluster.rule("aggregate: true");
+        Groups backup = post("rows_total 100");
+        replica.run(TotalsReplica.post(KEY, "rows_total 5"));
+        assertThat(replica.view().position().timeNanos())
+                .isEqualTo(backup.position().timeNanos());
+
+        assertThat(importAll(backup)).containsExactly(TOTALS_KEPT);
+        assertThat(cluster.samples()).containsExactly("rows_total 105");
+    }
+
+    @Test
+    void refusesABackupThatIsAheadOfTheClock() throws Exception {
+        Groups backup = post("a 1");
+        wipe();
+
+        importAll(
+                groupsOf(backup),
+                backup.position().timeNanos() + Duration.ofHours(1).toNanos());
+
+        assertThat(refusals).singleElement().asString().contains("later than the clock of this cluster");
+        assertThat(cluster.samples()).isEmpty();
+    }
+
+    @Test
     void anUndoAfterTheImportDoesNotCountASeriesTwice() throws Exception {
         cluster.rule("aggregate: true");
         Groups backup = post("rows_total{t=\"a\"} 100;other 1");

@@ -1,5 +1,6 @@
 package dev.quorumgate.state.apply;
 
+import dev.quorumgate.admin.cli.importing.BackupCommands;
 import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricType;
@@ -10,6 +11,7 @@ import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.ExportCommands;
+import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.PushLimits;
 import dev.quorumgate.state.command.PushRules;
 import dev.quorumgate.state.command.SeriesChoice;
@@ -76,6 +78,7 @@ public final class MixedLog {
     private final boolean hasOddKeys;
 
     private Groups view = Groups.EMPTY;
+    private Groups backup = Groups.EMPTY;
 
     public MixedLog(long seed, boolean hasUncheckedPushes) {
         this.random = new Random(new SplittableRandom(seed).nextLong());
@@ -88,7 +91,10 @@ public final class MixedLog {
         view = current;
         long index = view.position().appliedIndex() + 1;
         long seconds = oneIn(200) ? 90_000 : pick(List.of(0, 1, 1, 60, -500));
-        List<Command> commands = some(pick(List.of(1, 1, 1, 3)), this::command);
+        backup = oneIn(20) ? view : backup;
+        List<Command> commands = some(
+                pick(List.of(1, 1, 1, 3)),
+                () -> format >= LogFormat.FITTING_KEYS && oneIn(12) ? importOfBackup() : command());
         return new Batch(
                 index,
                 Math.max(TestExports.TIME, view.position().timeNanos() + TimeUnit.SECONDS.toNanos(seconds)),
@@ -120,6 +126,18 @@ public final class MixedLog {
                         oneIn(2) ? Optional.of(idempotencyKey()) : Optional.empty());
             default -> action();
         };
+    }
+
+    private Command importOfBackup() {
+        Group saved = backup.byKey().get(keyIn(backup.byKey()));
+        try {
+            List<Command> parts = saved == null
+                    ? List.of()
+                    : BackupCommands.of(saved, backup.position().timeNanos(), flags());
+            return parts.isEmpty() ? command() : pick(parts);
+        } catch (Exception e) {
+            throw new AssertionError("a stored group cannot be imported: " + saved, e);
+        }
     }
 
     private Command action() {

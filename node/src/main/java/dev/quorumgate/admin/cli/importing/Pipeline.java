@@ -4,6 +4,7 @@ import io.grpc.StatusRuntimeException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -57,10 +58,10 @@ final class Pipeline<T> implements AutoCloseable {
             if (e.getCause() instanceof StatusRuntimeException status) {
                 throw status;
             }
-            throw new IllegalStateException(e.getCause());
+            throw new CompletionException(e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException(e);
+            throw new CompletionException(e);
         }
     }
 }

@@ -28,6 +28,10 @@ public final class BackupCommands {
     private BackupCommands() {}
 
     public static List<Command> of(Group group, long savedAtNanos) throws Exception {
+        return of(group, savedAtNanos, new PushRules(true, PushLimits.UNLIMITED, StoreLimits.UNLIMITED));
+    }
+
+    public static List<Command> of(Group group, long savedAtNanos, PushRules flags) throws Exception {
         List<EncodedCommand> commands = new ArrayList<>();
         for (PushRequest part : GroupParts.of(group, savedAtNanos)) {
             Command command = PushCommands.command(
@@ -36,7 +40,7 @@ public final class BackupCommands {
                             .toList()),
                     PushBody.of(part.getBody().toByteArray()).parse(part.getContentType(), NameRules.UTF8),
                     Command.Scope.NAMED_FAMILIES,
-                    new PushRules(true, PushLimits.UNLIMITED, StoreLimits.UNLIMITED),
+                    flags,
                     "");
             if (!(command instanceof Command.Push push)) {
                 return List.of(); // format 7 could store a group that contradicts itself, which a node refuses
