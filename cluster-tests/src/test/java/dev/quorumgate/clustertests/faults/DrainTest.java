@@ -145,7 +145,7 @@ class DrainTest {
         cluster.cli().require("drain", "n3", "--wait=60s");
         assertThat(lost.gateway().isReady()).isTrue();
 
-        // All of them will be stopped, so none waits for another.
+        // All of them will be stopped, so they wait only for half a minute.
         CompletableFuture<Cli.Result> second = CompletableFuture.supplyAsync(() -> drain(cluster, "n2"));
         assertThat(drain(cluster, "n1").exitCode()).isZero();
         assertThat(second.get().exitCode()).as(second.get().toString()).isZero();

@@ -18,10 +18,10 @@ record OtherVoters(ClusterView view, Member self, boolean isForced) {
         return reports().anyMatch(NodeReport::isReady);
     }
 
-    /** Whether this node has no vote, or the whole cluster is being stopped. */
+    /** Whether this node has no vote, or all others may stop already. */
     boolean needNoMajority() {
         return !view.configuration().isVoter(self.id())
-                || (!hasStaying() && reports().count() == members().count());
+                || reports().filter(this::isGivenUp).count() == members().count();
     }
 
     /** Whether a voter answers and is not to be stopped. */
@@ -69,7 +69,11 @@ record OtherVoters(ClusterView view, Member self, boolean isForced) {
     }
 
     private boolean isLeaving(NodeReport report) {
-        return mayStop(report) || report.stopState() == StopState.QUEUED || (isForced && report.drained());
+        return isGivenUp(report) || report.stopState() == StopState.QUEUED;
+    }
+
+    private boolean isGivenUp(NodeReport report) {
+        return mayStop(report) || (isForced && report.drained());
     }
 
     private static boolean keepsRunning(NodeReport report) {

@@ -51,7 +51,7 @@ class StopCheckTest {
         "3, '',    '',    n2,    '',    SAFE",
         "3, '',    '',    '',    n3,    COSTS_MAJORITY",
         "3, '',    n2,    '',    n3,    COSTS_MAJORITY",
-        "3, '',    '',    n2,    n3,    SAFE",
+        "3, '',    '',    n2,    n3,    COSTS_NOTHING",
         "3, n2,    n3,    '',    '',    COSTS_MAJORITY",
         "3, n2,    '',    n3,    '',    COSTS_NOTHING",
         "3, n2 n3, '',    '',    '',    COSTS_NOTHING",
@@ -92,13 +92,18 @@ class StopCheckTest {
         }
     }
 
+    /** The first one may only restart, or a client that seems to wait may have been killed. */
     @Test
-    void allNodesStopIfAllAsk() throws Exception {
+    void ifAllNodesAskOneStopsAtOnceAndTheOthersWhenTheirClientsHaveWaited() throws Exception {
         for (int seed = 0; seed < 30; seed++) {
             hasVoters(3);
 
-            assertThat(interleave(names("n1 n2 n3"), seed)).as("seed %d", seed).isPositive();
-            assertThat(interleave(names("n1 n2 n3"), seed)).as("seed %d", seed).isEqualTo(3);
+            assertThat(interleave(names("n1 n2 n3"), seed)).as("seed %d", seed).isOne();
+            assertThat(interleave(names("n1 n2 n3"), seed)).as("seed %d", seed).isOne();
+            for (String name : names("n1 n2 n3")) {
+                call(request(name).setAcceptNoMajority(true));
+                assertThat(state(name)).as("seed %d", seed).isEqualTo(StopState.PERMITTED);
+            }
         }
     }
 
@@ -198,6 +203,7 @@ class StopCheckTest {
             turns.remove(random.nextInt(turns.size())).release();
             paused.acquire();
         }
+        beforeReport = () -> {};
         int permitted = 0;
         for (FutureTask<Stop> call : calls) {
             permitted += call.get() == Stop.SAFE ? 1 : 0;

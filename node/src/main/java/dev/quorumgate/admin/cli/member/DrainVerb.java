@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
             "Move clients and leadership away from a node before it is stopped. Lasts until its next start.",
             "With --wait, also wait for the permission to stop it: the other members must be a majority without it and "
                     + "without all nodes that have this permission. The node keeps serving and voting meanwhile. "
-                    + "The command does not wait if all others are being stopped, too, or if there is no majority anyway.",
+                    + "The command waits only 30 s if all others are being stopped, too, or if there is no majority anyway.",
             "Exit code 6: do not stop the node."
         })
 public final class DrainVerb extends OnlineVerb {
@@ -102,10 +102,10 @@ public final class DrainVerb extends OnlineVerb {
                 }
                 if (reply.getStop() == Stop.COSTS_MAJORITY) {
                     lastNeeded = System.nanoTime();
-                    print(reply);
                 } else if (reply.getStop() != Stop.COSTS_NOTHING || !isNeeded) {
                     return reply;
                 }
+                print(reply);
             } catch (CliException | StatusRuntimeException e) {
                 if (!isNeeded || isFinal(e)) {
                     throw e;
