@@ -198,6 +198,20 @@ tests:
         eval_time: 80m
         exp_samples:
           - {labels: 'ALERTS{alertname="QuorumgateQuorumAtRisk", alertstate="firing", severity="critical", job="quorumgate-nodes"}', value: 1}
+  - name: two members were added without a vote
+    interval: 1m
+    input_series:
+      - {series: 'quorumgate_build_info{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
+      - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
+      - {series: 'quorumgate_raft_tolerance{job="quorumgate-nodes", instance="n1"}', values: '0x100'}
+      - {series: 'quorumgate_raft_voters{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
+      - {series: 'quorumgate_raft_non_voters{job="quorumgate-nodes", instance="n1"}', values: '1x30 2x70'}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 29m, exp_samples: []}
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 80m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="QuorumgateQuorumAtRisk", alertstate="firing", severity="critical", job="quorumgate-nodes"}', value: 1}
   - name: a node alone has none to lose, and that is no alarm
     interval: 1m
     input_series:

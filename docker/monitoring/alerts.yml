@@ -54,12 +54,12 @@ groups:
           description: The leader has not heard from {{ $labels.member }} for {{ $value | humanizeDuration }}. Clients notice nothing as long as a majority of the members is running.
           runbook_url: '{{ query "quorumgate_docs:info" | first | label "url" }}/docs?page=docs/runbooks/QuorumgateMemberDown.md'
       - alert: QuorumgateQuorumAtRisk
-        expr: max by (job) (quorumgate_raft_tolerance) <= 0 and max by (job) (quorumgate_raft_voters) > 1
+        expr: max by (job) (quorumgate_raft_tolerance) <= 0 and max by (job) (quorumgate_raft_voters > 1 or quorumgate_raft_non_voters > 1)
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: Quorumgate cannot tolerate another failure.
-          description: Only a bare majority of the members is running. Clients notice nothing yet, but the next failure stops pushes and scrapes.
+          description: Only a bare majority of the members is running, or too few of them have a vote. Clients notice nothing yet, but the next failure stops pushes and scrapes.
           runbook_url: '{{ query "quorumgate_docs:info" | first | label "url" }}/docs?page=docs/runbooks/QuorumgateQuorumAtRisk.md'
       - alert: QuorumgateTargetDown
         expr: up{job=~"pushed|quorumgate.*"} == 0
