@@ -23,6 +23,7 @@ import dev.quorumgate.cluster.raft.snapshot.PinnedSnapshot;
 import dev.quorumgate.cluster.raft.snapshot.SnapshotRequests;
 import dev.quorumgate.cluster.raft.workaround.CommitIndexRequests;
 import dev.quorumgate.cluster.raft.workaround.ConnectionWatch;
+import dev.quorumgate.cluster.raft.workaround.PeerAddresses;
 import dev.quorumgate.cluster.raft.write.EntryAppender;
 import dev.quorumgate.cluster.raft.write.FormatRecorder;
 import dev.quorumgate.cluster.raft.write.LeaderChecks;
@@ -55,6 +56,8 @@ final class RunningRaft implements Closeable {
 
     /** Enough for several elections on ordinary networks. */
     private static final long QUICK_START_MILLIS = 1500;
+
+    private static final long ADDRESS_CHECK_MILLIS = 1000;
 
     private static final Logger logger = LoggerFactory.getLogger(RunningRaft.class);
 
@@ -118,6 +121,7 @@ final class RunningRaft implements Closeable {
                 System::nanoTime,
                 connections::run);
         connections.every(watch::periodMillis, watch::check);
+        connections.every(ADDRESS_CHECK_MILLIS, new PeerAddresses(server.getDivision(division.groupId()))::update);
         connections.later(QUICK_START_MILLIS, () -> RatisProperties.endQuickStart(server.getProperties(), settings));
         removal.begin(division);
     }

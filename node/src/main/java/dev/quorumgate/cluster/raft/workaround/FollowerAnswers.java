@@ -43,6 +43,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>If an entry
  * is missing, Ratis refuses each later request, and the leader starts over each time. Heartbeats have a separate connection
  * and overtake entries, which has the same effect. Here, only the first refusal is passed on.
+ *   <li>If a request begins at the start of the log, Ratis commits one entry more than it has compared. That may be the first entry of a
+ * leader whose term was cut short, and this node would then refuse the true one forever. Here, the commit index of such a request is lowered.
  * </ul>
  */
 public final class FollowerAnswers implements ServerInterceptor {
@@ -77,7 +79,8 @@ public final class FollowerAnswers implements ServerInterceptor {
         return new ForwardingServerCallListener.SimpleForwardingServerCallListener<>(next.startCall(answers, headers)) {
             @Override
             @SuppressWarnings("unchecked") // converts one AppendEntriesRequestProto into another
-            public void onMessage(Q message) {
+            public void onMessage(Q sent) {
+                Q message = sent instanceof AppendEntriesRequestProto request ? (Q) withSafeCommit(request) : sent;
                 if (message instanceof AppendEntriesRequestProto request && request.getEntriesCount() > 0) {
                     lastEntriesNanos.set(System.nanoTime());
                     answers.expect(request);
@@ -90,6 +93,17 @@ public final class FollowerAnswers implements ServerInterceptor {
                 }
             }
         };
+    }
+
+    private static AppendEntriesRequestProto withSafeCommit(AppendEntriesRequestProto request) {
+        if (request.hasPreviousLog()) {
+            return request;
+        }
+        int count = request.getEntriesCount();
+        long compared = count == 0 ? NO_INDEX : request.getEntries(count - 1).getIndex();
+        return request.toBuilder()
+                .setLeaderCommit(Math.min(request.getLeaderCommit(), compared))
+                .build();
     }
 
     /** A request without the entries up to {@code committed}. It is unchanged if it has none of them, or only these. */

@@ -5,7 +5,6 @@ import dev.quorumgate.common.text.FileFailure;
 import dev.quorumgate.storage.folder.DurableFile;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Properties;
@@ -62,18 +61,8 @@ public final class VoteFile implements RaftStorageMetadataFile {
                 storage.getStorageDir().getCurrentDir().toPath().resolve(NAME),
                 storage.getMetadataFile().getMetadata(),
                 isClosed);
-        try {
-            ((AtomicReference<Object>) field(field(storage, "metaFile"), "ref")).set(own);
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("this version of Ratis keeps its vote elsewhere", e);
-        }
+        ((AtomicReference<Object>) PrivateField.of(PrivateField.of(storage, "metaFile"), "ref")).set(own);
         return own;
-    }
-
-    private static Object field(Object owner, String name) throws ReflectiveOperationException {
-        Field field = owner.getClass().getDeclaredField(name);
-        field.setAccessible(true);
-        return field.get(owner);
     }
 
     /** Writes a file in the format of Ratis. */

@@ -75,6 +75,21 @@ class FollowerAnswersTest {
     }
 
     @Test
+    void commitsNothingThatARequestAtTheStartOfTheLogHasNotCompared() {
+        committed = -1;
+
+        leader.onMessage(
+                AppendEntriesRequestProto.newBuilder().setLeaderCommit(4).build());
+        leader.onMessage(
+                entries(0, 1).toBuilder().clearPreviousLog().setLeaderCommit(4).build());
+        leader.onMessage(entries(2, 3).toBuilder().setLeaderCommit(4).build());
+
+        assertThat(received)
+                .extracting(AppendEntriesRequestProto::getLeaderCommit)
+                .containsExactly(-1L, 1L, 4L);
+    }
+
+    @Test
     void skipsEntriesThatAreAlreadyCommitted() {
         leader.onMessage(entries(2, 5));
 

@@ -1,0 +1,41 @@
+package dev.quorumgate.cluster.raft.workaround;
+
+import java.util.Map;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerRpcWithProxy;
+import org.apache.ratis.util.PeerProxyMap;
+
+/**
+ * Makes Ratis connect to the addresses of its newest configuration. Ratis keeps the first address that it sees for an id. A node that
+ * joins reads all earlier configurations in the log, and there a member that began alone has a loopback address. As the leader, the new node
+ * would never reach that member.
+ */
+public final class PeerAddresses {
+    private final RaftServer.Division division;
+    private final PeerProxyMap<?> connections;
+    private final Map<?, ?> peers;
+
+    public PeerAddresses(RaftServer.Division division) {
+        this.division = division;
+        this.connections =
+                ((RaftServerRpcWithProxy<?, ?>) division.getRaftServer().getServerRpc()).getProxies();
+        this.peers = (Map<?, ?>) PrivateField.of(connections, "peers");
+    }
+
+    /** Replaces each address that is outdated. */
+    public void update() {
+        for (RaftPeer current : division.getRaftConf().getCurrentPeers()) {
+            Object known = peers.get(current.getId());
+            if (known != null
+                    && !((RaftPeer) PrivateField.of(known, "peer")).getAddress().equals(current.getAddress())) {
+                // Ratis takes this lock before it reports a missing peer.
+                synchronized (PrivateField.of(connections, "resetLock")) {
+                    connections.resetProxy(current.getId());
+                    peers.remove(current.getId());
+                    connections.addRaftPeers(current);
+                }
+            }
+        }
+    }
+}
