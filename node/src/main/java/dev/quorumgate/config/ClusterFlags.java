@@ -3,7 +3,6 @@ package dev.quorumgate.config;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.Members;
 import dev.quorumgate.common.text.Problems;
-import dev.quorumgate.storage.folder.DataFolder;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -126,10 +125,11 @@ final class ClusterFlags {
     }
 
     private List<Member> candidatesIn(Members all) {
-        // The default name holds wherever that member could listen.
+        // The default name holds wherever that member could listen, unless another one has the name of this machine.
+        boolean listensAnyway = values.isGiven(Flag.CLUSTER_LISTEN_ADDRESS)
+                && all.except(FIRST_NAME).stream().noneMatch(other -> OwnHost.isNamed(other.host(), machine));
         Optional<Member> first = all.named(FIRST_NAME)
-                .filter(member ->
-                        values.isGiven(Flag.CLUSTER_LISTEN_ADDRESS) || OwnHost.resolvesHere(member.host(), machine));
+                .filter(member -> listensAnyway || machine.locate(member.host()).isHere());
         if (first.isPresent()) {
             return List.of(first.get());
         }
@@ -156,7 +156,8 @@ final class ClusterFlags {
 
     /** This node, if no list has its address: it starts a cluster of its own, or joins one. */
     private Member unlisted(Path storage) {
-        ListenAddress reached = raftAddress();
+        Optional<StoredMember> stored = StoredMember.in(storage);
+        ListenAddress reached = raftAddress(stored.flatMap(StoredMember::host));
         if (reached.isAnywhere() && !join.isEmpty()) {
             problems.add(
                     Flag.CLUSTER_ADVERTISE_ADDRESS,
@@ -174,18 +175,19 @@ final class ClusterFlags {
             adminPort ^=
                     1; // so that the following checks can continue: a member with the same port for both is refused
         }
-        return new Member(name(host, storage), host, reached.port(), adminPort);
+        return new Member(name(host, stored.map(StoredMember::name)), host, reached.port(), adminPort);
     }
 
-    private ListenAddress raftAddress() {
-
+    /** A member keeps its host. One that is derived again can differ, as while the DNS is down, and would take it out of its cluster. */
+    private ListenAddress raftAddress(Optional<String> storedHost) {
         if (values.isGiven(Flag.CLUSTER_ADVERTISE_ADDRESS)) {
             return advertised(Flag.CLUSTER_ADVERTISE_ADDRESS, listen.port());
         }
         return remoteMember()
                 .filter(any -> !hasListenHost())
                 .map(other ->
-                        new ListenAddress(OwnHost.writtenLike(other, machine).orElse(""), listen.port()))
+                        storedHost.or(() -> OwnHost.writtenLike(other, machine)).orElse(""))
+                .map(host -> new ListenAddress(host, listen.port()))
                 .orElse(listen);
     }
 
@@ -207,13 +209,13 @@ final class ClusterFlags {
      * A node that joins is named after its host. With HOST:PORT in its flags it keeps the default name, because the first node of a
      * cluster has such flags, and must return under that name when its disk is lost.
      */
-    private String name(String host, Path storage) {
+    private String name(String host, Optional<String> storedName) {
         boolean hasFullAddress = hasListenHost()
                 || ListenAddress.parse(values.get(Flag.CLUSTER_ADVERTISE_ADDRESS))
                         .isPresent();
         String name = values.isGiven(Flag.CLUSTER_NODE_ID) || remoteMember().isEmpty() || hasFullAddress
                 ? values.get(Flag.CLUSTER_NODE_ID)
-                : DataFolder.memberName(storage).orElseGet(() -> Member.nameOf(host));
+                : storedName.orElseGet(() -> Member.nameOf(host));
         if (!MemberListParser.NODE_NAME.matcher(name).matches()) {
             problems.add(
                     Flag.CLUSTER_NODE_ID,
@@ -227,18 +229,26 @@ final class ClusterFlags {
     /** Unless the flag says otherwise, a node listens where the other members look for it. */
     private Optional<ListenAddress> derivedListenAddress(Flag flag, Member self, int port, boolean isListed) {
         String host = self.host();
-        boolean expectsOthers =
-                !Member.isLoopback(host) && (!join.isEmpty() || values.isGiven(Flag.CLUSTER_ADVERTISE_ADDRESS));
-        if (values.isGiven(flag) || !(isListed || expectsOthers)) {
+        if (values.isGiven(flag) || !(isListed || expectsOthers(host))) {
             return Optional.empty();
         }
         boolean needsAllInterfaces = switch (machine.locate(host)) {
-            case INTERFACE -> false;
+            // With an unknown name the start fails, and can be repeated when the DNS is back.
+            case INTERFACE, UNKNOWN -> false;
             case LOOPBACK -> !Member.isLoopback(host) && !sharesMachineWithAll(self);
             // This is NAT, or else a wrong --cluster.node-id, with which the start must fail.
             case ELSEWHERE -> values.isGiven(Flag.CLUSTER_ADVERTISE_ADDRESS) || OwnHost.isNamed(host, machine);
         };
         return Optional.of(new ListenAddress(needsAllInterfaces ? ALL_INTERFACES : host, port));
+    }
+
+    /** A single node with a wrong name stays on loopback and gets a warning, because it needs no other member. */
+    private boolean expectsOthers(String host) {
+        if (Member.isLoopback(host) || (hasListenHost() && Member.isLoopback(listen.host()))) {
+            return false;
+        }
+        return !join.isEmpty()
+                || (values.isGiven(Flag.CLUSTER_ADVERTISE_ADDRESS) && machine.locate(host) != Machine.Location.UNKNOWN);
     }
 
     /** Whether the flags name other members, and all of them are reached over loopback. */

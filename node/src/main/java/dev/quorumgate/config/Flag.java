@@ -67,7 +67,7 @@ enum Flag {
             "--backup.path=",
             "Folder for scheduled backups. It must exist, and nodes may share it. Without this flag, the node takes none."),
     BACKUP_INTERVAL("--backup.interval=6h", "Time between scheduled backups, such as 1h or 1d."),
-    BACKUP_KEEP("--backup.keep=28", "Number of scheduled backups of this cluster to keep in --backup.path."),
+    BACKUP_KEEP("--backup.keep=28", "Number of scheduled backups of this node to keep in --backup.path."),
     CLUSTER_NODE_ID(
             "--cluster.node-id=n1",
             "Name of this node. With --cluster.initial-members, the default is the member on this machine. With"
@@ -129,7 +129,7 @@ enum Flag {
     PUSH_ENABLE_UTF8_NAMES(
             "--push.enable-utf8-names=false",
             "Accept any UTF-8 characters in names of metrics and labels. In paths, such names can also be"
-                    + " written with the prefix U__."),
+                    + " written with the prefix U__. Protobuf bodies need no flag."),
     PUSH_DROP_TIMESTAMPS(
             "--push.drop-timestamps=false",
             "Remove the timestamps of pushed samples. Without this flag, a push with a timestamp is refused."),

@@ -38,7 +38,16 @@ final class LocalMachine implements Machine {
             }
             return NetworkInterface.getByInetAddress(address) == null ? Location.ELSEWHERE : Location.INTERFACE;
         } catch (IOException e) {
-            return Location.ELSEWHERE;
+            return Location.UNKNOWN;
+        }
+    }
+
+    @Override
+    public String nameOf(String address) {
+        try {
+            return InetAddress.getByName(address).getCanonicalHostName();
+        } catch (IOException e) {
+            return address;
         }
     }
 

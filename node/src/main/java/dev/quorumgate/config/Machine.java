@@ -14,8 +14,14 @@ public interface Machine {
         LOOPBACK,
         /** To a network interface of this machine. */
         INTERFACE,
-        /** To another machine, to a router that forwards ports, or nowhere. */
-        ELSEWHERE
+        /** To another machine, or to a router that forwards ports. */
+        ELSEWHERE,
+        /** The name is wrong, or the DNS does not answer. */
+        UNKNOWN;
+
+        public boolean isHere() {
+            return this == LOOPBACK || this == INTERFACE;
+        }
     }
 
     /** The host name; empty if the system does not report it. */
@@ -25,6 +31,9 @@ public interface Machine {
 
     /** The IP addresses of the network interfaces, without loopback and link-local ones. */
     List<String> addresses();
+
+    /** The full name that an IP address resolves to; the address itself if there is none. */
+    String nameOf(String address);
 
     /** The IP address from which this machine connects to a host; empty if there is no route. */
     Optional<String> addressTowards(String host);

@@ -112,7 +112,7 @@ public record NodeConfig(
     /**
      * Scheduled backups.
      *
-     * @param keep how many backups of this cluster stay in the folder
+     * @param keep how many backups of this node stay in the folder
      */
     public record Backups(Path folder, Duration interval, int keep) {}
 

@@ -4,6 +4,7 @@ import com.google.re2j.PatternSyntaxException;
 import dev.quorumgate.common.text.ByteCount;
 import dev.quorumgate.common.text.Problems;
 import dev.quorumgate.common.text.Quantities;
+import dev.quorumgate.common.tls.PemFiles;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.InvalidPathException;
@@ -244,13 +245,12 @@ public final class NodeConfigReader {
     }
 
     private Optional<NodeConfig.Backups> backups() {
-        String text = values.get(Flag.BACKUP_INTERVAL);
         Duration interval = within(
                 Duration.ofSeconds(1),
                 Duration.ofDays(365),
                 Flag.BACKUP_INTERVAL,
                 "a duration such as 30m, 6h or 1d, from 1s to 365d",
-                text.matches("\\d{1,4}d") ? Optional.of(Duration.parse("P" + text)) : Quantities.duration(text));
+                Quantities.duration(values.get(Flag.BACKUP_INTERVAL)));
         int keep = (int) number(Flag.BACKUP_KEEP, 1, 10_000);
         return optionalPath(Flag.BACKUP_PATH).map(folder -> new NodeConfig.Backups(folder, interval, keep));
     }
@@ -274,11 +274,11 @@ public final class NodeConfigReader {
         if (values.get(Flag.CLUSTER_TLS_DIR).isBlank()) {
             problems.add(Flag.CLUSTER_TLS_DIR, "expected a folder, got nothing; is a variable unset?");
         }
-        Path folder = path(Flag.CLUSTER_TLS_DIR);
+        PemFiles folder = PemFiles.in(path(Flag.CLUSTER_TLS_DIR));
         return Optional.of(new NodeConfig.TlsFiles(
-                optionalPath(Flag.CLUSTER_TLS_CERT_FILE).orElse(folder.resolve("tls.crt")),
-                optionalPath(Flag.CLUSTER_TLS_KEY_FILE).orElse(folder.resolve("tls.key")),
-                optionalPath(Flag.CLUSTER_TLS_CA_FILE).orElse(folder.resolve("ca.crt"))));
+                optionalPath(Flag.CLUSTER_TLS_CERT_FILE).orElse(folder.certificate()),
+                optionalPath(Flag.CLUSTER_TLS_KEY_FILE).orElse(folder.key()),
+                optionalPath(Flag.CLUSTER_TLS_CA_FILE).orElse(folder.authorities())));
     }
 
     /** Either all three files or none. An empty value, as of an unset variable, is a mistake. */

@@ -16,7 +16,7 @@ final class OwnHost {
     static List<Member> among(Members members, Machine machine) {
         String name = machine.hostName();
         return Stream.<Predicate<String>>of(
-                        name::equalsIgnoreCase, host -> resolvesHere(host, machine), host -> isNamed(host, machine))
+                        name::equalsIgnoreCase, host -> machine.locate(host).isHere(), host -> isNamed(host, machine))
                 .map(test -> members.all().stream()
                         .filter(member -> test.test(member.host()))
                         .toList())
@@ -38,11 +38,7 @@ final class OwnHost {
                 withoutDomain(name) + other.substring(withoutDomain(other).length());
         return name.isEmpty() || Member.isLoopback(withoutDomain(name))
                 ? machine.addressTowards(other)
-                : Optional.of(resolvesHere(alike, machine) ? alike : name);
-    }
-
-    static boolean resolvesHere(String host, Machine machine) {
-        return machine.locate(host) != Machine.Location.ELSEWHERE;
+                : Optional.of(machine.locate(alike).isHere() ? alike : name);
     }
 
     /** Whether a host is the name of this machine. One of the two may lack the domain. */

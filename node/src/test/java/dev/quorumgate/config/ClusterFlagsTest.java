@@ -22,7 +22,8 @@ class ClusterFlagsTest {
     enum Hosts implements Machine {
         DEBIAN(Location.LOOPBACK),
         DNS(Location.INTERFACE),
-        NAT(Location.ELSEWHERE);
+        NAT(Location.ELSEWHERE),
+        NO_DNS(Location.UNKNOWN);
 
         private final Location ownName;
 
@@ -42,6 +43,11 @@ class ClusterFlagsTest {
                 case "10.0.0.2", "alias2", "fd00::2" -> Location.INTERFACE;
                 default -> Member.isLoopback(host) ? Location.LOOPBACK : Location.ELSEWHERE;
             };
+        }
+
+        @Override
+        public String nameOf(String address) {
+            return address;
         }
 
         @Override
@@ -70,6 +76,8 @@ class ClusterFlagsTest {
             DEBIAN | initial-members=n1=host2:71,n2=host2:81             | n1=host2:71:72              | host2:71 host2:72
             DEBIAN | initial-members=host1,host2 node-id=host1           | host1                       | host1:9191 host1:9192
             NAT    | initial-members=a,b advertise-address=b             | b                           | :9191 :9192
+            NO_DNS | initial-members=host1,host2,host3                   | host2                       | host2:9191 host2:9192
+            DEBIAN | initial-members=n1=host1,n2=host2 listen-address=:9191 | n2=host2:9191:9192       | :9191 :9192
             DEBIAN | join=host1                                          | host2                       | :9191 :9192
             DEBIAN | join=host1 initial-members=host1,host3,host4        | host2                       | :9191 :9192
             DEBIAN | join=host1.example.org                              | host2.example.org           | :9191 :9192
@@ -115,6 +123,18 @@ class ClusterFlagsTest {
                 .singleElement()
                 .asString()
                 .contains("a loopback address", "set --cluster.listen-address=:9191");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "NO_DNS, advertise-address=host2:9191",
+        "DNS, advertise-address=host2:9191 listen-address=127.0.0.1:9191"
+    })
+    void aSingleNodeThatOthersCannotReachStaysOnLoopback(Hosts hosts, String flags) throws Exception {
+        NodeConfig config = read(hosts, flags);
+
+        assertThat(config.cluster().adminListenAddress()).hasToString("127.0.0.1:9192");
+        assertThat(config.warnings()).anyMatch(warning -> warning.contains("other machines cannot reach this node"));
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.quorumgate.common.grpc;
 import dev.quorumgate.common.concurrent.Futures;
 import io.grpc.Status;
 import java.net.UnknownHostException;
+import java.security.cert.CertificateException;
 
 /** Describes why a call to another node failed, for operators. */
 public final class CallFailure {
@@ -12,6 +13,11 @@ public final class CallFailure {
     public static String describe(Throwable failure) {
         if (Status.fromThrowable(failure).getCode() == Status.Code.DEADLINE_EXCEEDED) {
             return "it took too long";
+        }
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof CertificateException) {
+                return String.valueOf(cause.getMessage()); // its own causes have only the words of the JDK
+            }
         }
         // Netty writes the system call and its number before the message
         return String.valueOf(Futures.root(failure).getMessage())

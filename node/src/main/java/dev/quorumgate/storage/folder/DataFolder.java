@@ -147,13 +147,12 @@ public final class DataFolder implements Closeable {
         lock.truncate(text.length);
     }
 
-    /** The name of the member whose data a folder has, without taking the lock. It is empty for a folder without data. */
-    public static Optional<String> memberName(Path path) {
+    /** The identity of the member whose data a folder has, without taking the lock. It is empty for a folder without data. */
+    public static Optional<Identity> identityIn(Path path) {
         Path file = DataLayout.identity(path);
         try {
             return Optional.of(NodeIdentityFile.parse(readLines(file), file))
-                    .filter(identity -> identity.founded() || identity.isUsed())
-                    .map(Identity::node);
+                    .filter(identity -> identity.founded() || identity.isUsed());
         } catch (IOException | UncheckedIOException e) {
             return Optional.empty(); // a start reports a damaged file when it opens the folder
         }

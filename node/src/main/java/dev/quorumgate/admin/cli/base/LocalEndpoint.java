@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Finds the node of this machine, for a command without endpoints. A member may listen only on the address that the other members use. */
 final class LocalEndpoint {
@@ -16,25 +17,28 @@ final class LocalEndpoint {
 
     private LocalEndpoint() {}
 
-    /** The addresses to try. With TLS, the host name comes first, because a certificate may have no IP address. */
+    /** The addresses to try. With TLS, the names of the machine come first, because a certificate may have no IP address. */
     static List<String> find(Machine machine, int port, boolean usesTls) {
-        List<String> found = new ArrayList<>();
-        if (usesTls
-                && !machine.hostName().isEmpty()
-                && machine.locate(machine.hostName()) != Machine.Location.ELSEWHERE) {
-            firstOpen(List.of(machine.hostName()), port).ifPresent(found::add);
+        Optional<String> open = firstOpen(List.of(LOOPBACK), port).or(() -> firstOpen(machine.addresses(), port));
+        List<String> hosts = new ArrayList<>();
+        if (usesTls && open.isPresent()) {
+            Stream.of(machine.hostName(), machine.nameOf(open.get()))
+                    .filter(name -> !name.isEmpty() && machine.locate(name).isHere())
+                    .forEach(hosts::add);
         }
-        firstOpen(List.of(LOOPBACK), port)
-                .or(() -> firstOpen(machine.addresses(), port))
-                .ifPresent(found::add);
-        return found.isEmpty() ? List.of(LOOPBACK + ":" + port) : found;
+        hosts.add(open.orElse(LOOPBACK));
+        return hosts.stream().distinct().map(host -> address(host, port)).toList();
     }
 
     private static Optional<String> firstOpen(List<String> hosts, int port) {
         return hosts.stream()
-                .map(host -> new ListenAddress(host, port).toString())
-                .filter(address ->
-                        PortCheck.problem(address, CONNECT_TIMEOUT).join().isEmpty())
+                .filter(host -> PortCheck.problem(address(host, port), CONNECT_TIMEOUT)
+                        .join()
+                        .isEmpty())
                 .findFirst();
+    }
+
+    private static String address(String host, int port) {
+        return new ListenAddress(host, port).toString();
     }
 }

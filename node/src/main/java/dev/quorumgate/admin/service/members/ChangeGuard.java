@@ -203,17 +203,18 @@ final class ChangeGuard {
 
     /** Checks that no voter is known by a loopback address, which a new member on another machine could not reach. */
     void requireReachable(Member added) throws RefusedException {
-        if (isLoopback(added.raftAddress())) {
+        if (resolvesToLoopback(added.host())) {
             return;
         }
         for (Member voter : view.configuration().voters()) {
-            if (isLoopback(voter.raftAddress())) {
+            // A name is not resolved, because on Debian the name of this machine leads to loopback only here.
+            if (Member.isLoopback(voter.host())) {
                 throw new RefusedException(
                         voter.name() + " is known at " + voter.raftAddress() + ", which " + added.name() + " at "
                                 + added.raftAddress() + " could not reach",
                         Optional.empty(),
                         view.configuration().all().size() == 1
-                                ? "start it again with --cluster.advertise-address=HOST:RAFTPORT"
+                                ? "start it again with --cluster.advertise-address=HOST"
                                 : "have it move first: start it with --cluster.advertise-address=HOST:RAFTPORT and"
                                         + " --cluster.join added to its flags, then: quorumgate member replace "
                                         + voter.name(),
@@ -222,8 +223,7 @@ final class ChangeGuard {
         }
     }
 
-    private static boolean isLoopback(String address) {
-        String host = address.substring(0, address.lastIndexOf(':')).replaceAll("[\\[\\]]", "");
+    private static boolean resolvesToLoopback(String host) {
         try {
             return InetAddress.getByName(host).isLoopbackAddress();
         } catch (UnknownHostException e) {

@@ -80,7 +80,15 @@ public final class WaitingNodes {
 
     /** A node that has moved may already have lost its old place, if its replacement was interrupted. */
     private static String commandToAdd(Member node, Optional<NodeId> previousId, Configuration now) {
-        return "quorumgate " + WaitingNode.commandFor(node, previousId.isPresent() ? List.of(node) : now.all());
+        String command =
+                "quorumgate " + WaitingNode.commandFor(node, previousId.isPresent() ? List.of(node) : now.all());
+        boolean isNameTaken = previousId.isEmpty()
+                && now.all().stream()
+                        .anyMatch(member -> member.name().equals(node.name())
+                                && !member.host().equals(node.host()));
+        return isNameTaken
+                ? command + " (a further member needs another --cluster.node-id and an empty data folder instead)"
+                : command;
     }
 
     public synchronized List<WaitingNode> all() {
