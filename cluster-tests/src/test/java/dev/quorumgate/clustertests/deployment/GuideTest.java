@@ -1,23 +1,20 @@
 package dev.quorumgate.clustertests.deployment;
 
+import static dev.quorumgate.clustertests.deployment.ManualCluster.HOSTS;
+import static dev.quorumgate.clustertests.harness.shipped.Machines.OPERATOR;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.NodeProcess;
-import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.Waiting;
 import dev.quorumgate.clustertests.harness.shipped.Guide;
 import dev.quorumgate.clustertests.harness.shipped.Machines;
+import dev.quorumgate.clustertests.harness.shipped.Procedure;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -31,17 +28,23 @@ import org.junit.jupiter.params.provider.EnumSource;
  * <p>Method: the test reads them from the pages of the guide and runs them on three machines with the names in the
  * guide. It causes the problem of a section, runs the commands one after the other on the right machine, and checks the
  * result. A command that was not run fails the test, and so does a section without a test. Each
- * procedure runs without and with passwords and access rules.
+ * procedure runs without and with passwords and access rules. {@link ThreeMachinesTest} runs the first steps and the changes under load.
  */
 @ClusterTest
 class GuideTest {
-    private static final Guide GUIDE = Guide.read(pages());
-    private static final String FIRST = "Start a cluster";
-    private static final List<String> HOSTS = List.of("host1", "host2", "host3");
+    private static final String OPERATING = "docs/operating.md";
+    private static final String BACKUPS = "docs/operating/backups.md";
+    private static final String FAILURES = "docs/operating/failures.md";
+    private static final String MEMBERS = "docs/operating/members.md";
+    private static final String RECOVERY = "docs/operating/recovery.md";
+    private static final String UPGRADES = "docs/operating/upgrades.md";
+
+    private static final List<String> IN_THREE_MACHINES_TEST =
+            List.of("If a node waits", "From one node to three", "Scheduled backups");
 
     private static final List<String> HERE = List.of(
             "Operating Quorumgate",
-            FIRST,
+            "Start a cluster",
             "Each day",
             "One node is down",
             "A node that is cut off",
@@ -56,16 +59,6 @@ class GuideTest {
             "A clock that is wrong",
             "A disk fills up",
             "Compare the data of the members");
-
-    private static Path[] pages() {
-        Path docs = Build.root().resolve("docs");
-        try (Stream<Path> tasks = Files.list(docs.resolve("operating"))) {
-            return Stream.concat(Stream.of(docs.resolve("clustering.md"), docs.resolve("operating.md")), tasks)
-                    .toArray(Path[]::new);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
 
     /** The way in which a cluster treats its clients. */
     enum Clients {
@@ -82,31 +75,28 @@ class GuideTest {
         private static final String RULES =
                 "access: [{user: batch, may: [push, delete]}, {user: prometheus, may: scrape}]";
 
-        /** Starts a member. The guide says to add the web configuration to its commands. */
-        NodeProcess serve(Machines machines, String host, String name, String line) throws IOException {
-            if (this == ANONYMOUS) {
-                return machines.serve(host, name, line);
+        /** Takes the steps of the manual up to a healthy cluster. The guide says to add the web configuration to its commands. */
+        ManualCluster start(Machines machines) throws Exception {
+            for (String host : List.of("host1", "host2", "host3", "host4")) {
+                Files.writeString(machines.home(host).resolve("web.yml"), WEB_CONFIG);
             }
-            Files.writeString(machines.home(host).resolve("web.yml"), WEB_CONFIG);
-            return machines.serve(
-                    host, name, line.contains("--web.config.file") ? line : line + " --web.config.file=web.yml");
-        }
-
-        void applyRules(Machines machines) throws Exception {
+            ManualCluster cluster = new ManualCluster(machines, this == ANONYMOUS ? "" : " --web.config.file=web.yml");
+            cluster.serveAll(cluster.line());
+            cluster.check();
             if (this == WITH_PASSWORDS) {
-                require(machines, "host1", "echo '" + RULES + "' | quorumgate rules apply -");
+                machines.require(OPERATOR, "echo '" + RULES + "' | quorumgate rules apply -");
             }
+            return cluster;
         }
 
         void push(Machines machines, String host, String job, int value) throws Exception {
-            require(
-                    machines,
+            machines.require(
                     host,
                     "echo 'value " + value + "' | " + curl("batch", host, "/job/" + job) + " -X PUT --data-binary @-");
         }
 
         void delete(Machines machines, String host, String job) throws Exception {
-            require(machines, host, curl("batch", host, "/job/" + job) + " -X DELETE");
+            machines.require(host, curl("batch", host, "/job/" + job) + " -X DELETE");
         }
 
         /** Also checks that the passwords and the rules are still in force. */
@@ -115,61 +105,26 @@ class GuideTest {
                 assertThat(machines.gateway(host).scrape().status()).isEqualTo(401);
                 assertThat(machines.run(host, curl("batch", host, "")).output()).contains("403");
             }
-            return require(machines, host, curl("prometheus", host, "?collect[]=pushed"));
+            return machines.require(host, curl("prometheus", host, "?collect[]=pushed"));
         }
 
         private String curl(String user, String host, String path) {
             return "curl -sSf -g 'http://" + host + ":9091/metrics" + path + "'"
                     + (this == ANONYMOUS ? "" : " -u " + user + ":secret");
         }
-
-        private static String require(Machines machines, String host, String line) throws Exception {
-            Shell.Result result = machines.run(host, line);
-            assertThat(result.exitCode()).as("%s\n%s", line, result.output()).isZero();
-            return result.output();
-        }
-    }
-
-    /** The commands of one section, taken in their order. */
-    private static final class Walk {
-        private final String section;
-        private final Machines machines;
-        private final Deque<String> left;
-
-        Walk(Machines machines, String section) {
-            this.section = section;
-            this.machines = machines;
-            this.left = new ArrayDeque<>(GUIDE.commands(section));
-        }
-
-        /** Runs the next command with a part of it replaced for this machine. */
-        String next(String host) throws Exception {
-            return nextAs(host, "", "");
-        }
-
-        /** Runs the next command with something in it exchanged for what is so on this machine. */
-        String nextAs(String host, String from, String to) throws Exception {
-            String line = left.remove();
-            Shell.Result result = machines.run(host, line.replace(from, to.isEmpty() ? from : to));
-            assertThat(result.exitCode())
-                    .as("%s: %s\n%s", section, line, result.output())
-                    .isZero();
-            return result.output();
-        }
-
-        /** The next command is a node to be started. */
-        String take() {
-            return left.remove();
-        }
-
-        void end() {
-            assertThat(left).as("commands of '%s' that nobody ran", section).isEmpty();
-        }
     }
 
     @Test
-    void eachSectionIsRunByATest() {
-        assertThat(GUIDE.sections()).containsExactlyInAnyOrderElementsOf(HERE);
+    void eachSectionIsRunByATest() throws IOException {
+        Path docs = Build.root().resolve("docs");
+        try (Stream<Path> tasks = Files.list(docs.resolve("operating"))) {
+            Path[] pages = Stream.concat(Stream.of(docs.resolve("clustering.md"), docs.resolve("operating.md")), tasks)
+                    .toArray(Path[]::new);
+
+            assertThat(Guide.read(pages).sections())
+                    .containsExactlyInAnyOrderElementsOf(Stream.concat(HERE.stream(), IN_THREE_MACHINES_TEST.stream())
+                            .toList());
+        }
     }
 
     /** These procedures leave the members as they are, so they share one cluster. */
@@ -178,126 +133,113 @@ class GuideTest {
     @EnumSource
     void runbooksForDailyWork(Clients clients, TestRun run) throws Exception {
         Machines machines = Machines.create(run, 3);
-        List<NodeProcess> nodes = firstDay(machines, clients);
+        ManualCluster cluster = clients.start(machines);
         backups(machines, clients);
-        lostNodeAndEachDay(machines, clients, nodes);
-        restartsUpgradesAndAnIsolatedNode(machines, clients);
+        lostNodeAndEachDay(machines, clients, cluster);
+        restartsUpgradesAndAnIsolatedNode(machines, clients, cluster);
     }
 
-    private static void lostNodeAndEachDay(Machines machines, Clients clients, List<NodeProcess> nodes)
-            throws Exception {
-        clients.push(machines, "host1", "etl", 3);
-
-        Walk down = new Walk(machines, "One node is down");
-        nodes.get(2).kill();
-        assertThat(down.next("host1")).contains("n3");
+    private static void lostNodeAndEachDay(Machines machines, Clients clients, ManualCluster cluster) throws Exception {
+        Procedure down = new Procedure(machines, FAILURES, "One node is down");
+        cluster.node("host3").kill();
+        assertThat(down.next(OPERATOR)).contains("host3");
         clients.push(machines, "host1", "etl", 4);
-        clients.serve(machines, "host3", "n3", down.take());
-        down.next("host1");
-        down.end();
+        cluster.serve("host3", down.take());
+        down.rest(OPERATOR);
         assertThat(clients.scrape(machines, "host3")).contains("value{instance=\"\",job=\"etl\"} 4");
 
-        Walk days = new Walk(machines, "Each day");
-        assertThat(days.next("host2")).contains("n1", "n2", "n3");
-        days.next("host2");
-        days.next("host2");
-        days.end();
-        assertThat(machines.backups().resolve("today.qgb")).isNotEmptyFile();
+        assertThat(new Procedure(machines, OPERATING, "Each day").rest("host2")).contains(HOSTS);
     }
 
     private static void backups(Machines machines, Clients clients) throws Exception {
         clients.push(machines, "host1", "etl", 3);
 
-        Walk rehearsal = new Walk(machines, "Take a backup and rehearse a restore");
-        String today = "$(date +%F)";
-        rehearsal.nextAs("host1", today, "2026-11-21");
-        rehearsal.next("host1");
-        rehearsal.next("host2");
-        NodeProcess rehearsed = machines.serve("host2", "r1", rehearsal.take());
+        Procedure rehearsal = new Procedure(machines, BACKUPS, "Take a backup and rehearse a restore");
+        machines.require(OPERATOR, rehearsal.take().replace("$(date +%F)", "2026-11-21"));
+        rehearsal.next(OPERATOR);
+        rehearsal.next(OPERATOR);
+        NodeProcess rehearsed = machines.start(OPERATOR, rehearsal.take());
         rehearsal.end();
-        awaitRestored(machines, "host2", 3);
+        Waiting.untilAsserted(
+                "the node of the rehearsal serves",
+                () -> assertThat(
+                                machines.run(OPERATOR, "curl -sSf -g 'http://127.0.0.1:23511/metrics?collect[]=pushed'")
+                                        .output())
+                        .contains("value{instance=\"\",job=\"etl\"} 3"));
         rehearsed.stop();
 
         clients.push(machines, "host1", "etl", 9);
         clients.push(machines, "host1", "db", 5);
         clients.delete(machines, "host1", "etl");
-        Walk undo = new Walk(machines, "Wiped by mistake");
-        undo.next("host1");
-        NodeProcess source = machines.serve("host1", "u1", undo.take());
-        awaitRestored(machines, "host1", 3);
-        undo.next("host1");
-        undo.next("host1");
-        undo.end();
-        source.kill();
+        machines.require("host1", "install -D -t /var/backups/quorumgate /backups/2026-11-21.qgb");
+        new Procedure(machines, BACKUPS, "Wiped by mistake").rest("host1");
         assertThat(clients.scrape(machines, "host3"))
                 .contains("value{instance=\"\",job=\"etl\"} 3", "value{instance=\"\",job=\"db\"} 5");
 
-        Walk same = new Walk(machines, "Compare the data of the members");
-        same.next("host3");
-        same.end();
+        new Procedure(machines, OPERATING, "Compare the data of the members").rest("host3");
     }
 
-    private static void restartsUpgradesAndAnIsolatedNode(Machines machines, Clients clients) throws Exception {
-        Walk restart = new Walk(machines, "Stopping and restarting");
+    private static void restartsUpgradesAndAnIsolatedNode(Machines machines, Clients clients, ManualCluster cluster)
+            throws Exception {
+        Procedure restart = new Procedure(machines, UPGRADES, "Stopping and restarting");
         restart.next("host1");
         restart.next("host1");
-        clients.serve(machines, "host1", "n1", restart.take());
-        restart.next("host2");
-        restart.end();
+        cluster.serve("host1", restart.take());
+        restart.rest("host1");
         assertThat(clients.scrape(machines, "host1")).contains("value{instance=\"\",job=\"etl\"} 4");
 
-        Walk upgrade = new Walk(machines, "An upgrade that fails");
-        upgrade.next("host2");
-        upgrade.next("host2");
-        upgrade.end();
+        new Procedure(machines, UPGRADES, "An upgrade that fails").rest("host2");
 
         machines.isolate("host1");
         Waiting.until("the others lead", () -> machines.gateway("host2").isReady());
-        Walk cut = new Walk(machines, "A node that is cut off");
+        Procedure cut = new Procedure(machines, FAILURES, "A node that is cut off");
         cut.next("host1");
-        assertThat(cut.next("host2")).contains("n1");
+        assertThat(cut.next("host2")).contains("host1");
         machines.heal();
-        cut.next("host2");
-        cut.end();
+        cut.rest("host2");
 
-        Walk first = new Walk(machines, "Operating Quorumgate");
-        first.next("host1");
-        first.end();
-        Walk clock = new Walk(machines, "A clock that is wrong");
-        clock.next("host1");
-        clock.next("host1");
-        clock.end();
+        new Procedure(machines, FAILURES, "A clock that is wrong").rest(OPERATOR);
     }
 
     @Tag("long")
     @ParameterizedTest(name = "{0}")
     @EnumSource
-    void addsAndRemovesMembers(Clients clients, TestRun run) throws Exception {
-        Machines machines = Machines.create(run, 4);
-        List<NodeProcess> nodes = firstDay(machines, clients);
+    void addsAndReplacesMembers(Clients clients, TestRun run) throws Exception {
+        Machines machines = Machines.create(run, 5);
+        ManualCluster cluster = clients.start(machines);
 
-        Walk added = new Walk(machines, "Add a member");
-        String dryRun = added.next("host1");
-        int command = dryRun.indexOf("quorumgate serve");
-        assertThat(command).as(dryRun).isNotNegative();
-        String line = dryRun.substring(command).lines().findFirst().orElse("");
-        clients.serve(machines, "host4", "n4", line);
-        added.next("host1");
-        added.end();
+        Procedure added = new Procedure(machines, MEMBERS, "Add a member");
+        added.next(OPERATOR);
+        added.next(OPERATOR);
+        cluster.serve("host4", added.take());
+        added.rest(OPERATOR);
+        addWithThePrintedCommand(machines);
 
-        nodes.get(2).kill();
-        Walk gone = new Walk(machines, "Replace a member");
-        machines.run("host3", "rm -rf /var/lib/quorumgate");
-        clients.serve(machines, "host3", "n3", gone.take());
-        gone.next("host1");
-        gone.next("host1");
-        gone.end();
+        cluster.node("host3").kill();
+        machines.require("host3", "rm -r /var/lib/quorumgate");
+        Procedure gone = new Procedure(machines, MEMBERS, "Replace a member");
+        cluster.serve("host3", gone.take());
+        gone.rest(OPERATOR);
         clients.push(machines, "host3", "etl", 3);
-        assertThat(clients.scrape(machines, "host4")).contains("value{instance=\"\",job=\"etl\"} 3");
+        for (String host : List.of("host4", "host5")) {
+            assertThat(clients.scrape(machines, host)).contains("value{instance=\"\",job=\"etl\"} 3");
+        }
 
-        Walk disk = new Walk(machines, "A disk fills up");
-        disk.next("host1");
-        disk.end();
+        new Procedure(machines, "docs/operating/disk-and-memory.md", "A disk fills up").rest(OPERATOR);
+    }
+
+    /** The printed command has the flags of the leader, so it needs only the files that they name. */
+    private static void addWithThePrintedCommand(Machines machines) throws Exception {
+        String printed = machines.require(OPERATOR, "quorumgate member add host5 --dry-run");
+        assertThat(printed).contains("quorumgate serve");
+        machines.require(OPERATOR, "quorumgate tls node host5 && scp -r tls/host5 host5:node-tls");
+        machines.require("host1", "scp web.yml host5:");
+        String line = printed.substring(printed.indexOf("quorumgate serve"))
+                .lines()
+                .findFirst()
+                .orElseThrow();
+        machines.start("host5", line.replaceAll("=\\S*/host\\d/", "=")); // each machine has its home elsewhere
+        machines.require(OPERATOR, "quorumgate member add host5 --promote --wait 60s");
     }
 
     @Tag("long")
@@ -305,16 +247,16 @@ class GuideTest {
     @EnumSource
     void runbookForALostMajority(Clients clients, TestRun run) throws Exception {
         Machines machines = Machines.create(run, 3);
-        List<NodeProcess> nodes = firstDay(machines, clients);
+        ManualCluster cluster = clients.start(machines);
         clients.push(machines, "host1", "etl", 3);
-        for (NodeProcess node : nodes) {
-            node.kill();
+        for (String host : HOSTS) {
+            cluster.node(host).kill();
         }
-        machines.run("host2", "rm -rf /var/lib/quorumgate");
-        machines.run("host3", "rm -rf /var/lib/quorumgate");
+        machines.require("host2", "rm -r /var/lib/quorumgate");
+        machines.require("host3", "rm -r /var/lib/quorumgate");
 
-        Walk lost = new Walk(machines, "The majority is lost");
-        assertThat(lost.next("host1")).contains("n1");
+        Procedure lost = new Procedure(machines, RECOVERY, "The majority is lost");
+        assertThat(lost.next("host1")).contains("host1");
         String apply = lost.take();
         String again = lost.take();
         String joining = lost.take();
@@ -324,27 +266,23 @@ class GuideTest {
         String restore = lost.take();
         lost.end();
 
-        Shell.Result recovered = machines.run("host1", apply);
-        assertThat(recovered.exitCode()).as(recovered.output()).isZero();
-        assertThat(recovered.output()).contains("quorumgate serve ", "--cluster.node-id=n1");
-        NodeProcess survivor = clients.serve(machines, "host1", "n1", again);
+        assertThat(machines.require("host1", apply)).contains("quorumgate serve ", "--cluster.node-id=host1");
+        cluster.serve("host1", again);
         machines.awaitReady("host1");
         assertThat(clients.scrape(machines, "host1")).contains("value{instance=\"\",job=\"etl\"} 3");
         clients.push(machines, "host1", "etl", 4);
         for (String host : HOSTS.subList(1, 3)) {
-            clients.serve(machines, host, name(host), joining.replace("node-id=n2", "node-id=" + name(host)));
-            Shell.Result added = machines.run("host1", adding.replace("n2=host2", name(host) + "=" + host));
-            assertThat(added.exitCode()).as(added.output()).isZero();
+            cluster.serve(host, joining);
+            machines.require(OPERATOR, adding.replace("host2", host));
             machines.awaitReady(host);
         }
         assertThat(clients.scrape(machines, "host3")).contains("value{instance=\"\",job=\"etl\"} 4");
 
-        survivor.stop();
-        machines.run("host1", "rm -rf /var/lib/quorumgate");
-        Shell.Result restored = machines.run("host1", restore);
-        assertThat(restored.exitCode()).as(restored.output()).isZero();
-        assertThat(restored.output().contains("add the --web.config.file"))
-                .as(restored.output())
+        cluster.node("host1").stop();
+        machines.require("host1", "rm -r /var/lib/quorumgate");
+        String restored = machines.require("host1", restore);
+        assertThat(restored.contains("add the --web.config.file"))
+                .as(restored)
                 .isEqualTo(clients == Clients.WITH_PASSWORDS);
     }
 
@@ -353,79 +291,26 @@ class GuideTest {
     @EnumSource
     void allAddressesChange(Clients clients, TestRun run) throws Exception {
         Machines machines = Machines.create(run, 3);
-        List<NodeProcess> nodes = firstDay(machines, clients);
+        ManualCluster cluster = clients.start(machines);
         clients.push(machines, "host1", "etl", 3);
-        for (NodeProcess node : nodes) {
-            node.stop();
+        for (String host : HOSTS) {
+            cluster.node(host).stop();
         }
-        Walk moved = new Walk(machines, "All addresses change");
+
+        Procedure moved = new Procedure(machines, RECOVERY, "All addresses change");
         moved.next("host1");
         moved.next("host1");
-        giveRecovered(machines);
         String away = moved.take();
+        String restore = moved.take();
         for (String host : HOSTS.subList(1, 3)) {
-            assertThat(machines.run(host, away).exitCode()).isZero();
+            machines.require("host1", "scp /var/lib/quorumgate.recovered.qgb " + host + ":");
+            machines.require(host, away);
+            machines.require(host, restore.replace("--node host2", "--node " + host));
         }
-        restoreElsewhere(machines, moved.take());
-        startAll(machines, clients, moved.take());
-        moved.next("host2");
-        moved.end();
+        moved.next(OPERATOR);
+        cluster.serveAll(moved.take());
+        moved.rest(OPERATOR);
+
         assertThat(clients.scrape(machines, "host3")).contains("value{instance=\"\",job=\"etl\"} 3");
-    }
-
-    /** Three nodes, started and looked at as the guide says. */
-    private static List<NodeProcess> firstDay(Machines machines, Clients clients) throws Exception {
-        machines.endpoints(GUIDE.commands("Operating Quorumgate").get(0).replace("export QUORUMGATE_ENDPOINTS=", ""));
-        Walk first = new Walk(machines, FIRST);
-        List<NodeProcess> nodes = startAll(machines, clients, first.take());
-        first.next("host1");
-        // Its last command looks at a Prometheus and a balancer: DoctorTest has them.
-        assertThat(first.take()).startsWith("quorumgate doctor");
-        first.end();
-        clients.applyRules(machines);
-        return nodes;
-    }
-
-    private static List<NodeProcess> startAll(Machines machines, Clients clients, String lineOfTheFirst)
-            throws Exception {
-        List<NodeProcess> nodes = new ArrayList<>();
-        for (String host : HOSTS) {
-            String name = name(host);
-            nodes.add(clients.serve(machines, host, name, lineOfTheFirst.replace("node-id=n1", "node-id=" + name)));
-        }
-        for (String host : HOSTS) {
-            machines.awaitReady(host);
-        }
-        return nodes;
-    }
-
-    private static void restoreElsewhere(Machines machines, String line) throws Exception {
-        for (String host : HOSTS.subList(1, 3)) {
-            Shell.Result restored = machines.run(host, line.replace("--node n2", "--node " + name(host)));
-            assertThat(restored.exitCode()).as(restored.output()).isZero();
-        }
-    }
-
-    /** The file that {@code recover apply} leaves beside the folder, copied to the other machines. */
-    private static void giveRecovered(Machines machines) throws Exception {
-        String file = "quorumgate.recovered.qgb";
-        for (String host : HOSTS.subList(1, 3)) {
-            Files.copy(
-                    machines.storage("host1").resolveSibling(file),
-                    machines.home(host).resolve(file),
-                    StandardCopyOption.REPLACE_EXISTING);
-        }
-    }
-
-    private static void awaitRestored(Machines machines, String host, int value) {
-        Waiting.untilAsserted(
-                "a node of a backup",
-                () -> assertThat(machines.run(host, "curl -sSf -g 'http://127.0.0.1:23511/metrics?collect[]=pushed'")
-                                .output())
-                        .contains("value{instance=\"\",job=\"etl\"} " + value));
-    }
-
-    private static String name(String host) {
-        return host.replace("host", "n");
     }
 }

@@ -30,8 +30,8 @@ import org.junit.jupiter.api.Test;
  */
 @ClusterTest
 class LostLinkTest {
-    private static final String SERVE = "quorumgate serve --cluster.node-id=%s --storage.path=data --shutdown.delay=0s"
-            + " --cluster.initial-members=host1=host1:9191:9192,host2=host2:9191:9192,host3=host3:9191:9192";
+    private static final String SERVE =
+            "quorumgate serve --cluster.initial-members=host1,host2,host3 --storage.path=data --shutdown.delay=0s";
 
     /** TCP sends again 12.6 s after it has sent first, and the next time at 25.4 s. */
     private static final Duration CUT = Duration.ofSeconds(14);
@@ -135,7 +135,7 @@ class LostLinkTest {
         List<String> hosts = List.of("host1", "host2", "host3");
         Map<String, NodeProcess> nodes = new TreeMap<>();
         for (String host : hosts) {
-            nodes.put(host, machines.serve(host, "node", SERVE.formatted(host)));
+            nodes.put(host, machines.start(host, SERVE));
         }
         hosts.forEach(machines::awaitReady);
 
@@ -143,7 +143,7 @@ class LostLinkTest {
             Objects.requireNonNull(nodes.get(host)).kill();
             machines.move(host);
             Instant started = Instant.now();
-            machines.serve(host, "node", SERVE.formatted(host));
+            machines.start(host, SERVE);
             machines.awaitReady(host);
             run.note(host + " is ready after "
                     + Duration.between(started, Instant.now()).toMillis() + " ms");

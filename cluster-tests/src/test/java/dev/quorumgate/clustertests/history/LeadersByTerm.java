@@ -1,6 +1,6 @@
 package dev.quorumgate.clustertests.history;
 
-import dev.quorumgate.clustertests.harness.ClusterNode;
+import dev.quorumgate.clustertests.harness.NodeLog;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,10 +16,10 @@ final class LeadersByTerm {
 
     private LeadersByTerm() {}
 
-    static Map<Long, Set<String>> of(List<ClusterNode> nodes) {
+    static Map<Long, Set<String>> of(List<NodeLog> logs) {
         Map<Long, Set<String>> leaders = new TreeMap<>();
-        for (ClusterNode node : nodes) {
-            for (String line : node.log().lines()) {
+        for (NodeLog log : logs) {
+            for (String line : log.lines()) {
                 Matcher role = ROLE_LINE.matcher(line);
                 if (role.find() && !role.group(1).equals(NOBODY)) {
                     leaders.computeIfAbsent(Long.valueOf(role.group(2)), term -> new TreeSet<>())

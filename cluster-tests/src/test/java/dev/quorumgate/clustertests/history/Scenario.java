@@ -6,12 +6,15 @@ import dev.quorumgate.clustertests.harness.Answer;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.Exposition;
 import dev.quorumgate.clustertests.harness.Gateway;
+import dev.quorumgate.clustertests.harness.NodeLog;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.shipped.Machines;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.assertj.core.api.SoftAssertions;
 
 /** A cluster under a load of pushes while all of its nodes are scraped, and what must be true of it after any faults. */
@@ -21,15 +24,25 @@ public final class Scenario {
     private static final double RESOLUTION = 1e-6;
 
     private final TestRun run;
-    private final TestCluster cluster;
+    private final Supplier<List<NodeLog>> logs;
+    private final Supplier<Answer> finalScrape;
     private final History history = new History();
     private final ScrapeWatch watch;
     private final List<PushLoad> loads = new ArrayList<>();
     private final List<PushLoad> loadsThatMayFail = new ArrayList<>();
 
     private Scenario(TestRun run, TestCluster cluster, Function<History, ScrapeWatch> watch) {
+        this(run, () -> cluster.all().stream().map(ClusterNode::log).toList(), cluster::awaitEqualStates, watch);
+    }
+
+    private Scenario(
+            TestRun run,
+            Supplier<List<NodeLog>> logs,
+            Supplier<Answer> finalScrape,
+            Function<History, ScrapeWatch> watch) {
         this.run = run;
-        this.cluster = cluster;
+        this.logs = logs;
+        this.finalScrape = finalScrape;
         this.watch = watch.apply(history);
         run.atEnd(this.watch::end);
     }
@@ -47,6 +60,16 @@ public final class Scenario {
     /** Begins to scrape through a balancer alone: a node that is asked directly while it cannot know tells so, and counts it. */
     public static Scenario beginBehind(TestRun run, TestCluster cluster, Gateway balancer) {
         return new Scenario(run, cluster, history -> ScrapeWatch.behind(history, balancer));
+    }
+
+    /** Begins to scrape through the balancer of machines whose nodes were started by commands of the manual. */
+    public static Scenario beginBehind(TestRun run, Machines machines) {
+        Gateway balancer = machines.gateway(Machines.BALANCER);
+        return new Scenario(
+                run,
+                machines::logs,
+                () -> balancer.scrapePushedAsync().join(),
+                history -> ScrapeWatch.behind(history, balancer));
     }
 
     /** A load of which no push may fail. */
@@ -86,9 +109,7 @@ public final class Scenario {
 
     /** The last term that had a leader, by the logs of the nodes. */
     public long lastTerm() {
-        return LeadersByTerm.of(cluster.all()).keySet().stream()
-                .max(Long::compare)
-                .orElse(0L);
+        return LeadersByTerm.of(logs.get()).keySet().stream().max(Long::compare).orElse(0L);
     }
 
     /** Ends load and scrapes. */
@@ -105,7 +126,7 @@ public final class Scenario {
     /** Ends load and scrapes, waits until the nodes are equal, and checks everything that must be true at any time. */
     public void endAndCheck() throws InterruptedException {
         end();
-        Answer last = cluster.awaitEqualStates();
+        Answer last = finalScrape.get();
         Exposition shown = Exposition.parse(last.text());
         tell();
         SoftAssertions softly = new SoftAssertions();
@@ -119,7 +140,7 @@ public final class Scenario {
             checkValue(softly, register, shown);
             checkPushTime(softly, register, shown);
         }
-        softly.assertThat(LeadersByTerm.of(cluster.all()))
+        softly.assertThat(LeadersByTerm.of(logs.get()))
                 .as("leaders in the logs, by term")
                 .isNotEmpty()
                 .allSatisfy((term, leaders) ->
@@ -146,7 +167,7 @@ public final class Scenario {
                         watch.unavailable(),
                         watch.failures().size(),
                         history.wrongScrapes(),
-                        LeadersByTerm.of(cluster.all())));
+                        LeadersByTerm.of(logs.get())));
     }
 
     /** No acknowledged push is missing, and there is nothing else except possibly pushes with an unknown outcome. */

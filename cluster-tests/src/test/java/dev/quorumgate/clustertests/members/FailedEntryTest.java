@@ -184,9 +184,9 @@ class FailedEntryTest {
                 node.storage().toString(),
                 "quorumgate.recovered.qgb",
                 backupOf(node).toString(),
-                "n2",
+                "host2",
                 node.name(),
-                "n1=host1:9191:9192,n2=host2:9191:9192,n3=host3:9191:9192",
+                "host1,host2,host3",
                 cluster.members());
         String[] arguments = Stream.of(line.split(" "))
                 .skip(1)

@@ -104,10 +104,14 @@ public final class NamespaceNetwork implements Network {
                 .map(each -> each.getValue().host() + " " + each.getKey() + "\n")
                 .collect(Collectors.joining("", "127.0.0.1 localhost\n", ""));
         for (String node : addresses.keySet()) {
-            // "ip netns exec" puts such files in the place of those of the machine.
-            Path folder = Files.createDirectories(SETTINGS.resolve(namespace(node)));
-            Files.writeString(folder.resolve("hosts"), hosts);
+            setHostsFile(node, hosts);
         }
+    }
+
+    /** Sets the file that {@code ip netns exec} puts in the place of {@code /etc/hosts}. */
+    public void setHostsFile(String node, String content) throws IOException {
+        Path folder = Files.createDirectories(SETTINGS.resolve(namespace(node)));
+        Files.writeString(folder.resolve("hosts"), content);
     }
 
     /** Gives a node another address; packets to the old one vanish. */

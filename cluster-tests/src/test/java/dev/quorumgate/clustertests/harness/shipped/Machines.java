@@ -1,5 +1,6 @@
 package dev.quorumgate.clustertests.harness.shipped;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorumgate.clustertests.harness.Build;
@@ -8,7 +9,7 @@ import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.Folders;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.JavaCommand;
-import dev.quorumgate.clustertests.harness.NodeAddress;
+import dev.quorumgate.clustertests.harness.NodeLog;
 import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.QuorumgateProgram;
 import dev.quorumgate.clustertests.harness.Shell;
@@ -16,46 +17,60 @@ import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.Waiting;
 import dev.quorumgate.clustertests.harness.machine.NamespaceNetwork;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
- * Machines with the names host1, host2 and so on, which they can resolve. Commands from documents run on them unchanged, on
- * their real ports. Each machine is a network namespace with a folder, in which commands run. The folder also contains
- * {@code /var/lib} and {@code /spare}; all machines share {@code /backups}.
+ * Machines on which commands from documents run unchanged, on their real ports: host1, host2 and so on, {@link #OPERATOR} and
+ * {@link #BALANCER}. Each has a network namespace, a host name, a hosts file like Debian's, and a home folder. The home folder also contains
+ * the machine's {@code /var} and {@code /spare}; all machines share {@code /backups}.
  */
 public final class Machines {
+    public static final String OPERATOR = "laptop";
+    public static final String BALANCER = "balancer";
+
+    private static final Pattern OWN_FOLDER = Pattern.compile("(?<=[ =])/(var|spare|backups)/");
+
+    /** Copies to the home folder of another machine, where the hosts new1 and host1 are the same. */
+    private static final String SCP = """
+            #!/bin/bash
+            target=${*: -1}
+            machine=${target%%:*}
+            exec cp "${@:1:$#-1}" "../${machine/new/host}/${target#*:}"
+            """;
+
     private final TestRun run;
     private final NamespaceNetwork network;
-    private final Map<String, NodeAddress> addresses = new LinkedHashMap<>();
-    private final Map<String, NodeProcess> processes = new LinkedHashMap<>();
-    private String endpoints = "";
+    private final List<String> names = new ArrayList<>(List.of(OPERATOR, BALANCER));
+    private final List<NodeProcess> processes = new ArrayList<>();
 
     private Machines(TestRun run, NamespaceNetwork network) {
         this.run = run;
         this.network = network;
     }
 
-    /** Makes them, until the test ends; skips the test where that cannot be done. */
-    public static Machines create(TestRun run, int count) throws IOException, InterruptedException {
-        assumeTrue(Shell.has("curl"), "skipped: the program 'curl' is missing");
+    /** Makes them, with this number of hosts, until the test ends. Skips the test where that cannot be done. */
+    public static Machines create(TestRun run, int hosts) throws IOException, InterruptedException {
+        for (String program : List.of("curl", "unshare")) {
+            assumeTrue(Shell.has(program), "skipped: the program '" + program + "' is missing");
+        }
         Machines machines = new Machines(run, NamespaceNetwork.create(run));
-        for (int i = 1; i <= count; i++) {
-            machines.addresses.put("host" + i, machines.network.join("host" + i));
+        IntStream.rangeClosed(1, hosts).forEach(number -> machines.names.add("host" + number));
+        for (String name : machines.names) {
+            machines.network.join(name);
+            Folders.create(machines.storage(name).resolve("..").normalize());
+            Folders.create(machines.home(name).resolve("spare"));
+            Files.writeString(machines.profile(name), "export QUORUMGATE_TIMEOUT=" + Cli.TIMEOUT + "\n");
         }
-        for (String host : machines.addresses.keySet()) {
-            machines.tellNames(host);
-            Folders.create(machines.varLib(host));
-            Folders.create(machines.spare(host));
-        }
-        Folders.create(machines.backups());
+        machines.writeHostsFiles();
         machines.install();
         return machines;
     }
@@ -65,59 +80,64 @@ public final class Machines {
         List<String> command =
                 new ArrayList<>(JavaCommand.of(run.folder("java.tmp"), ClassArchive.options(), Build.nodeClassPath()));
         command.add(QuorumgateProgram.MAIN_CLASS);
-        Path program = run.folder("bin").resolve("quorumgate");
-        Files.writeString(program, "#!/bin/sh\nexec '" + String.join("' '", command) + "' \"$@\"\n");
+        install("quorumgate", "#!/bin/sh\nexec '" + String.join("' '", command) + "' \"$@\"\n");
+        install("scp", SCP);
+        Files.copy(
+                Build.root().resolve("docker/haproxy.cfg"),
+                run.folder(BALANCER + "/docker").resolve("haproxy.cfg"));
+    }
+
+    private void install(String name, String script) throws IOException {
+        Path program = Files.writeString(run.folder("bin").resolve(name), script);
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
-    /** What {@code QUORUMGATE_ENDPOINTS} is for verbs from now on. */
-    public void endpoints(String list) {
-        endpoints = list;
-    }
-
-    /** Runs a line of shell on a machine to its end. */
+    /** Runs a line of shell on a machine to its end. An {@code export} holds for the later lines on that machine. */
     public Shell.Result run(String host, String line) throws IOException, InterruptedException {
+        if (line.startsWith("export ")) {
+            Files.writeString(profile(host), line + "\n", StandardOpenOption.APPEND);
+        }
         return Shell.run(command(host, "set -o pipefail; " + line), Map.of(), "");
     }
 
-    /** Starts {@code quorumgate serve …} on a machine. */
-    public NodeProcess serve(String host, String name, String line) throws IOException {
-        NodeProcess process = run.process(name + "-" + processes.size(), command(host, "exec " + line));
-        processes.put(process.name(), process);
+    /** Runs a line that must succeed, and returns its output. */
+    public String require(String host, String line) throws IOException, InterruptedException {
+        Shell.Result result = run(host, line);
+        assertThat(result.exitCode())
+                .as("on %s: %s\n%s", host, line, result.output())
+                .isZero();
+        return result.output();
+    }
+
+    /** Starts a line that keeps running, such as {@code quorumgate serve}. */
+    public NodeProcess start(String host, String line) throws IOException {
+        NodeProcess process = run.process(host + "-" + processes.size(), command(host, "exec " + line));
+        processes.add(process);
         process.start();
         return process;
     }
 
-    /** Waits until the node of a machine is ready. */
+    /** The logs of all lines that were started. */
+    public List<NodeLog> logs() {
+        return processes.stream().map(NodeProcess::log).toList();
+    }
+
+    /** Waits until port 9091 of a machine is ready. */
     public void awaitReady(String host) {
-        Gateway gateway = gateway(host);
-        Waiting.until("the node on " + host + " is ready", gateway::isReady);
+        Waiting.until(host + " is ready", gateway(host)::isReady);
     }
 
     public Gateway gateway(String host) {
-        return new Gateway(URI.create("http://" + address(host).http()));
+        return new Gateway(network.address(host).httpUri());
     }
 
     /** What {@code /var/lib/quorumgate} is on a machine. */
     public Path storage(String host) {
-        return varLib(host).resolve("quorumgate");
-    }
-
-    private Path varLib(String host) {
-        return home(host).resolve("var/lib");
-    }
-
-    /** What {@code /spare} is on a machine. */
-    public Path spare(String host) {
-        return home(host).resolve("spare");
+        return home(host).resolve("var/lib/quorumgate");
     }
 
     public Path home(String host) {
         return run.folder(host);
-    }
-
-    public Path backups() {
-        return run.folder("backups");
     }
 
     /** From now on nothing comes from the other machines to this one, or from it to them. */
@@ -127,51 +147,51 @@ public final class Machines {
 
     /** Gives a machine another address, under which the others find its name from now on. Nothing runs there meanwhile. */
     public void move(String host) throws IOException, InterruptedException {
-        addresses.put(host, network.move(host));
-        for (String each : addresses.keySet()) {
-            tellNames(each);
-        }
+        network.move(host);
+        writeHostsFiles();
     }
 
     public void heal() throws IOException, InterruptedException {
         network.heal();
     }
 
+    private Path profile(String host) {
+        return home(host).resolve(".profile");
+    }
+
     private List<String> command(String host, String line) {
+        String withOwnFolders = OWN_FOLDER
+                .matcher(line)
+                .replaceAll(folder -> Matcher.quoteReplacement(
+                        folder.group(1).equals("backups") ? run.folder("backups") + "/" : home(host) + folder.group()));
         List<String> command = new ArrayList<>(network.commandPrefix(host));
         command.addAll(List.of(
+                "unshare",
+                "--uts",
                 "env",
                 "-C",
                 home(host).toString(),
                 "PATH=" + run.folder("bin") + ":" + System.getenv("PATH"),
-                "QUORUMGATE_ENDPOINTS=" + endpoints,
-                "QUORUMGATE_TIMEOUT=" + Cli.TIMEOUT,
                 "bash",
                 "-c",
-                line.replace("/var/lib/", varLib(host) + "/")
-                        .replace("/spare/", spare(host) + "/")
-                        .replace("/backups/", backups() + "/")));
+                "hostname " + host + " || exit; . ./.profile; " + withOwnFolders));
         return command;
     }
 
-    private NodeAddress address(String host) {
-        NodeAddress address = addresses.get(host);
-        if (address == null) {
-            throw new IllegalArgumentException("no machine " + host + " among " + addresses.keySet());
+    /** As on Debian, a machine's own name is a loopback address. Each host also has a second name, such as new1. */
+    private void writeHostsFiles() throws IOException {
+        for (String host : names) {
+            StringBuilder file = new StringBuilder("127.0.0.1 localhost\n127.0.1.1 " + host + "\n");
+            for (String other : names) {
+                String address = network.address(other).host();
+                if (!other.equals(host)) {
+                    file.append(address + " " + other + "\n");
+                }
+                if (other.startsWith("host")) {
+                    file.append(address + " " + other.replace("host", "new") + "\n");
+                }
+            }
+            network.setHostsFile(host, file.toString());
         }
-        return address;
-    }
-
-    /** {@code ip netns exec} puts this file in the place of {@code /etc/hosts}. */
-    private void tellNames(String host) throws IOException {
-        List<String> prefix = network.commandPrefix(host);
-        Path folder = Path.of("/etc/netns", prefix.get(prefix.size() - 1));
-        Folders.create(folder);
-        run.atEnd(() -> Folders.delete(folder));
-        String names = addresses.entrySet().stream()
-                .map(each -> each.getValue().host() + " " + each.getKey() + " "
-                        + each.getKey().replace("host", "new") + "\n")
-                .collect(Collectors.joining());
-        Files.writeString(folder.resolve("hosts"), Files.readString(Path.of("/etc/hosts")) + names);
     }
 }

@@ -1,0 +1,45 @@
+package dev.quorumgate.clustertests.harness.shipped;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.clustertests.harness.Build;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/** The commands of one section of the manual, which a test takes in their order. Each must succeed, and none may be left out. */
+public final class Procedure {
+    private final Machines machines;
+    private final String section;
+    private final Deque<String> left;
+
+    /** Reads a section of a page, such as {@code docs/clustering.md}. */
+    public Procedure(Machines machines, String page, String section) {
+        this.machines = machines;
+        this.section = section;
+        this.left = new ArrayDeque<>(Guide.read(Build.root().resolve(page)).commands(section));
+    }
+
+    /** Runs the next command, and returns its output. */
+    public String next(String host) throws IOException, InterruptedException {
+        return machines.require(host, take());
+    }
+
+    /** Runs all commands that are left, and returns their output. */
+    public String rest(String host) throws IOException, InterruptedException {
+        StringBuilder output = new StringBuilder();
+        while (!left.isEmpty()) {
+            output.append(next(host));
+        }
+        return output.toString();
+    }
+
+    /** Returns the next command, which the caller starts, or runs on several machines. */
+    public String take() {
+        return left.remove();
+    }
+
+    public void end() {
+        assertThat(left).as("commands of '%s' that were not run", section).isEmpty();
+    }
+}
