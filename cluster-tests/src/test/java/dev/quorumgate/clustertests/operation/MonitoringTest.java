@@ -264,6 +264,7 @@ class MonitoringTest {
                     AlertRules.shipped()
                             .with("for: 26h", "for: 1m")
                             .with("> 26 * 3600", "> 1")
+                            .with("+ 2 * 3600", "+ 1")
                             // A busy machine can cause these two.
                             .with("sync_p99_seconds > 0.1", "sync_p99_seconds > 100")
                             .with("[15m:]) > 4", "[15m:]) > 100")
