@@ -45,9 +45,9 @@ class ThreeMachinesTest {
         load.awaitMore(PUSHES);
 
         assertThat(machines.require("host2", "quorumgate status")).contains(HOSTS);
-        assertThat(machines.run(BALANCER, "quorumgate status --endpoints=host1").succeeded())
-                .as("a command without a certificate succeeds")
-                .isFalse();
+        Shell.Result stranger = machines.run(BALANCER, "quorumgate status --endpoints=host1");
+        assertThat(stranger.exitCode()).as(stranger.output()).isEqualTo(4);
+        assertThat(stranger.output()).contains("QUORUMGATE_TLS_DIR");
         cluster.node("host1").kill();
         load.awaitMore(PUSHES);
 
@@ -85,7 +85,7 @@ class ThreeMachinesTest {
         Machines machines = Machines.create(run, 3);
         ManualCluster cluster = new ManualCluster(machines, "");
         machines.require(OPERATOR, "quorumgate tls init --dir=other && quorumgate tls node host2 --dir=other");
-        machines.require(OPERATOR, "scp other/host2/* host2:node-tls/");
+        machines.require(OPERATOR, "scp other/host2/* host2:node-tls/ && scp tls/host1/* host3:node-tls/");
 
         cluster.serveAll(cluster.line());
 
@@ -94,6 +94,9 @@ class ThreeMachinesTest {
                 "doctor names the cause",
                 () -> assertThat(machines.run("host1", doctor).output())
                         .containsPattern("host2:9192[^\\n]*is not signed by an authority in"));
+        Waiting.untilAsserted(
+                "doctor finds the certificate of another host",
+                () -> assertThat(machines.run("host3", doctor).output()).contains("it is not for host3"));
     }
 
     @Tag("long")
@@ -189,7 +192,8 @@ class ThreeMachinesTest {
         cluster.serveAll(cluster.line());
         cluster.check();
 
-        machines.require("host3", "quorumgate drain host3 --wait 60s");
+        assertThat(machines.require("host3", "quorumgate drain host3 --wait 60s"))
+                .contains("host3 may be stopped now");
         Shell.Result second = machines.run("host2", "quorumgate drain host2 --wait 3s");
 
         assertThat(second.exitCode()).as(second.output()).isEqualTo(6);

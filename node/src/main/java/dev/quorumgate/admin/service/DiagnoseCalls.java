@@ -121,6 +121,7 @@ final class DiagnoseCalls {
                     .setUse(each.use())
                     .setFile(each.file())
                     .setSubject(each.subject())
+                    .setMissingHost(each.missingHost())
                     .setNotAfterSeconds(each.end().getEpochSecond());
         }
         around.backups()

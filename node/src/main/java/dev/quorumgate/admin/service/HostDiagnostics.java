@@ -32,6 +32,7 @@ public record HostDiagnostics(
      *
      * @param use who sees it
      * @param end of its validity
+     * @param missingHost the host of this member, if the certificate is not valid for it; otherwise empty
      */
-    public record Certificate(String use, String file, String subject, Instant end) {}
+    public record Certificate(String use, String file, String subject, Instant end, String missingHost) {}
 }

@@ -2,6 +2,8 @@ package dev.quorumgate.app.wiring;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import dev.quorumgate.admin.service.HostDiagnostics;
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.common.tls.AlternativeNames;
 import dev.quorumgate.common.tls.InvalidPemException;
 import dev.quorumgate.common.tls.Pem;
 import dev.quorumgate.config.NodeConfig;
@@ -83,7 +85,8 @@ public final class HostDiagnosticsCollector implements Supplier<HostDiagnostics>
         web.ifPresent(material -> certificates.add(certificate(
                 "clients",
                 config.web().configFile().map(Path::toString).orElse(""),
-                material.credentials().chain())));
+                material.credentials().chain(),
+                "")));
         config.cluster().tls().ifPresent(files -> read("nodes", files.certificate(), certificates));
         if (!config.cluster().adminTls().equals(config.cluster().tls())) {
             config.cluster().adminTls().ifPresent(files -> read("operators", files.certificate(), certificates));
@@ -91,21 +94,26 @@ public final class HostDiagnosticsCollector implements Supplier<HostDiagnostics>
         return certificates;
     }
 
-    private static void read(String use, Path file, List<HostDiagnostics.Certificate> certificates) {
+    private void read(String use, Path file, List<HostDiagnostics.Certificate> certificates) {
         try {
-            certificates.add(certificate(use, file.toString(), Pem.certificates(Files.readString(file))));
+            List<X509Certificate> chain = Pem.certificates(Files.readString(file));
+            String host = config.cluster().self().host();
+            boolean isForHost = Member.isLoopback(host) || AlternativeNames.isFor(chain.get(0), host);
+            certificates.add(certificate(use, file.toString(), chain, isForHost ? "" : host));
         } catch (IOException | InvalidPemException e) {
             logger.warn("cannot read the certificate in '{}': {}", file, e.getMessage());
         }
     }
 
     /** The certificate of a chain that expires first, because the others are useless without it. */
-    private static HostDiagnostics.Certificate certificate(String use, String file, List<X509Certificate> chain) {
+    private static HostDiagnostics.Certificate certificate(
+            String use, String file, List<X509Certificate> chain, String missingHost) {
         X509Certificate first = Collections.min(chain, Comparator.comparing(X509Certificate::getNotAfter));
         return new HostDiagnostics.Certificate(
                 use,
                 file,
                 first.getSubjectX500Principal().getName(),
-                first.getNotAfter().toInstant());
+                first.getNotAfter().toInstant(),
+                missingHost);
     }
 }

@@ -250,7 +250,8 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase impl
             return false;
         }
         observer.onError(Status.FAILED_PRECONDITION
-                .withDescription("this node belongs to cluster " + clusterId.get() + ", not " + callersCluster)
+                .withDescription("this node belongs to cluster " + clusterId.get() + ", not " + callersCluster
+                        + ", or still waits at its first start")
                 .asRuntimeException());
         return true;
     }

@@ -21,6 +21,15 @@ public final class AlternativeNames {
 
     private AlternativeNames() {}
 
+    /** Whether a certificate is valid for a host name or an IP address. */
+    public static boolean isFor(X509Certificate certificate, String host) {
+        try {
+            return match(of(certificate), host);
+        } catch (CertificateParsingException e) {
+            return false;
+        }
+    }
+
     /** The names that are an e-mail address, a DNS name, a URI or an IP address, as text. */
     public static List<String> of(X509Certificate certificate) throws CertificateParsingException {
         List<String> names = new ArrayList<>();

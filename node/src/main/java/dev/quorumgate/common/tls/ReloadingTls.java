@@ -5,7 +5,6 @@ import io.grpc.util.AdvancedTlsX509KeyManager;
 import java.io.Closeable;
 import java.io.IOException;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -69,11 +68,7 @@ public final class ReloadingTls implements Closeable {
 
     /** Whether clients that connect to {@code host}, a DNS name or an IP address, accept the certificate. */
     public boolean isFor(String host) {
-        try {
-            return AlternativeNames.match(AlternativeNames.of(certificate), host);
-        } catch (CertificateParsingException e) {
-            return false;
-        }
+        return AlternativeNames.isFor(certificate, host);
     }
 
     /** Watches for changes until it is closed. */

@@ -12,6 +12,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Turns failed calls into messages and exit codes. */
 public final class ServerErrors {
@@ -66,8 +67,9 @@ public final class ServerErrors {
 
     /** For ports that speak another protocol. */
     private static String advice(String reason) {
-        return reason.contains("Connection reset") || reason.contains("Connection closed")
-                ? "; if the node uses TLS, set --tls-ca-file, --tls-cert-file and --tls-key-file"
+        return Stream.of("Connection reset", "Connection closed", "Network closed")
+                        .anyMatch(reason::contains)
+                ? "; if the node uses TLS, give your certificate with --tls-dir or QUORUMGATE_TLS_DIR"
                 : "";
     }
 

@@ -151,13 +151,18 @@ final class NodeCheck {
 
     private void certificates() {
         for (DiagnoseReply.CertificateInfo certificate : reply.getCertificatesList()) {
-            CertificateCheck.run(
-                    name,
-                    certificate.getUse() + " '" + certificate.getFile() + "', " + certificate.getSubject(),
-                    Instant.ofEpochSecond(certificate.getNotAfterSeconds()),
-                    now,
-                    VALIDITY_ADVISED,
-                    findings);
+            String which = certificate.getUse() + " '" + certificate.getFile() + "', " + certificate.getSubject();
+            String host = certificate.getMissingHost();
+            if (host.isEmpty()) {
+                Instant end = Instant.ofEpochSecond(certificate.getNotAfterSeconds());
+                CertificateCheck.run(name, which, end, now, VALIDITY_ADVISED, findings);
+            } else {
+                findings.error(
+                        "certificates",
+                        name,
+                        which + ": it is not for " + host + ", so the other members refuse this node",
+                        "copy the folder of 'quorumgate tls node " + host + "' to this machine; it needs no restart");
+            }
         }
     }
 }

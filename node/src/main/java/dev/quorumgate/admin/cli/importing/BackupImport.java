@@ -54,8 +54,10 @@ record BackupImport(Path file, BackupFile.Outline outline, Predicate<GroupingKey
         }
         throw new CliException(
                 ExitCode.NOT_FOUND,
-                "'" + path + "' has no backup of this cluster (" + clusterId + ") with a matching group"
-                        + BackupChoice.newestOfEachCluster(all));
+                all.stream().anyMatch(each -> each.manifest().clusterId().equals(clusterId))
+                        ? "no backup in '" + path + "' has a matching group; check --job and --match"
+                        : "'" + path + "' has no backup of this cluster (" + clusterId + ")"
+                                + BackupChoice.newestOfEachCluster(all));
     }
 
     private static Optional<BackupImport> checked(Path file, Predicate<GroupingKey> selected) throws IOException {

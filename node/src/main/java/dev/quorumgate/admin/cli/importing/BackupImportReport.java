@@ -93,8 +93,7 @@ final class BackupImportReport {
                         Cell.of(
                                 count(BackupEffect.ADDED),
                                 would("added") + " in " + count(BackupEffect.ADDED)
-                                        + " groups that have counted from zero since; missing ones "
-                                        + would("restored")))
+                                        + " groups that have started from zero since the backup"))
                 .fact(
                         "runs_restored",
                         "runs",

@@ -118,6 +118,9 @@ public final class ImportVerb extends OnlineVerb {
         if (address.isEmpty() && isBackup(Path.of(origin))) {
             return importBackup(endpoints, selector, push);
         }
+        if (address.isEmpty() && Files.isRegularFile(Path.of(origin)) && Files.size(Path.of(origin)) == 0) {
+            say("warning: '" + origin + "' is empty; if it should be a backup, its copy has failed");
+        }
         Source source =
                 address.isPresent() ? UrlSource.open(address.get(), timeout()) : new FileSource(Path.of(origin));
         if (addsToTotals) {

@@ -81,6 +81,7 @@ public final class DrainVerb extends OnlineVerb {
         long end = System.nanoTime() + wait.orElse(Duration.ZERO).toNanos();
         long lastNeeded = System.nanoTime();
         Optional<RuntimeException> unanswered = Optional.empty();
+        boolean wasDrained = true;
         do {
             boolean isNeeded = System.nanoTime() - lastNeeded < BRIEF.toNanos();
             try {
@@ -93,6 +94,7 @@ public final class DrainVerb extends OnlineVerb {
                                 .setAcceptNoMajority(!isNeeded)
                                 .build());
                 unanswered = Optional.empty();
+                wasDrained &= reply.getWasDrained(); // later calls find the node drained by the first one
                 if (reply.getStop() == Stop.STOP_UNSPECIFIED) {
                     throw new CliException(
                             ExitCode.FAILED,
@@ -103,7 +105,8 @@ public final class DrainVerb extends OnlineVerb {
                 if (reply.getStop() == Stop.COSTS_MAJORITY) {
                     lastNeeded = System.nanoTime();
                 } else if (reply.getStop() != Stop.COSTS_NOTHING || !isNeeded) {
-                    return reply;
+                    say(name + " may be stopped now");
+                    return reply.toBuilder().setWasDrained(wasDrained).build();
                 }
                 print(reply);
             } catch (CliException | StatusRuntimeException e) {
