@@ -92,7 +92,7 @@ final class BackupImportExecutor {
             refusal = Refusal.because(e);
         }
         if (refusal == null) {
-            return new Outcome.Accepted(0, Optional.of(new Hint.FromBackup(Set.copyOf(effects))));
+            return new Outcome.Accepted(0, Optional.of(new Hint.FromBackup(effects)));
         }
         delta.restore(groupsBefore);
         entry.history().restore(historyBefore);

@@ -1,6 +1,8 @@
 package dev.quorumgate.state.command;
 
+import java.util.Collections;
 import java.util.Set;
+import java.util.TreeSet;
 
 /** An observation about an accepted command, which may not have had the intended effect. */
 public sealed interface Hint {
@@ -53,7 +55,12 @@ public sealed interface Hint {
     }
 
     /** What the import of a group from a backup did. Without any effect, the cluster had all of it already. */
-    record FromBackup(Set<BackupEffect> effects) implements Hint {}
+    record FromBackup(Set<BackupEffect> effects) implements Hint {
+        public FromBackup {
+            // The order of Set.copyOf differs between processes.
+            effects = Collections.unmodifiableSet(new TreeSet<>(effects));
+        }
+    }
 
     /** The log and the admin port use these names. */
     enum BackupEffect {
