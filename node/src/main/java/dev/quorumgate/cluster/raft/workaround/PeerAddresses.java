@@ -1,5 +1,6 @@
 package dev.quorumgate.cluster.raft.workaround;
 
+import dev.quorumgate.cluster.raft.ratis.PrivateField;
 import java.util.Map;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;

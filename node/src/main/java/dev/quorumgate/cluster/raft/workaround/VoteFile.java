@@ -1,5 +1,6 @@
 package dev.quorumgate.cluster.raft.workaround;
 
+import dev.quorumgate.cluster.raft.ratis.PrivateField;
 import dev.quorumgate.common.text.ByteCount;
 import dev.quorumgate.common.text.FileFailure;
 import dev.quorumgate.storage.folder.DurableFile;

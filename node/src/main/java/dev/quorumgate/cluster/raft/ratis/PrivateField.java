@@ -1,12 +1,12 @@
-package dev.quorumgate.cluster.raft.workaround;
+package dev.quorumgate.cluster.raft.ratis;
 
 import java.lang.reflect.Field;
 
 /** Reads a field of Ratis that has no accessor. */
-final class PrivateField {
+public final class PrivateField {
     private PrivateField() {}
 
-    static Object of(Object owner, String name) {
+    public static Object of(Object owner, String name) {
         try {
             Field field = owner.getClass().getDeclaredField(name);
             field.setAccessible(true);
