@@ -250,7 +250,7 @@ class ArchitectureTest {
                 .check(CLASSES);
     }
 
-    /** Whatever could answer a request before Javalin, or beside it, is a handler of Jetty, a filter or a servlet. */
+    /** Whatever could answer a request before Javalin, or beside it, is a handler of Jetty, a filter or a servlet. Ours only pass requests on. */
     @Test
     void everyRouteIsKnownToJavalin() {
         classes()
@@ -258,7 +258,7 @@ class ArchitectureTest {
                         .or(assignableTo(Filter.class))
                         .or(assignableTo(Servlet.class)))
                 .should()
-                .haveSimpleName("Normalizer")
+                .haveNameMatching(".*\\.(Normalizer|KeepAliveLimit|PushQueueHandler)")
                 .check(CLASSES);
         noClasses()
                 .that()

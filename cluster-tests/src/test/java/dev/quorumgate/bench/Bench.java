@@ -11,7 +11,7 @@ public final class Bench {
 
     private Bench() {}
 
-    /** Arguments: {@code --quick}, {@code --memory}, {@code --growth}, {@code --aggregation}, {@code --otlp} and {@code --against=FOLDER}, all optional. */
+    /** Arguments: {@code --quick}, {@code --memory}, {@code --burst}, {@code --warm-up}, {@code --growth}, {@code --aggregation}, {@code --otlp} and {@code --against=FOLDER}, all optional. */
     public static void main(String[] arguments) throws Exception {
         Plan plan = List.of(arguments).contains("--quick") ? Plan.QUICK : Plan.FULL;
         double stolenBefore = ProcessFigures.stolenSeconds();
@@ -27,10 +27,15 @@ public final class Bench {
             System.out.println(OtlpBench.run(plan));
         } else if (List.of(arguments).contains("--growth")) {
             System.out.println(GrowthBench.run(plan));
+        } else if (List.of(arguments).contains("--burst")) {
+            System.out.println(new BurstBench(plan).run());
+        } else if (List.of(arguments).contains("--warm-up")) {
+            System.out.println(new ClusterBench(plan).warmUp());
         } else if (List.of(arguments).contains("--memory")) {
             System.out.println(MemoryBench.run(plan));
         } else {
             System.out.println(MemoryBench.run(plan));
+            System.out.println(new BurstBench(plan).run());
             System.out.println(new ClusterBench(plan).run());
             System.out.println(new NodeBench(plan).run());
         }

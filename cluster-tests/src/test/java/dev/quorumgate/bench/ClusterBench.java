@@ -12,7 +12,8 @@ import java.util.List;
 final class ClusterBench {
     private static final Duration SLOW_SYNC = Duration.ofMillis(2);
     private static final double COLD_SECONDS = 10;
-    private static final double WARM_UP_SECONDS = 160;
+    private static final double EARLY_SECONDS = 30;
+    private static final double WARM_SECONDS = 180;
     private static final String OURS = "3 nodes";
 
     private final Plan plan;
@@ -44,6 +45,14 @@ final class ClusterBench {
         return table;
     }
 
+    /** Measures only how the rate grows under load. */
+    Table warmUp() throws IOException, InterruptedException {
+        try (TestRun run = new TestRun(Path.of("bench/three"))) {
+            onThisDisk(run);
+        }
+        return table;
+    }
+
     private void shareOfWarmRate(String condition) {
         for (String column : table.columns()) {
             table.add(
@@ -66,11 +75,12 @@ final class ClusterBench {
             cold("", "etcd", etcd);
             QuorumgateSubject nodes = QuorumgateSubject.start(ofNodes, 3, List.of());
             cold("", OURS, nodes);
-            table.add(
-                    "pushes/s, next %.0f s".formatted(plan.seconds(COLD_SECONDS)),
-                    OURS,
-                    plan.saturate(nodes, COLD_SECONDS).perSecond());
-            plan.saturate(nodes, WARM_UP_SECONDS);
+            plan.saturate(nodes, EARLY_SECONDS - COLD_SECONDS);
+            // One piece each. Short rounds in turn would give the compilers the time of etcd as well.
+            String early = "pushes/s, after %.0f s of load".formatted(plan.seconds(EARLY_SECONDS));
+            table.add(early, OURS, plan.saturate(nodes, COLD_SECONDS).perSecond());
+            plan.saturate(nodes, WARM_SECONDS - EARLY_SECONDS - COLD_SECONDS);
+            table.add(early, "etcd", plan.saturate(etcd, COLD_SECONDS).perSecond());
             Pair pair = new Pair(plan, table, nodes, etcd);
             pair.pushes("warm");
             pair.idle();

@@ -31,6 +31,13 @@ final class Table {
                 .add(value);
     }
 
+    /** Adds to the only value of a cell. A median would hide a single failure. */
+    void addToSum(String row, String column, double value) {
+        double sum = median(row, column) + value;
+        rows.getOrDefault(row, new LinkedHashMap<>()).remove(column);
+        add(row, column, sum);
+    }
+
     /** The median of the measurements; 0 if there are none. */
     double median(String row, String column) {
         List<Double> values = values(row, column).stream().sorted().toList();

@@ -15,9 +15,9 @@ import dev.quorumgate.app.lifecycle.ShutdownHook;
 import dev.quorumgate.app.lifecycle.StartupBanner;
 import dev.quorumgate.app.lifecycle.Supervisor;
 import dev.quorumgate.app.wiring.FreeAddress;
+import dev.quorumgate.app.wiring.HeapFlags;
 import dev.quorumgate.app.wiring.HostDiagnosticsCollector;
 import dev.quorumgate.app.wiring.LeaderTasks;
-import dev.quorumgate.app.wiring.LogBuffer;
 import dev.quorumgate.app.wiring.MissingUsers;
 import dev.quorumgate.app.wiring.NodeAdmin;
 import dev.quorumgate.app.wiring.NodeAlarms;
@@ -26,10 +26,12 @@ import dev.quorumgate.app.wiring.NodeReporter;
 import dev.quorumgate.app.wiring.NodeTls;
 import dev.quorumgate.app.wiring.ScheduledBackups;
 import dev.quorumgate.cluster.alarms.DiskWatch;
+import dev.quorumgate.cluster.alarms.HeapUse;
 import dev.quorumgate.cluster.log.CommandLog;
 import dev.quorumgate.cluster.log.GroupsReader;
 import dev.quorumgate.cluster.model.BackupSource;
 import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.HeapPlan;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.peer.BootstrapHandshake;
 import dev.quorumgate.cluster.peer.JoinLoop;
@@ -104,6 +106,8 @@ final class NodeAssembly implements Closeable {
     private final ShutdownHook termination;
     private final NodeAlarms alarms;
     private final PushSettings pushSettings;
+    private final HeapPlan heap = HeapPlan.ofThisProcess();
+    private final MemoryBudget parsing = MemoryBudget.forParsing(heap);
     private final BuildInfo build = BuildInfo.load();
     private final Instant startedAt = Instant.now();
     private final Closer parts = new Closer();
@@ -137,8 +141,8 @@ final class NodeAssembly implements Closeable {
                 .addKeyValue("version", build.version())
                 .addKeyValue("java", build.javaVersion())
                 .log("starting Quorumgate");
-        config.warnings().forEach(logger::warn);
-        LogBuffer.requireRoom(config.push());
+        HeapFlags.withOtherWarnings(config).forEach(logger::warn);
+        HeapFlags.requireRoom(config.push());
         WebConfigFile webConfig = parts.opened(
                 "web configuration", WebConfigFile.open(config.web().configFile()));
         logAddresses(cluster);
@@ -192,10 +196,10 @@ final class NodeAssembly implements Closeable {
                         lastBackup,
                         Instant::now,
                         System::nanoTime));
-        HostDiagnosticsCollector host = new HostDiagnosticsCollector(config, webConfig, schedule);
+        HostDiagnosticsCollector host = new HostDiagnosticsCollector(config, webConfig, schedule, alarms.heapUse());
         NodeMetrics metrics = metrics(identity, node, lastBackup);
         metrics.showScheduledBackups(() -> schedule.map(ScheduledBackups::status));
-        RuleMetrics ruleMetrics = metrics.showRules(node::latest);
+        RuleMetrics ruleMetrics = metrics.showRules(node::latest, node::tableRoom);
         metrics.showCertificates(() -> certificateEnds(tls, webConfig));
         CommandAppender appender = new CommandAppender(commands);
         NodeServices services = services(identity, node, reader, appender, metrics, admin);
@@ -211,13 +215,7 @@ final class NodeAssembly implements Closeable {
                         tls.map(NodeTls::rpc),
                         List.of(peers.bindService(), operators.definition())));
         parts.opened("health over gRPC", reportHealth(rpc));
-        NodeApi api = new NodeApi(
-                services, config.web(), webConfig, ServerLimits.of(config.push().bodyBytesMax()));
-        HttpServer http = parts.opened("HTTP", api.serve());
-        if (config.otlp().grpcAddress().isPresent()) {
-            parts.opened(
-                    "OTLP over gRPC", serveOtlp(api, config.otlp().grpcAddress().get()));
-        }
+        HttpServer http = serveClients(services, webConfig);
         webUrl = webUrl(http, bootstrap.self());
         parts.opened("leadership", node::transferLeadershipAtStop);
 
@@ -239,7 +237,7 @@ final class NodeAssembly implements Closeable {
         }
         MissingUsers.warn(identity.node(), node.latest(), webConfig);
         parts.opened("expiry", LeaderTasks.startExpiry(node, commands, ruleMetrics));
-        parts.opened("backlog", LeaderTasks.startBacklogWatch(node, commands));
+        parts.opened("backlog", LeaderTasks.startBacklogWatch(node, commands, alarms.admission()::tableRoom));
         parts.opened("first scrape", FirstScrape.start(node.latest(), alarms.readMemory()));
         schedule.ifPresent(each -> parts.opened("scheduled backups", each.start(own.get())));
         parts.opened("heap sizer", HeapSizer.start());
@@ -271,6 +269,26 @@ final class NodeAssembly implements Closeable {
         drain.run();
         parts.close();
         logger.info("stopped");
+    }
+
+    private HttpServer serveClients(NodeServices services, WebConfigFile webConfig) throws IOException {
+        ServerLimits limits = ServerLimits.of(
+                heap, config.push().bodyBytesMax(), webConfig.state().tls().isPresent());
+        NodeApi api = new NodeApi(services, config.web(), webConfig, limits);
+        HeapUse use = alarms.heapUse();
+        services.metrics().showHeap(use, limits.pushes()::waiting);
+        HttpServer http = parts.opened("HTTP", api.serve());
+        use.add(
+                HeapPlan.Part.CONNECTIONS,
+                () -> (long) http.connections() * limits.connections().bytesEach());
+        use.add(HeapPlan.Part.PUSHES, limits.pushes()::usedBytes);
+        use.add(HeapPlan.Part.BODIES, limits.bodies()::usedBytes);
+        use.add(HeapPlan.Part.PARSING, parsing::usedBytes);
+        if (config.otlp().grpcAddress().isPresent()) {
+            parts.opened(
+                    "OTLP over gRPC", serveOtlp(api, config.otlp().grpcAddress().get()));
+        }
+        return http;
     }
 
     private void markStopping() {
@@ -373,7 +391,9 @@ final class NodeAssembly implements Closeable {
         metrics.showContacts(identity.node(), node::status, alarms.contacts());
         metrics.showStore(node::latest);
         metrics.showLimits(node::latest, pushSettings.rules().store());
-        metrics.showSenders(node::latest, config.otlp().senderBytes());
+        metrics.showSenders(
+                node::latest,
+                () -> Math.min(config.otlp().senderBytes(), node.tableRoom().senderBytes()));
         metrics.showLastBackup(lastBackup);
         metrics.showJobs(() -> JobProblems.of(node.latest(), Instant.now()));
         return metrics;
@@ -403,7 +423,7 @@ final class NodeAssembly implements Closeable {
                         pushSettings,
                         reader,
                         appender,
-                        MemoryBudget.ofThisProcess(),
+                        parsing,
                         Optional.of(new PushMonitor(metrics, refusals, identity.node()))),
                 new DeletionService(
                         appender, pushSettings.rules(), config.web().adminApi(), alarms.admission()::trashBytesMax),

@@ -3,7 +3,7 @@ package dev.quorumgate.app;
 import dev.quorumgate.app.bootstrap.DataFolderCheck;
 import dev.quorumgate.app.bootstrap.Takeover;
 import dev.quorumgate.app.wiring.FreeAddress;
-import dev.quorumgate.app.wiring.LogBuffer;
+import dev.quorumgate.app.wiring.HeapFlags;
 import dev.quorumgate.app.wiring.NodeTls;
 import dev.quorumgate.cluster.alarms.DiskWatch;
 import dev.quorumgate.cluster.recovery.DataCheck;
@@ -44,7 +44,7 @@ final class Preflight {
     static List<String> problems(NodeConfig config, Scope scope) {
         Preflight preflight = new Preflight(config);
         preflight.checkFiles();
-        preflight.run(() -> LogBuffer.requireRoom(config.push()));
+        preflight.run(() -> HeapFlags.requireRoom(config.push()));
         if (scope != Scope.CONFIG) {
             // first, because a stopping process uses its addresses until it releases the folder
             preflight.run(() -> preflight.checkDataFolder(scope == Scope.ALL));

@@ -62,7 +62,7 @@ enum Flag {
     STORAGE_TRASH_SIZE(
             "--storage.trash-size=256MiB",
             "Room for deleted groups, which can be restored for a day. They also stay in memory, and get at most a"
-                    + " sixteenth of the heap. 0 deletes at once. The value of the leader applies."),
+                    + " sixteenth of the smallest heap. 0 deletes at once. The value of the leader applies."),
     BACKUP_PATH(
             "--backup.path=",
             "Folder for scheduled backups. It must exist, and nodes may share it. Without this flag, the node takes none."),
@@ -138,8 +138,8 @@ enum Flag {
             "Maximum size of a push, before and after decompression. Use the same value on all nodes."),
     PUSH_TIMEOUT(
             "--push.timeout=6s",
-            "How long to hold a push while no leader is available, before the answer is 503 or 504. Once"
-                    + " there has been no leader for this long, new pushes are held for 1 s only."),
+            "How long to hold a push while the cluster stores nothing, as during an election, before the answer is"
+                    + " 503 or 504. Once there has been no leader for this long, new pushes are held for 1 s only."),
     OTLP_GRPC_LISTEN_ADDRESS(
             "--otlp.grpc-listen-address=",
             "Address for OTLP over gRPC, such as :4317. It has the passwords and the TLS of --web.config.file. Without"
@@ -147,7 +147,7 @@ enum Flag {
     OTLP_SENDER_MEMORY(
             "--otlp.sender-memory=16MiB",
             "Memory for the last values of the processes that export over OTLP. When it is full, the oldest are"
-                    + " forgotten. Use the same value on all nodes."),
+                    + " forgotten. They get less in a small heap. Use the same value on all nodes."),
     LIMIT_GROUPS("--limit.groups=0", "Maximum number of stored groups. 0 means no limit."),
     LIMIT_SERIES(
             "--limit.series=0",

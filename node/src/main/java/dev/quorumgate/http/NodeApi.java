@@ -38,6 +38,7 @@ import dev.quorumgate.http.server.HttpServer;
 import dev.quorumgate.http.server.LinearizableReads;
 import dev.quorumgate.http.server.NormalizedRequest;
 import dev.quorumgate.http.server.OtlpAnswer;
+import dev.quorumgate.http.server.PushQueueHandler;
 import dev.quorumgate.http.server.Refusals;
 import dev.quorumgate.http.server.RequestBodies;
 import dev.quorumgate.http.server.SendingSlots;
@@ -120,6 +121,9 @@ public final class NodeApi {
 
     private void aroundEachRequest(JavalinConfig config, Cors cors) {
         CsrfCheck csrf = new CsrfCheck(web);
+        AuthHandler auth = new AuthHandler(admission, web, limits.bodies());
+        config.jetty.modifyServer(
+                server -> server.insertHandler(new PushQueueHandler(limits.pushes(), auth::decideEarly)));
         if (!web.trustedProxies().isEmpty()) {
             config.jetty.modifyHttpConfiguration(http -> http.addCustomizer(new TrustedProxies(web.trustedProxies())));
         }
@@ -130,9 +134,10 @@ public final class NodeApi {
         config.routes.before(RequestBodies::closeIfLengthIsAmbiguous);
         config.routes.before(cors::answerPreflight);
         config.routes.before(cors::addHeaders);
-        config.routes.before(new AuthHandler(admission, web, limits.bodies()));
+        config.routes.before(auth);
         config.routes.beforeMatched(ctx -> Guard.check(ctx, node.reader(), csrf, cors));
         config.routes.afterMatched(ctx -> Counted.count(ctx, node.metrics()));
+        config.routes.after(PushQueueHandler::leave);
         config.routes.after(limits.bodies()::discardIfRefused);
     }
 

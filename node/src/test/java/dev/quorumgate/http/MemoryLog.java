@@ -142,7 +142,7 @@ public final class MemoryLog implements CommandLog, GroupsReader, AutoCloseable 
     }
 
     @Override
-    public synchronized CompletableFuture<Outcome> append(Command command, BooleanSupplier isWanted) {
+    public synchronized CompletableFuture<Outcome> append(Command command, Duration waited, BooleanSupplier isWanted) {
         commands.add(command instanceof Command.Request request ? request.command() : command);
         CompletableFuture<Outcome> outcome = new CompletableFuture<>();
         if (holding) {

@@ -7,6 +7,7 @@ import dev.quorumgate.admin.service.FakeCluster;
 import dev.quorumgate.admin.service.UnchangingMembership;
 import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.HeapPlan;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RaftStatus;
@@ -23,6 +24,7 @@ import dev.quorumgate.gateway.push.MemoryBudget;
 import dev.quorumgate.gateway.push.PushMonitor;
 import dev.quorumgate.gateway.push.PushService;
 import dev.quorumgate.gateway.push.PushSettings;
+import dev.quorumgate.gateway.request.BodyLimit;
 import dev.quorumgate.gateway.request.CommandAppender;
 import dev.quorumgate.gateway.telemetry.BuildInfo;
 import dev.quorumgate.gateway.telemetry.ClusterInfo;
@@ -32,6 +34,7 @@ import dev.quorumgate.gateway.telemetry.Readiness;
 import dev.quorumgate.gateway.telemetry.RefusalLog;
 import dev.quorumgate.http.otlp.OtlpGrpcServer;
 import dev.quorumgate.http.server.HttpServer;
+import dev.quorumgate.http.server.PushQueue;
 import dev.quorumgate.http.server.ReadMemory;
 import dev.quorumgate.http.server.RequestBodies;
 import dev.quorumgate.http.server.SendingSlots;
@@ -103,15 +106,16 @@ public final class TestServer implements AutoCloseable {
     public final MemoryBudget memory;
 
     public final RequestBodies bodies;
+    public final PushQueue queue;
 
-    public final ReadMemory readMemory = new ReadMemory(64 << 20);
+    public final ReadMemory readMemory = new ReadMemory(new HeapPlan(64 << 20));
 
     private TestServer(Setup setup) throws IOException {
         readiness.ready();
         BuildInfo build = new BuildInfo("test");
         metrics = new NodeMetrics(build, setup.instance);
         metrics.showJobs(() -> JobProblems.of(log.latest(), Instant.now()));
-        memory = new MemoryBudget(setup.bodyMemory);
+        memory = new MemoryBudget(setup.bodyMemory, 2 * setup.bodyMemory);
         CommandAppender appender = new CommandAppender(log, setup.pauses, setup.held);
         NodeConfig.Push push = new NodeConfig.Push(
                 setup.checked, setup.utf8Names, setup.dropsTimestamps, BODY_BYTES_MAX, Duration.ofSeconds(15));
@@ -136,8 +140,9 @@ public final class TestServer implements AutoCloseable {
                 setup.maxStaleness,
                 readMemory,
                 quits::incrementAndGet);
+        queue = setup.queue;
         bodies = new RequestBodies(
-                BODY_BYTES_MAX,
+                new BodyLimit(BODY_BYTES_MAX, false),
                 setup.bodyMemory / 4,
                 new RequestBodies.Pace(setup.grace, setup.bytesPerSecond, setup.slowAfter));
         NodeConfig.Web web = new NodeConfig.Web(
@@ -155,7 +160,14 @@ public final class TestServer implements AutoCloseable {
                 setup.adminApi);
         webConfig = WebConfigFile.open(setup.webConfig);
         api = new NodeApi(
-                services, web, webConfig, new ServerLimits(bodies, setup.scrapes, setup.idleTimeout, setup.restingMax));
+                services,
+                web,
+                webConfig,
+                new ServerLimits(
+                        queue,
+                        bodies,
+                        setup.scrapes,
+                        new ServerLimits.Connections(10_000, setup.restingMax, 0, setup.idleTimeout)));
         server = api.serve();
     }
 
@@ -182,7 +194,7 @@ public final class TestServer implements AutoCloseable {
                 },
                 NodeConfig.Web.on(List.of(new ListenAddress("localhost", 0))),
                 WebConfigFile.open(Optional.empty()),
-                ServerLimits.of(BODY_BYTES_MAX));
+                ServerLimits.of(HeapPlan.ofThisProcess(), BODY_BYTES_MAX, false));
     }
 
     /** Opens the port for OTLP over gRPC. */
@@ -247,7 +259,8 @@ public final class TestServer implements AutoCloseable {
         private Duration slowAfter = RequestBodies.Pace.DEFAULT.slowAfter();
         private SendingSlots scrapes = new SendingSlots(ServerLimits.SCRAPES_MAX, SendingSlots.SLOW_AFTER, "scrapes");
         private Duration idleTimeout = ServerLimits.IDLE_TIMEOUT;
-        private int restingMax = ServerLimits.RESTING_MAX;
+        private int restingMax = 5000;
+        private PushQueue queue = new PushQueue(64 << 20, ServerLimits.PUSHES_WAITING_MAX);
         private PauseWatch pauses = PauseWatch.ofThisProcess();
         private Duration held = CommandAppender.HELD;
 
@@ -336,6 +349,12 @@ public final class TestServer implements AutoCloseable {
 
         public Setup host(String address) {
             host = address;
+            return this;
+        }
+
+        /** Lets one push at a time have its turn, and so many wait. */
+        public Setup oneAtATime(int waitingMax) {
+            queue = new PushQueue(1, waitingMax);
             return this;
         }
 

@@ -14,6 +14,8 @@ import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.Waiting;
 import dev.quorumgate.clustertests.harness.proxy.StubNode;
+import dev.quorumgate.clustertests.harness.shipped.Balancers;
+import dev.quorumgate.clustertests.harness.shipped.Balancers.Balancer;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
@@ -24,8 +26,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,12 +39,7 @@ import org.junit.jupiter.api.Test;
  */
 @ClusterTest
 class BalancerTest {
-    private static final Path PROGRAM = Path.of("/usr/sbin/haproxy");
-    private static final Path NGINX = Path.of("/usr/sbin/nginx");
     private static final int OF_EACH = 3;
-
-    /** HAProxy as clients see it, and as its operator does. */
-    private record Balancer(Gateway gateway, Gateway metrics) {}
 
     private static Gateway haProxy(TestRun run, List<StubNode> nodes) throws Exception {
         return balancer(run, nodes).gateway();
@@ -55,7 +50,7 @@ class BalancerTest {
     }
 
     private static Balancer balancer(TestRun run, List<StubNode> nodes, String prefix) throws Exception {
-        Balancer balancer = startHaProxy(run, "haproxy", addresses(nodes), prefix, List.of());
+        Balancer balancer = Balancers.startHaProxy(run, "haproxy", addresses(nodes), prefix, List.of());
         Waiting.until("HAProxy passes requests on", balancer.gateway()::isReady);
         return balancer;
     }
@@ -64,60 +59,10 @@ class BalancerTest {
         return nodes.stream().map(StubNode::address).toList();
     }
 
-    private static Balancer startHaProxy(
-            TestRun run, String name, List<String> nodes, String prefix, List<String> variables) throws Exception {
-        assumeTrue(Files.isExecutable(PROGRAM), "skipped: the program 'haproxy' is missing");
-        String address = "127.0.0.1:" + FreePorts.take();
-        String metrics = "127.0.0.1:" + FreePorts.take();
-        List<String> command = new ArrayList<>(List.of("env", "BALANCER=" + address, "BALANCER_METRICS=" + metrics));
-        command.addAll(variables);
-        if (!prefix.isEmpty()) {
-            command.add("ROUTE_PREFIX=" + prefix);
-        }
-        for (int i = 0; i < nodes.size(); i++) {
-            command.add("QUORUMGATE_" + (i + 1) + "=" + nodes.get(i));
-        }
-        command.addAll(List.of(
-                PROGRAM.toString(),
-                "-db",
-                "-f",
-                Build.root().resolve("docker/haproxy.cfg").toString()));
-        run.process(name, command).start();
-        Gateway balancer = new Gateway(URI.create("http://" + address + prefix));
-        return new Balancer(balancer, new Gateway(URI.create("http://" + metrics)));
-    }
-
     private static Gateway nginx(TestRun run, List<StubNode> nodes) throws Exception {
-        Gateway balancer = startNginx(run, "nginx", addresses(nodes), text -> text);
+        Gateway balancer = Balancers.startNginx(run, "nginx", addresses(nodes), text -> text);
         Waiting.until("nginx passes requests on", balancer::isReady);
         return balancer;
-    }
-
-    /** One worker, with the limit on open files that a service usually gets. */
-    private static Gateway startNginx(TestRun run, String name, List<String> nodes, UnaryOperator<String> edit)
-            throws Exception {
-        assumeTrue(Files.isExecutable(NGINX), "skipped: the program 'nginx' is missing");
-        Path folder = run.folder(name);
-        String address = "127.0.0.1:" + FreePorts.take();
-        // The default folders are writable only for root.
-        String temporary = Stream.of("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
-                .map(kind -> kind + "_temp_path " + folder.resolve(kind) + ";")
-                .collect(Collectors.joining());
-        String text = edit.apply(Files.readString(Build.root().resolve("docker/nginx.conf")))
-                .replace("worker_processes auto", "worker_processes 1")
-                .replace("listen 9091", "listen " + address)
-                .replace("listen 4317", "listen 127.0.0.1:" + FreePorts.take())
-                .replaceAll("quorumgate-\\d:4317", "127.0.0.1:" + FreePorts.take())
-                .replace("http {", "http {" + temporary);
-        for (int i = 0; i < nodes.size(); i++) {
-            text = text.replace("quorumgate-" + (i + 1) + ":9091", nodes.get(i));
-        }
-        Path file = Files.writeString(folder.resolve("nginx.conf"), text);
-        String options = "daemon off; pid " + folder.resolve("pid") + ";";
-        List<String> command = new ArrayList<>(List.of("prlimit", "--nofile=1024:", NGINX.toString()));
-        command.addAll(List.of("-c", file.toString(), "-g", options, "-e", "stderr"));
-        run.process(name, command).start();
-        return new Gateway(URI.create("http://" + address));
     }
 
     private static List<StubNode> nodes(TestRun run, int... statuses) throws IOException {
@@ -329,9 +274,9 @@ class BalancerTest {
             if (setting.hasCertificate()) {
                 variables.add("NODES_CLIENT_CERTIFICATE=" + client.resolve("tls.crt"));
             }
-            Balancer haProxy = startHaProxy(run, "haproxy-" + setting.title(), nodes, "", variables);
+            Balancer haProxy = Balancers.startHaProxy(run, "haproxy-" + setting.title(), nodes, "", variables);
             String nginxGrpc = "127.0.0.1:" + FreePorts.take();
-            Gateway nginx = startNginx(
+            Gateway nginx = Balancers.startNginx(
                     run,
                     "nginx-" + setting.title(),
                     nodes,

@@ -113,6 +113,7 @@ final class DiagnoseCalls {
                 .setStoragePath(around.storage().toString())
                 .setStorageKind(around.storageKind())
                 .setLogins(around.logins().message())
+                .setHeapHolders(around.heapHolders())
                 .addAllFlagWarnings(around.flagWarnings())
                 .addAllAccessUsers(
                         UserReview.of(reader.latest().rules().document()).users());

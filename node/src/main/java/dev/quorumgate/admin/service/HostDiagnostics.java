@@ -12,6 +12,7 @@ import java.util.Optional;
  *
  * @param fileLimit maximum number of open files; 0 if unknown
  * @param storageKind type of the file system, such as ext4 or tmpfs; empty if unknown
+ * @param heapHolders the largest users of the heap, in words
  */
 public record HostDiagnostics(
         long fileLimit,
@@ -22,6 +23,7 @@ public record HostDiagnostics(
         List<Certificate> certificates,
         Logins logins,
         List<String> flagWarnings,
+        String heapHolders,
         Optional<BackupStatus> backups) {
     public HostDiagnostics {
         certificates = List.copyOf(certificates);

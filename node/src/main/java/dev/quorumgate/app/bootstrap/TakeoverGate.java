@@ -30,7 +30,8 @@ public final class TakeoverGate {
     }
 
     public CommandLog before(CommandLog log, Duration timeout) {
-        return (command, isWanted) -> whenOpen(() -> log.append(command, isWanted), timeout, NotAppendedException::new);
+        return (command, waited, isWanted) ->
+                whenOpen(() -> log.append(command, waited, isWanted), timeout.minus(waited), NotAppendedException::new);
     }
 
     public GroupsReader before(GroupsReader reader, Duration timeout) {

@@ -2,6 +2,7 @@ package dev.quorumgate.app.bootstrap;
 
 import dev.quorumgate.cluster.log.CommandLog;
 import dev.quorumgate.cluster.log.GroupsReader;
+import dev.quorumgate.cluster.model.HeapPlan;
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.gateway.audit.Actor;
 import dev.quorumgate.gateway.push.MemoryBudget;
@@ -58,7 +59,7 @@ final class TakeoverPushes {
                 new PushSettings(NameRules.UTF8, unchecked, true, groupBytesMax, 0),
                 reader,
                 new CommandAppender(log),
-                MemoryBudget.ofThisProcess(),
+                MemoryBudget.forParsing(HeapPlan.ofThisProcess()),
                 Optional.empty());
         this.progress = progress;
     }

@@ -2,6 +2,7 @@ package dev.quorumgate.app.wiring;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import dev.quorumgate.admin.service.HostDiagnostics;
+import dev.quorumgate.cluster.alarms.HeapUse;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.common.tls.AlternativeNames;
 import dev.quorumgate.common.tls.InvalidPemException;
@@ -32,11 +33,14 @@ public final class HostDiagnosticsCollector implements Supplier<HostDiagnostics>
     private final NodeConfig config;
     private final WebConfigFile webConfig;
     private final Optional<ScheduledBackups> backups;
+    private final HeapUse heap;
 
-    public HostDiagnosticsCollector(NodeConfig config, WebConfigFile webConfig, Optional<ScheduledBackups> backups) {
+    public HostDiagnosticsCollector(
+            NodeConfig config, WebConfigFile webConfig, Optional<ScheduledBackups> backups, HeapUse heap) {
         this.config = config;
         this.webConfig = webConfig;
         this.backups = backups;
+        this.heap = heap;
     }
 
     @Override
@@ -55,7 +59,8 @@ public final class HostDiagnosticsCollector implements Supplier<HostDiagnostics>
                 kind(storage),
                 certificates(),
                 logins(webConfig.state().config()),
-                config.warnings(),
+                HeapFlags.withOtherWarnings(config),
+                heap.describe(),
                 backups.map(ScheduledBackups::status));
     }
 

@@ -13,8 +13,10 @@ import dev.quorumgate.gateway.rules.Expirer;
 import dev.quorumgate.gateway.telemetry.RuleMetrics;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.command.TableRoom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Starts the threads that propose commands while this node leads. */
 public final class LeaderTasks {
@@ -23,11 +25,12 @@ public final class LeaderTasks {
     /** Runs the {@link Expirer} and the {@link EmptyLabelMerger}, and logs and counts the results of their steps. */
     public static OwnerThread startExpiry(RaftNode node, CommandLog log, RuleMetrics metrics) {
         Client leader = Client.operator(new Actor("(leader)", node.id().name()));
-        CommandLog counting = (step, isWanted) -> log.append(step, isWanted).whenComplete((outcome, failure) -> {
-            if (outcome != null) {
-                metrics.countExpired(step, outcome);
-            }
-        });
+        CommandLog counting =
+                (step, waited, isWanted) -> log.append(step, waited, isWanted).whenComplete((outcome, failure) -> {
+                    if (outcome != null) {
+                        metrics.countExpired(step, outcome);
+                    }
+                });
         CommandAppender appender = new CommandAppender(counting);
         Function<Command, CompletableFuture<Outcome>> append = command -> appender.append(leader, command);
         OwnerThread thread = new OwnerThread("expiry");
@@ -36,9 +39,10 @@ public final class LeaderTasks {
         return thread;
     }
 
-    public static OwnerThread startBacklogWatch(RaftNode node, CommandLog log) {
+    public static OwnerThread startBacklogWatch(RaftNode node, CommandLog log, Supplier<TableRoom> room) {
         OwnerThread thread = new OwnerThread("backlog");
-        thread.every(BacklogWatch.PAUSE_MILLIS, new BacklogWatch(node::latest, log::append, () -> leads(node))::run);
+        thread.every(
+                BacklogWatch.PAUSE_MILLIS, new BacklogWatch(node::latest, log::append, () -> leads(node), room)::run);
         return thread;
     }
 

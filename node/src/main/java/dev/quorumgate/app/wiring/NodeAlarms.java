@@ -4,6 +4,7 @@ import dev.quorumgate.app.lifecycle.Closer;
 import dev.quorumgate.app.lifecycle.ShutdownHook;
 import dev.quorumgate.cluster.alarms.AlarmBoard;
 import dev.quorumgate.cluster.alarms.DiskWatch;
+import dev.quorumgate.cluster.alarms.HeapUse;
 import dev.quorumgate.cluster.alarms.HeapWatch;
 import dev.quorumgate.cluster.alarms.LeaderRound;
 import dev.quorumgate.cluster.alarms.LeaderWatch;
@@ -12,6 +13,7 @@ import dev.quorumgate.cluster.alarms.PushAdmission;
 import dev.quorumgate.cluster.alarms.SyncWatch;
 import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.model.ForeignMembership;
+import dev.quorumgate.cluster.model.HeapPlan;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.peer.PeerClient;
@@ -39,7 +41,6 @@ import org.slf4j.LoggerFactory;
 
 /** Creates the alarms of this node and the watches for their causes. */
 public final class NodeAlarms implements PeerNotifications, Closeable {
-    private static final int TRASH_PART_OF_HEAP = 16;
 
     private static final Logger logger = LoggerFactory.getLogger(NodeAlarms.class);
 
@@ -54,7 +55,8 @@ public final class NodeAlarms implements PeerNotifications, Closeable {
     private final Leaderless leaderless = new Leaderless();
     private final MemberContacts contacts = new MemberContacts(System::nanoTime);
     private final Closer watches = new Closer();
-    private final ReadMemory readMemory = new ReadMemory(Runtime.getRuntime().maxMemory());
+    private final ReadMemory readMemory = new ReadMemory(HeapPlan.ofThisProcess());
+    private final HeapUse heapUse;
     private volatile BooleanSupplier snapshotCheck = () -> false;
     private volatile Optional<DiskWatch> disk = Optional.empty();
     private volatile Optional<HeapWatch> heap = Optional.empty();
@@ -71,8 +73,18 @@ public final class NodeAlarms implements PeerNotifications, Closeable {
         this.termination = termination;
         // A leader decides at once: a second of further pushes could fill the rest of its heap or disk.
         this.board = new AlarmBoard(clock, this::askMembers);
-        this.admission = new PushAdmission(
-                Math.min(config.trashBytes(), Runtime.getRuntime().maxMemory() / TRASH_PART_OF_HEAP), this::askMembers);
+        this.heapUse = new HeapUse(HeapPlan.ofThisProcess(), config.otlp().senderBytes());
+        this.admission =
+                new PushAdmission(config.trashBytes(), config.otlp().senderBytes(), this::heap, this::askMembers);
+        heapUse.add(HeapPlan.Part.SCRAPE_CACHE, readMemory.cache()::bytes);
+    }
+
+    public HeapUse heapUse() {
+        return heapUse;
+    }
+
+    NodeReport.Heap heap() {
+        return new NodeReport.Heap(heapUse.plan(), heap.map(HeapWatch::isTight).orElse(false));
     }
 
     public ReadMemory readMemory() {
@@ -129,8 +141,9 @@ public final class NodeAlarms implements PeerNotifications, Closeable {
                         self.name(), config.storage(), config.storageReserveBytes(), board, ownerOf(node, faults)));
         disk = Optional.of(watch);
 
-        heap = Optional.of(
-                watches.opened("heap watch", HeapWatch.start(node::latest, reads(node), self.name(), board)));
+        heapUse.addState(node::latest);
+        heapUse.add(HeapPlan.Part.COMMANDS, node::heldBytes);
+        heap = Optional.of(watches.opened("heap watch", HeapWatch.start(heapUse, reads(node), self.name(), board)));
         syncs = Optional.of(watches.opened("sync watch", SyncWatch.start(node::statistics, self.name(), board)));
         LeaderWatch leaderWatch = new LeaderWatch(self, board, config.raft().electionTimeout(), System::nanoTime);
         leaders = Optional.of(leaderWatch);

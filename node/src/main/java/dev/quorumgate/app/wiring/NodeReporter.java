@@ -109,6 +109,8 @@ public final class NodeReporter {
                 .setClockNanos(TimeUnit.SECONDS.toNanos(now.getEpochSecond()) + now.getNano())
                 .setLogFormatMax(LogFormat.NEWEST)
                 .setStoreFormatMax(GroupStore.FORMAT_VERSION)
+                .setHeapBytes(alarms.heap().plan().heapBytes())
+                .setHeapIsTight(alarms.heap().isTight())
                 .setEntryBytesMax(node.entryBytesMax())
                 .addAllFollowers(
                         statistics.map(ReplicationStatistics::followers).orElse(List.of()))

@@ -3,10 +3,8 @@ package dev.quorumgate.cluster.alarms;
 import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.common.concurrent.OwnerThread;
 import dev.quorumgate.common.text.ByteCount;
-import dev.quorumgate.state.view.Groups;
 import java.io.Closeable;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 
 /**
  * Checks the heap, several times a second if it is scarce, and raises {@link Alarm.Kind#NOMEMORY} before this node would run out of memory
@@ -16,7 +14,8 @@ import java.util.function.Supplier;
  * collections of a nearly full heap before the alarm is raised, and further ones while it lasts. Full collections stop the
  * process, so they are rare unless the store grows or the heap is about to overflow.
  *
- * <p>Reads must not cause the alarm. So they give way before the second collection, and what they still hold does not count.
+ * <p>Reads must not cause the alarm. So they give way before the second collection, and what they still hold does not count. The replicated
+ * tables give way next: the watch reports that the heap {@link #isTight}, and gives the leader some seconds to shrink them.
  */
 public final class HeapWatch implements Closeable {
     private static final long CHECK_MILLIS = 250;
@@ -32,6 +31,10 @@ public final class HeapWatch implements Closeable {
     private static final double FULL = 0.8;
 
     private static final double ROOMY = 0.75;
+
+    /** The tables may grow again below this. It leaves room for all that they have given up. */
+    private static final double LOOSE = 0.6;
+
     private static final double NEARLY_OVERFLOWING = 0.9;
 
     /** The store grows if it has this many times the size that it had at the last full collection. */
@@ -47,6 +50,24 @@ public final class HeapWatch implements Closeable {
     /** The maximum number of checks between two full collections during an alarm: a minute. The pause doubles each time. */
     private static final int PAUSE_MAX = 240;
 
+    /** How long the tables may take to shrink. */
+    private static final long SHRINKING_MILLIS_MAX = 5000;
+
+    /** What the node stores. */
+    public interface Contents {
+        /** Returns the size of the groups. It is only asked for when the heap is nearly full. */
+        long storeBytes();
+
+        /** Returns whether the tables are larger than they may be in a tight heap. */
+        boolean tablesCanShrink();
+
+        /** Says what holds the heap. */
+        String describe();
+
+        /** Returns whether deleting groups would free much. */
+        boolean groupsMatter();
+    }
+
     /** The memory that reads use beyond the groups. */
     public interface Reads {
         /** Lets caches grow by at most this number of bytes. */
@@ -57,7 +78,7 @@ public final class HeapWatch implements Closeable {
     }
 
     private final LongSupplier usedBytes;
-    private final LongSupplier storeSize;
+    private final Contents contents;
     private final long maxBytes;
 
     /** The alarm is raised at this size. */
@@ -75,6 +96,9 @@ public final class HeapWatch implements Closeable {
     private int pause = CALM;
     private int inVain;
     private boolean hasGrown;
+    private volatile boolean isTight;
+    private boolean awaitsTables;
+    private long shrinkingMillis;
     private long sizeAtCollection;
     private long lastUsed = -1;
 
@@ -85,19 +109,18 @@ public final class HeapWatch implements Closeable {
      * Created by {@link #start}.
      *
      * @param usedBytes size in use after the latest garbage collection
-     * @param storeSize size of the groups; only asked for when the heap is nearly full
      * @param collect runs a full collection
      */
     HeapWatch(
             LongSupplier usedBytes,
-            LongSupplier storeSize,
+            Contents contents,
             long maxBytes,
             Runnable collect,
             Reads reads,
             String self,
             AlarmBoard board) {
         this.usedBytes = usedBytes;
-        this.storeSize = storeSize;
+        this.contents = contents;
         this.maxBytes = maxBytes;
         this.fullBytes = (long) (FULL * maxBytes);
         this.roomyBytes = (long) (ROOMY * maxBytes);
@@ -108,10 +131,9 @@ public final class HeapWatch implements Closeable {
     }
 
     /** Starts to watch the heap of this process. */
-    public static HeapWatch start(Supplier<Groups> latest, Reads reads, String self, AlarmBoard board) {
+    public static HeapWatch start(Contents contents, Reads reads, String self, AlarmBoard board) {
         HeapGauge heap = HeapGauge.ofThisProcess();
-        HeapWatch watch = new HeapWatch(
-                heap::usedBytes, () -> StoreSize.of(latest.get()), heap.maxBytes(), heap::collect, reads, self, board);
+        HeapWatch watch = new HeapWatch(heap::usedBytes, contents, heap.maxBytes(), heap::collect, reads, self, board);
         watch.thread.every(watch::periodMillis, watch::check);
         return watch;
     }
@@ -119,6 +141,11 @@ public final class HeapWatch implements Closeable {
     /** Whether there is currently enough memory. Any thread may call it. */
     public boolean hasRoom() {
         return usedBytes.getAsLong() < fullBytes;
+    }
+
+    /** Whether the replicated tables should shrink. Any thread may call it. */
+    public boolean isTight() {
+        return isTight;
     }
 
     @Override
@@ -143,23 +170,41 @@ public final class HeapWatch implements Closeable {
         }
         long used = measured - heldByReads;
         heldByReads = 0;
+        if (used < LOOSE * maxBytes) {
+            isTight = false;
+            shrinkingMillis = 0;
+        }
         if (board.has(Alarm.Kind.NOMEMORY, self)) {
             checkRoom(used);
         } else if (used < fullBytes) {
             inVain = 0;
         } else if (inVain == COLLECTIONS_IN_VAIN) {
-            inVain = 0;
-            pause = HURRY;
-            raise(used);
+            shrinkTablesOrRaise(used);
         } else if (inVain > 0) {
             inVain++;
             collectWithoutReads();
         } else {
-            hasGrown = storeSize.getAsLong() > GROWN * sizeAtCollection;
+            hasGrown = contents.storeBytes() > GROWN * sizeAtCollection;
             if (hasGrown || looksSinceCollection >= (used < NEARLY_OVERFLOWING * maxBytes ? CALM : HURRY)) {
                 inVain++;
                 collectAll();
             }
+        }
+    }
+
+    private void shrinkTablesOrRaise(long used) {
+        isTight = true;
+        boolean hasTime = shrinkingMillis < SHRINKING_MILLIS_MAX && used < NEARLY_OVERFLOWING * maxBytes;
+        if (hasTime && contents.tablesCanShrink()) {
+            shrinkingMillis += periodMillis();
+            awaitsTables = true;
+        } else if (awaitsTables) {
+            awaitsTables = false;
+            collectWithoutReads();
+        } else {
+            inVain = 0;
+            pause = HURRY;
+            raise(used);
         }
     }
 
@@ -184,7 +229,7 @@ public final class HeapWatch implements Closeable {
 
     private void collectAll() {
         looksSinceCollection = 0;
-        sizeAtCollection = storeSize.getAsLong();
+        sizeAtCollection = contents.storeBytes();
         collect.run();
     }
 
@@ -195,6 +240,8 @@ public final class HeapWatch implements Closeable {
                 ByteCount.text(used) + " of " + ByteCount.text(maxBytes)
                         + " of its heap are in use, and pushes are refused until that is below "
                         + ByteCount.text(roomyBytes)
-                        + "; delete groups or series, or give all members more memory (" + Alarm.HEAP_SETTING + ")");
+                        + "; it holds about this: " + contents.describe() + "; "
+                        + (contents.groupsMatter() ? "delete groups or series, or " : "")
+                        + "give all members more memory (" + Alarm.HEAP_SETTING + ")");
     }
 }

@@ -52,6 +52,9 @@ public final class LeaderRound implements Closeable {
     /** The highest log format that each member without a vote reads. One that has never answered this leader holds no format back. */
     private final Map<NodeId, Integer> formatsOfNonVoters = new HashMap<>();
 
+    /** The last known heap of each other member. It also counts while the member is down, because it will return. */
+    private final Map<NodeId, NodeReport.Heap> heaps = new HashMap<>();
+
     private boolean leads;
     private long leadsSinceNanos;
 
@@ -96,6 +99,7 @@ public final class LeaderRound implements Closeable {
             transfer.begin();
             known.clear();
             formatsOfNonVoters.clear();
+            heaps.clear();
         }
         clocks.keepOnly(answering().map(Known::report).map(LeaderRound::name).collect(Collectors.toSet()));
         leaders.check(peers.leader().map(Member::id), peers.voters());
@@ -128,6 +132,7 @@ public final class LeaderRound implements Closeable {
             formatsOfNonVoters.putIfAbsent(member.id(), Integer.MAX_VALUE);
         } else {
             formatsOfNonVoters.put(member.id(), report.logFormatMax());
+            report.heap().ifPresent(heap -> heaps.put(member.id(), heap));
         }
         limitEntries();
     }
@@ -186,6 +191,7 @@ public final class LeaderRound implements Closeable {
         }
         leaders.answered(member.id(), report.role());
         known.put(member.id(), new Known(report, System.nanoTime()));
+        report.heap().ifPresent(heap -> heaps.put(member.id(), heap));
         clocks.compare(member.name(), sent, report.clock(), way);
         boolean refusedBefore = admission.refusesPushesBecause().isPresent();
         decide();
@@ -197,6 +203,8 @@ public final class LeaderRound implements Closeable {
 
     private void decide() {
         admission.decide(leads ? DiskSpacePolicy.refusal(voters()) : Optional.empty());
+        heaps.keySet().retainAll(peers.members().stream().map(Member::id).toList());
+        admission.fitTables(List.copyOf(heaps.values()));
         limitEntries();
     }
 

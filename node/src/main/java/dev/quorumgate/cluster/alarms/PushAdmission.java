@@ -1,8 +1,12 @@
 package dev.quorumgate.cluster.alarms;
 
+import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.raft.base.WriteAdmission;
+import dev.quorumgate.state.command.TableRoom;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * What the members can store, as the {@link LeaderRound} has found it: whether pushes are refused for lack of space, and the
@@ -13,7 +17,10 @@ public final class PushAdmission implements WriteAdmission {
     private static final long VALID_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final long trashBytes;
+    private final long senderBytes;
+    private final Supplier<NodeReport.Heap> ownHeap;
     private final Runnable askOthers;
+    private volatile TableRoom roomOfOthers = TableRoom.UNLIMITED;
 
     private volatile Optional<String> own = Optional.empty();
     private volatile Decision received = new Decision(false, -1, System.nanoTime());
@@ -26,10 +33,13 @@ public final class PushAdmission implements WriteAdmission {
     private record Decision(boolean refused, long term, long atNanos) {}
 
     /**
-     * @param trashBytes the room for deleted groups while pushes are stored
+     * @param trashBytes the value of {@code --storage.trash-size}
+     * @param senderBytes the value of {@code --otlp.sender-memory}
      * @param askOthers runs a round now
      */
-    public PushAdmission(long trashBytes, Runnable askOthers) {
+    public PushAdmission(long trashBytes, long senderBytes, Supplier<NodeReport.Heap> ownHeap, Runnable askOthers) {
+        this.senderBytes = senderBytes;
+        this.ownHeap = ownHeap;
         this.trashBytes = trashBytes;
         this.askOthers = askOthers;
     }
@@ -37,7 +47,21 @@ public final class PushAdmission implements WriteAdmission {
     /** People delete groups to make room, so the trash is given up when pushes need it. */
     @Override
     public long trashBytesMax() {
-        return own.isPresent() ? 0 : trashBytes;
+        return own.isPresent() ? 0 : Math.min(trashBytes, tableRoom().trashBytes());
+    }
+
+    @Override
+    public TableRoom tableRoom() {
+        return roomIn(ownHeap.get()).min(roomOfOthers);
+    }
+
+    /** Makes the tables fit into the heaps of the other members as well. */
+    void fitTables(List<NodeReport.Heap> heaps) {
+        roomOfOthers = heaps.stream().map(this::roomIn).reduce(TableRoom.UNLIMITED, TableRoom::min);
+    }
+
+    private TableRoom roomIn(NodeReport.Heap heap) {
+        return heap.plan().tables(senderBytes, heap.isTight());
     }
 
     @Override

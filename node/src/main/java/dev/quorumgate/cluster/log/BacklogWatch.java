@@ -1,7 +1,9 @@
 package dev.quorumgate.cluster.log;
 
 import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.command.TableRoom;
 import dev.quorumgate.state.view.Backlog;
 import dev.quorumgate.state.view.Groups;
 import java.util.concurrent.CompletableFuture;
@@ -11,7 +13,7 @@ import java.util.function.Supplier;
 
 /**
  * On the leader: works off the {@link Backlog} if no other node does. The node that received a command usually resumes it, but that node may have
- * stopped. For one thread.
+ * stopped. It also appends entries while the tables exceed their room, because each entry shrinks them. For one thread.
  */
 public final class BacklogWatch {
     public static final long PAUSE_MILLIS = 500;
@@ -19,11 +21,16 @@ public final class BacklogWatch {
     private final Supplier<Groups> latest;
     private final Function<Command, CompletableFuture<Outcome>> append;
     private final BooleanSupplier leads;
+    private final Supplier<TableRoom> room;
 
     private long seenHash;
 
     public BacklogWatch(
-            Supplier<Groups> latest, Function<Command, CompletableFuture<Outcome>> append, BooleanSupplier leads) {
+            Supplier<Groups> latest,
+            Function<Command, CompletableFuture<Outcome>> append,
+            BooleanSupplier leads,
+            Supplier<TableRoom> room) {
+        this.room = room;
         this.latest = latest;
         this.append = append;
         this.leads = leads;
@@ -36,12 +43,25 @@ public final class BacklogWatch {
         seenHash = hash;
         while (isStalled && !latest.get().backlog().isEmpty() && leads.getAsBoolean()) {
             for (Command step : latest.get().backlog().nextSteps()) {
-                if (append.apply(step)
-                        .handle((outcome, failure) -> failure != null)
-                        .join()) {
+                if (!isApplied(step)) {
                     return;
                 }
             }
         }
+        boolean goesOn = true;
+        while (goesOn && hasSurplus() && leads.getAsBoolean()) {
+            goesOn = isApplied(new Command.Resume(Command.Resume.TRASH));
+        }
+    }
+
+    /** Older entries state no room, so more of them would not help. */
+    private boolean hasSurplus() {
+        Groups view = latest.get();
+        return view.format() >= LogFormat.FITTING_KEYS
+                && !view.history().usedRoom().fitsInto(room.get());
+    }
+
+    private boolean isApplied(Command step) {
+        return append.apply(step).handle((outcome, failure) -> failure == null).join();
     }
 }

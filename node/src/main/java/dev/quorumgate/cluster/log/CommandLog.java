@@ -2,6 +2,7 @@ package dev.quorumgate.cluster.log;
 
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
@@ -10,6 +11,7 @@ public interface CommandLog {
     /**
      * Appends a command, and waits until a majority has it on disk and it is applied here or on the leader.
      *
+     * @param waited how long its request has waited for others. If the log stores nothing, that counts towards the timeout
      * @param isWanted called each time before the command may get into the log, by a thread that must not wait. If it returns
      *     false, the result is an {@link AbandonedException}, or an {@link OutcomeUnknownException} if the command may be in the
      *     log already
@@ -18,7 +20,12 @@ public interface CommandLog {
      *     the command may still take effect, {@link TooLargeException}. Any thread may complete the result, so slow work must
      *     continue on a thread of its own
      */
-    CompletableFuture<Outcome> append(Command command, BooleanSupplier isWanted);
+    CompletableFuture<Outcome> append(Command command, Duration waited, BooleanSupplier isWanted);
+
+    /** Appends a command that has not waited yet. */
+    default CompletableFuture<Outcome> append(Command command, BooleanSupplier isWanted) {
+        return append(command, Duration.ZERO, isWanted);
+    }
 
     /** Appends a command whose client waits without a limit. */
     default CompletableFuture<Outcome> append(Command command) {

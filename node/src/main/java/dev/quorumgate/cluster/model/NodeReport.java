@@ -138,6 +138,13 @@ public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
         return message.getEntryBytesMax();
     }
 
+    /** The heap of the node; empty if its version does not report it. */
+    public Optional<Heap> heap() {
+        return message.getHeapBytes() <= 0
+                ? Optional.empty()
+                : Optional.of(new Heap(new HeapPlan(message.getHeapBytes()), message.getHeapIsTight()));
+    }
+
     /** Why the leader refuses pushes; empty if it accepts them, and on a node that does not lead. */
     public Optional<String> pushesRefusedBecause() {
         return text(message.getPushesRefusedBecause());
@@ -174,4 +181,11 @@ public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
      * @param reserveBytes below this the node raises {@link Alarm.Kind#NOSPACE}
      */
     public record Disk(long freeBytes, long totalBytes, long reserveBytes) {}
+
+    /**
+     * The memory of a node.
+     *
+     * @param isTight whether it is so full that the replicated tables should shrink
+     */
+    public record Heap(HeapPlan plan, boolean isTight) {}
 }

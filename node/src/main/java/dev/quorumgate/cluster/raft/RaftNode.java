@@ -31,6 +31,7 @@ import dev.quorumgate.proto.peer.IsMemberReply;
 import dev.quorumgate.proto.peer.JoinReply;
 import dev.quorumgate.proto.peer.JoinRequest;
 import dev.quorumgate.state.command.LogFormat;
+import dev.quorumgate.state.command.TableRoom;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.storage.codec.CommandCodec;
 import dev.quorumgate.storage.codec.Proposal;
@@ -278,6 +279,16 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
         if (leads()) {
             admission.askOthers();
         }
+    }
+
+    /** The room for the tables in the latest entry. */
+    public TableRoom tableRoom() {
+        return running().map(raft -> raft.stateMachine.tableRoom()).orElse(TableRoom.UNLIMITED);
+    }
+
+    /** The size of the commands that wait for the log. */
+    public long heldBytes() {
+        return batcher.heldBytes();
     }
 
     /** The view at the last mark; empty if there was none recently. */

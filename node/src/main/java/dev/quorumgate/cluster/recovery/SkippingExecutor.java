@@ -137,7 +137,9 @@ final class SkippingExecutor {
                 entry.proposedAtNanos(),
                 Collections.nCopies(count, PartialEntry.NO_COMMAND),
                 entry.format(),
-                entry.trashBytesMax());
+                entry.trashBytesMax(),
+                entry.room(),
+                List.of());
         return count == 0 ? view : attempt(view.at(entry.index() - 1), List.of(filler));
     }
 
@@ -181,6 +183,13 @@ final class SkippingExecutor {
     }
 
     private static Batch changed(Batch entry, long timeNanos, List<Command> commands) {
-        return new Batch(entry.index(), timeNanos, commands, entry.format(), entry.trashBytesMax(), entry.origins());
+        return new Batch(
+                entry.index(),
+                timeNanos,
+                commands,
+                entry.format(),
+                entry.trashBytesMax(),
+                entry.room(),
+                entry.origins());
     }
 }

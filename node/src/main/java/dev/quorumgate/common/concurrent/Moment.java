@@ -22,4 +22,14 @@ public record Moment(long nanos, long millis) {
     public boolean isPast(Duration time) {
         return until(now()).compareTo(time) >= 0;
     }
+
+    /** The moment so much earlier. */
+    public Moment minus(Duration time) {
+        return new Moment(nanos - time.toNanos(), millis - time.toMillis());
+    }
+
+    /** The later one of two moments. */
+    public Moment orLater(Moment other) {
+        return other.nanos - nanos > 0 ? other : this;
+    }
 }

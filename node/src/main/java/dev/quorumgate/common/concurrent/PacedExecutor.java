@@ -7,32 +7,38 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs short tasks on few threads of a large pool. Waking a thread for each request costs a tenth of the processor time of a push, so a thread
- * takes one task after the other.
+ * Runs short tasks in their order, on few threads of a large pool. Waking a thread for each request costs a tenth of the processor time of a
+ * push. And in a burst, hundreds of busy threads would leave Raft no time for its heartbeats.
  *
- * <p>Tasks may still block. While tasks wait, a timer ends the current round after 10 ms. The threads of that round end after their current task,
- * and new ones take over. A task that has waited for a whole round goes to the pool directly. Thread-safe.
+ * <p>Tasks may still block, or take long. Such a task keeps its thread, and a new thread takes the next ones. Thread-safe.
  */
 public final class PacedExecutor implements Executor {
-    private static final long ROUND_MILLIS = 10;
+    private static final long CHECK_MILLIS = 10;
+
+    /** A thread that sleeps is replaced when its task has taken this long. */
+    static final long BLOCKED_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+    /** A busy thread gets more time. It may only be waiting for a processor, and then more threads would slow it down further. */
+    static final long BUSY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final Executor pool;
-    private final int threadsPerRound;
+    private final int workersMax;
     private final Executor timer;
+    private final LongSupplier nanoTime;
     private final Deque<Runnable> waiting = new ArrayDeque<>();
-    private long submitted;
-    private long round;
-    private int threads;
+    private final List<Worker> workers = new ArrayList<>();
     private boolean isTimerSet;
 
     /** @param timer runs an action on another thread after a delay */
-    PacedExecutor(Executor pool, int threadsPerRound, Executor timer) {
+    PacedExecutor(Executor pool, int workersMax, Executor timer, LongSupplier nanoTime) {
         this.pool = pool;
-        this.threadsPerRound = threadsPerRound;
+        this.workersMax = workersMax;
         this.timer = timer;
+        this.nanoTime = nanoTime;
     }
 
     /** Uses one thread for each core. The pool must not run tasks on the calling thread. */
@@ -40,75 +46,81 @@ public final class PacedExecutor implements Executor {
         return new PacedExecutor(
                 pool,
                 Runtime.getRuntime().availableProcessors(),
-                CompletableFuture.delayedExecutor(ROUND_MILLIS, TimeUnit.MILLISECONDS, Runnable::run));
+                CompletableFuture.delayedExecutor(CHECK_MILLIS, TimeUnit.MILLISECONDS, Runnable::run),
+                System::nanoTime);
     }
 
     @Override
     public void execute(Runnable task) {
         synchronized (this) {
             waiting.add(task);
-            submitted++;
         }
-        startThread();
+        startWorker();
     }
 
-    /** Returns false if no task waits, or if the round has all its threads. */
-    private boolean startThread() {
-        long current;
+    /** Returns false if no task waits, or if there are enough workers. */
+    private boolean startWorker() {
+        Worker worker;
         Runnable first;
         synchronized (this) {
             if (waiting.isEmpty()) {
                 return false;
             }
-            if (threads == threadsPerRound) {
+            if (workers.size() == workersMax) {
                 if (!isTimerSet) {
                     isTimerSet = true;
-                    long submittedBefore = submitted;
-                    timer.execute(() -> nextRound(submittedBefore));
+                    timer.execute(this::replaceStuckWorkers);
                 }
                 return false;
             }
-            threads++;
-            current = round;
+            worker = new Worker();
+            workers.add(worker);
             first = waiting.remove();
         }
         // Outside the lock, because the new thread often takes over this processor.
-        pool.execute(() -> work(first, current));
+        pool.execute(() -> worker.work(first));
         return true;
     }
 
-    private void nextRound(long submittedBefore) {
-        List<Runnable> overdue = new ArrayList<>();
+    private void replaceStuckWorkers() {
         synchronized (this) {
-            while (waiting.size() > submitted - submittedBefore) {
-                overdue.add(waiting.remove());
-            }
-            round++;
-            threads = 0;
+            workers.removeIf(Worker::isStuck);
             isTimerSet = false;
         }
-        overdue.forEach(pool::execute);
         boolean isStarted = true;
         while (isStarted) {
-            isStarted = startThread();
+            isStarted = startWorker();
         }
     }
 
-    /** If a task throws, the pool logs that, and the round has one thread less. */
-    private void work(Runnable first, long ownRound) {
-        for (Runnable task = first; task != null; task = next(ownRound)) {
-            task.run();
-            Thread.interrupted(); // an interrupt is not meant for the next task
-        }
-    }
+    private final class Worker {
+        private volatile @Nullable Thread thread;
+        private long taskBegun = nanoTime.getAsLong();
 
-    private synchronized @Nullable Runnable next(long ownRound) {
-        if (ownRound != round) {
-            return null;
+        /** If a task throws, the pool logs that, and this worker is replaced like a stuck one. */
+        void work(Runnable first) {
+            thread = Thread.currentThread();
+            for (Runnable task = first; task != null; task = next()) {
+                task.run();
+                Thread.interrupted(); // an interrupt is not meant for the next task
+            }
         }
-        if (waiting.isEmpty()) {
-            threads--;
+
+        private @Nullable Runnable next() {
+            synchronized (PacedExecutor.this) {
+                if (waiting.isEmpty()) {
+                    workers.remove(this);
+                }
+                taskBegun = nanoTime.getAsLong();
+                return workers.contains(this) ? waiting.remove() : null;
+            }
         }
-        return waiting.poll();
+
+        boolean isStuck() {
+            Thread own = thread;
+            Thread.State state = own == null ? Thread.State.NEW : own.getState();
+            boolean sleeps = state == Thread.State.WAITING || state == Thread.State.TIMED_WAITING;
+            return nanoTime.getAsLong() - taskBegun >= (sleeps ? BLOCKED_NANOS : BUSY_NANOS);
+        }
     }
 }

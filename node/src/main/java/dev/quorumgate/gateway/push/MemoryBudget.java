@@ -1,102 +1,159 @@
 package dev.quorumgate.gateway.push;
 
 import dev.quorumgate.cluster.model.Alarm;
+import dev.quorumgate.cluster.model.HeapPlan;
 import dev.quorumgate.gateway.request.Reason;
 import dev.quorumgate.gateway.request.RequestException;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 
 /**
- * Limits the memory that all requests use together. Some is reserved for small requests, and a request that is alone may use twice the limit, or
- * it could never succeed. Thread-safe.
+ * Limits the memory that all requests use together. Some is reserved for small requests, and a request that is alone may exceed the limit, or
+ * it could never succeed. Requests can wait for memory, in the order of their arrival. Thread-safe.
  */
 public final class MemoryBudget {
-    private static final int HEAP_PART = 4;
-
-    private static final int ALONE_FACTOR = 2;
+    /** What small requests may use in addition, as a part of the limit. */
+    private static final int RESERVED_PART = 8;
 
     /** A request is small if it uses at most this part of the limit. */
     private static final int SMALL_PART = 64;
 
-    /** What small requests may use in addition, as a part of the limit. */
-    private static final int RESERVED_PART = 8;
-
     private final long limit;
+    private final long aloneMax;
     private final Pool shared;
     private final Pool reserved;
+    private final Deque<Waiting> waiting = new ArrayDeque<>();
+    private long waitingBodyBytes;
 
-    /** The budget of a node: a quarter of its heap. */
-    public static MemoryBudget ofThisProcess() {
-        return new MemoryBudget(Runtime.getRuntime().maxMemory() / HEAP_PART);
+    private record Waiting(Share share, long bytes, int bodyBytes, Executor executor, CompletableFuture<Void> turn) {}
+
+    /** Creates the budget for bodies that are parsed. */
+    public static MemoryBudget forParsing(HeapPlan plan) {
+        return new MemoryBudget(plan.bytesOf(HeapPlan.Part.PARSING), plan.parsedAloneBytes());
     }
 
-    public MemoryBudget(long limit) {
+    /** @param aloneMax what a single request may use */
+    public MemoryBudget(long limit, long aloneMax) {
         this.limit = limit;
+        this.aloneMax = aloneMax;
         this.shared = new Pool(limit);
         this.reserved = new Pool(limit / RESERVED_PART);
     }
 
     private static final class Pool {
         private final long limit;
-        private final AtomicLong used = new AtomicLong();
+        private long used;
 
         Pool(long limit) {
             this.limit = limit;
         }
-
-        /** Takes the memory of one request, unless it and others need too much. */
-        boolean take(long bytes) {
-            long all = used.addAndGet(bytes);
-            boolean fits = all <= limit || all == bytes;
-            if (!fits) {
-                used.addAndGet(-bytes);
-            }
-            return fits;
-        }
     }
 
-    /** The memory of one request; free again when it is closed. Used by one thread. */
+    /** The memory of one request; free again when it is closed. Used by one thread at a time. */
     public final class Share implements AutoCloseable {
-        private long own;
         private Pool pool = reserved;
+        private long own;
+        private long needed;
+        private boolean wasShort;
 
         /**
-         * Uses more memory.
+         * Uses more memory, without waiting.
          *
          * @throws RequestException if there is too little now (503), or never enough (413); nothing more is used then
          */
         public void take(long bytes) {
-            long wanted = own + bytes;
-            if (wanted > ALONE_FACTOR * limit) {
+            long wanted = needed + bytes;
+            if (wanted > aloneMax) {
                 throw new RequestException(
                         Reason.TOO_LARGE,
-                        "the request may need " + wanted + " bytes of memory, and this node has " + ALONE_FACTOR * limit
+                        "the request may need " + wanted + " bytes of memory, and this node has " + aloneMax
                                 + " for one; push less at a time, or give the node more memory (" + Alarm.HEAP_SETTING
                                 + ")");
             }
-            synchronized (MemoryBudget.this) { // no other request may take what this one gives back for a moment
-                close();
-                if (wanted <= limit / SMALL_PART && reserved.take(wanted)) {
-                    pool = reserved;
-                } else if (shared.take(wanted)) {
-                    pool = shared;
-                } else {
-                    pool.used.addAndGet(own);
-                    throw new RequestException(
-                            Reason.UNAVAILABLE,
-                            "other requests use " + (shared.used.get() - (pool == shared ? own : 0))
-                                    + " bytes of memory for their bodies; try again soon");
+            if (wanted > own) {
+                synchronized (MemoryBudget.this) {
+                    if (!grow(wanted, true)) {
+                        wasShort = true;
+                        throw shortage();
+                    }
                 }
+            }
+            needed = wanted;
+        }
+
+        /**
+         * Sets memory aside for later calls of {@link #take}, as soon as it is free. This share must be unused.
+         *
+         * @param bodyBytes what the request holds while it waits. If those that wait hold too much, the result is a {@link RequestException}
+         * @param executor completes the result after a wait
+         */
+        CompletableFuture<Void> reserve(long bytes, int bodyBytes, Executor executor) {
+            long wanted = Math.min(bytes, aloneMax);
+            synchronized (MemoryBudget.this) {
+                wasShort = false;
+                if (grow(wanted, waiting.isEmpty())) {
+                    return CompletableFuture.completedFuture(null);
+                }
+                if (waitingBodyBytes > 2 * limit) {
+                    return CompletableFuture.failedFuture(shortage());
+                }
+                Waiting last = new Waiting(this, wanted, bodyBytes, executor, new CompletableFuture<>());
+                waiting.add(last);
+                waitingBodyBytes += bodyBytes;
+                return last.turn;
+            }
+        }
+
+        /** Returns whether {@link #take} has failed since {@link #reserve}, because others used the memory. */
+        boolean wasShort() {
+            return wasShort;
+        }
+
+        private boolean grow(long wanted, boolean mayUseShared) {
+            pool.used -= own;
+            if (wanted <= limit / SMALL_PART && reserved.used + wanted <= reserved.limit) {
+                pool = reserved;
+                own = wanted;
+            } else if (mayUseShared && (shared.used == 0 || shared.used + wanted <= shared.limit)) {
+                pool = shared;
                 own = wanted;
             }
+            pool.used += own;
+            return own == wanted;
+        }
+
+        private RequestException shortage() {
+            return new RequestException(
+                    Reason.UNAVAILABLE,
+                    "other requests use " + (shared.used - (pool == shared ? own : 0))
+                            + " bytes of memory for their bodies; try again soon");
         }
 
         @Override
         public void close() {
-            pool.used.addAndGet(-own);
+            List<Waiting> next = new ArrayList<>();
+            synchronized (MemoryBudget.this) {
+                pool.used -= own;
+                own = 0;
+                needed = 0;
+                while (!waiting.isEmpty() && waiting.element().share.grow(waiting.element().bytes, true)) {
+                    waitingBodyBytes -= waiting.element().bodyBytes;
+                    next.add(waiting.remove());
+                }
+            }
+            next.forEach(each -> each.executor.execute(() -> each.turn.complete(null)));
         }
     }
 
     public Share share() {
         return new Share();
+    }
+
+    public synchronized long usedBytes() {
+        return shared.used + reserved.used;
     }
 }

@@ -1,8 +1,8 @@
 package dev.quorumgate.gateway.push;
 
+import dev.quorumgate.cluster.model.HeapPlan;
 import dev.quorumgate.common.text.Utf8Length;
 import dev.quorumgate.gateway.request.Client;
-import dev.quorumgate.gateway.request.ConcurrencyLimit;
 import dev.quorumgate.gateway.request.Reason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.metrics.format.ByteBuilder;
@@ -11,22 +11,17 @@ import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.PushedFamily;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Limits the threads and the memory that all requests use together while their bodies are parsed. Thread-safe. */
+/** Limits the memory that all requests use together while their bodies are parsed. Thread-safe. */
 final class ParseLimits {
-    /** Memory for a byte of a body while it is parsed, nearly at worst: a body of nothing but short samples. */
-    private static final int BYTES_PER_BODY_BYTE = 24;
-
     /** Memory for a byte of the grouping labels that each metric is given, nearly at worst. */
     private static final int BYTES_PER_LABEL_BYTE = 4;
 
-    /** Bodies that are parsed at a time: more would only use more memory. */
-    private static final int PARSED_AT_ONCE_MAX = 32;
+    /** With the body itself, and some grouping labels. */
+    private static final int USUAL_BYTES_PER_BODY_BYTE = HeapPlan.BYTES_PER_BODY_BYTE + 4;
 
-    private static final int WAITING_MAX = 1000;
-
-    private final ConcurrencyLimit parsers = new ConcurrencyLimit(PARSED_AT_ONCE_MAX, WAITING_MAX, "pushes");
     private final MemoryBudget memory;
     private final long labelBytesMax;
 
@@ -43,6 +38,7 @@ final class ParseLimits {
     final class Usage {
         private final Client client;
         private final MemoryBudget.Share share = memory.share();
+        private long wanted;
         private long labelBytes;
         private PushResult.Size size = PushResult.Size.NONE;
 
@@ -50,18 +46,42 @@ final class ParseLimits {
             this.client = client;
         }
 
-        /** Runs a parser when it is its turn, and then gives the memory back. */
+        /** Runs a parser when there is memory for it, and then gives the memory back. The parser may be run more than once. */
         <T> CompletableFuture<T> parse(ByteBuilder body, Supplier<T> parser) {
             if (client.isOperator()) {
                 return CompletableFuture.completedFuture(parser.get());
             }
-            take(body.length());
-            return parsers.run(parser, client.executor()).whenComplete((parsed, failure) -> share.close());
+            return parse(body, parser, USUAL_BYTES_PER_BODY_BYTE * (long) body.length());
+        }
+
+        /** A compressed body, or long grouping labels, can need more than was reserved. It then waits for more, and begins again. */
+        private <T> CompletableFuture<T> parse(ByteBuilder body, Supplier<T> parser, long reserved) {
+            return share.reserve(reserved, body.length(), client.executor())
+                    .thenApply(turn -> parseAndRelease(body, parser))
+                    .handle((parsed, failure) -> {
+                        if (share.wasShort()) {
+                            return parse(body, parser, 2 * wanted);
+                        }
+                        return failure == null
+                                ? CompletableFuture.completedFuture(parsed)
+                                : CompletableFuture.<T>failedFuture(failure);
+                    })
+                    .thenCompose(Function.identity());
+        }
+
+        private <T> T parseAndRelease(ByteBuilder body, Supplier<T> parser) {
+            wanted = 0;
+            labelBytes = 0;
+            size = PushResult.Size.NONE;
+            try (share) {
+                take(body.length());
+                return parser.get();
+            }
         }
 
         /** Takes the memory to parse so many decompressed bytes. */
         void takeBody(int bytes) {
-            take((long) BYTES_PER_BODY_BYTE * bytes);
+            take((long) HeapPlan.BYTES_PER_BODY_BYTE * bytes);
         }
 
         /**
@@ -101,6 +121,7 @@ final class ParseLimits {
 
         private void take(long bytes) {
             if (!client.isOperator()) {
+                wanted += bytes;
                 share.take(bytes);
             }
         }

@@ -7,6 +7,7 @@ import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.view.Groups;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -21,6 +22,7 @@ import java.util.function.BooleanSupplier;
  * @param userNames the user of the password, or the names in a verified certificate; empty for an anonymous client
  * @param actor its name and address, as the audit log shows them
  * @param idempotencyKey marks the retries of this request
+ * @param waited how long the request has waited for its turn
  * @param isGone whether it has closed its connection; any thread may ask, and does not wait
  * @param executor continues the request after a wait. The thread that ends the wait serves all clients
  */
@@ -30,6 +32,7 @@ public record Client(
         Actor actor,
         RequestLine request,
         Optional<UUID> idempotencyKey,
+        Duration waited,
         BooleanSupplier isGone,
         Executor executor) {
     /** A client of the admin port, or the node itself. */
@@ -40,7 +43,7 @@ public record Client(
     public static Client operator(Actor actor, RequestLine request, Optional<UUID> idempotencyKey) {
         // Given the common pool itself, a future on a small machine starts a thread for each task.
         Executor executor = task -> ForkJoinPool.commonPool().execute(task);
-        return new Client(true, List.of(), actor, request, idempotencyKey, () -> false, executor);
+        return new Client(true, List.of(), actor, request, idempotencyKey, Duration.ZERO, () -> false, executor);
     }
 
     /** Returns a hash, so that keys of any length take the same room. */

@@ -67,13 +67,13 @@ public record CommandAppender(CommandLog log, PauseWatch pauses, Duration held) 
     private CompletableFuture<Outcome> appendUnlessAbandoned(Client client, Command command) {
         BooleanSupplier isGone = client.isGone();
         if (client.isOperator() || !pauses.endedWithin(AFTER_A_PAUSE)) {
-            Moment begun = Moment.now();
-            return log.append(command, () -> !begun.isPast(held) || !isGone.getAsBoolean());
+            Moment begun = Moment.now().minus(client.waited());
+            return log.append(command, client.waited(), () -> !begun.isPast(held) || !isGone.getAsBoolean());
         }
         Executor later =
                 CompletableFuture.delayedExecutor(END_ARRIVES_MILLIS, TimeUnit.MILLISECONDS, client.executor());
         return CompletableFuture.runAsync(() -> {}, later)
-                .thenCompose(done -> log.append(command, () -> !isGone.getAsBoolean()));
+                .thenCompose(done -> log.append(command, client.waited(), () -> !isGone.getAsBoolean()));
     }
 
     private static RequestException refusal(Client client, Throwable cause) {

@@ -1,5 +1,6 @@
 package dev.quorumgate.gateway.telemetry;
 
+import dev.quorumgate.cluster.alarms.HeapUse;
 import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RaftStatus;
@@ -8,6 +9,7 @@ import dev.quorumgate.gateway.jobs.JobProblems;
 import dev.quorumgate.gateway.request.Reason;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.state.command.TableRoom;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.view.Groups;
 import io.prometheus.metrics.core.metrics.Counter;
@@ -22,6 +24,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
@@ -237,12 +241,16 @@ public final class NodeMetrics {
                 fails -> fails ? 1 : 0);
     }
 
-    public RuleMetrics showRules(Supplier<Groups> latest) {
-        return new RuleMetrics(registry, latest);
+    public void showHeap(HeapUse use, IntSupplier waitingPushes) {
+        HeapMetrics.register(registry, use, waitingPushes);
+    }
+
+    public RuleMetrics showRules(Supplier<Groups> latest, Supplier<TableRoom> room) {
+        return new RuleMetrics(registry, latest, room);
     }
 
     /** Adds the number and the size of the stored OTLP senders. */
-    public void showSenders(Supplier<Groups> latest, long bytesMax) {
+    public void showSenders(Supplier<Groups> latest, LongSupplier bytesMax) {
         exports.showSenders(() -> latest.get().history().senders(), bytesMax);
     }
 

@@ -31,7 +31,7 @@ final class OtlpMetrics {
         points.labelValues("forgotten").inc(forgotten);
     }
 
-    void showSenders(Supplier<Senders> latest, long bytesMax) {
+    void showSenders(Supplier<Senders> latest, LongSupplier bytesMax) {
         gauge(
                 "senders",
                 "Entries that the cluster remembers about the senders of OTLP exports.",
@@ -42,8 +42,8 @@ final class OtlpMetrics {
                 () -> latest.get().bytes());
         gauge(
                 "sender_memory_max_bytes",
-                "Size beyond which the oldest entries are forgotten: --otlp.sender-memory.",
-                () -> bytesMax);
+                "Size beyond which the oldest entries are forgotten: --otlp.sender-memory, or less if a member lacks the memory.",
+                bytesMax);
     }
 
     private void gauge(String name, String help, LongSupplier value) {

@@ -12,14 +12,19 @@ import java.security.cert.X509Certificate;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.Request;
 
 /** Runs before every request, also one without a route: asks the {@link Admission}, and sets the configured headers. */
 public final class AuthHandler implements Handler {
+    private static final String EARLY = Early.class.getName();
+
     private final Admission admission;
     private final Set<String> publicPaths;
     private final RequestBodies bodies;
+
+    private record Early(CompletableFuture<Admission.Decision> decision) {}
 
     public AuthHandler(Admission admission, NodeConfig.Web web, RequestBodies bodies) {
         this.admission = admission;
@@ -32,16 +37,29 @@ public final class AuthHandler implements Handler {
                 : Set.of();
     }
 
+    /** Decides about a request before it reaches Javalin, and returns whether it is admitted. {@link #handle} follows that decision. */
+    public CompletableFuture<Boolean> decideEarly(Request request) {
+        CompletableFuture<Admission.Decision> decision = decide(request);
+        request.setAttribute(EARLY, new Early(decision));
+        return decision.thenApply(known -> known.denial().isEmpty());
+    }
+
+    private CompletableFuture<Admission.Decision> decide(Request request) {
+        return admission.decide(
+                request.getHeaders().get(HttpHeader.AUTHORIZATION),
+                () -> Request.getRemoteAddr(request),
+                () -> clientCertificate(request));
+    }
+
     @Override
     public void handle(Context ctx) {
         if (isPublic(ctx)) {
             admission.config().headers().forEach(ctx::header);
             return;
         }
-        CompletableFuture<Admission.Decision> decision = admission.decide(
-                ctx.header(Header.AUTHORIZATION),
-                () -> Request.getRemoteAddr(Requests.sent(ctx)),
-                () -> clientCertificate(ctx));
+        Request request = Requests.sent(ctx);
+        CompletableFuture<Admission.Decision> decision =
+                request.getAttribute(EARLY) instanceof Early early ? early.decision : decide(request);
         if (decision.isDone()) {
             follow(decision.join(), ctx);
         } else {
@@ -68,8 +86,7 @@ public final class AuthHandler implements Handler {
     }
 
     /** The certificate that the client has presented, whether it was verified or not. */
-    static Optional<X509Certificate> clientCertificate(Context ctx) {
-        Request request = Requests.sent(ctx);
+    static Optional<X509Certificate> clientCertificate(Request request) {
         EndPoint.SslSessionData tls =
                 request.getConnectionMetaData().getConnection().getEndPoint().getSslSessionData();
         X509Certificate[] chain = tls == null ? null : tls.peerCertificates();

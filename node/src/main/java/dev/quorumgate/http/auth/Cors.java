@@ -107,7 +107,7 @@ public final class Cors {
         }
         String unnamed = "--web.cors.origin does not write out the origin " + origin + ", so its pages cannot use ";
         // A page cannot bring a certificate of its own, and browsers differ in when they leave out the user's.
-        if (AuthHandler.clientCertificate(ctx).isPresent()) {
+        if (AuthHandler.clientCertificate(Requests.sent(ctx)).isPresent()) {
             throw new RequestException(Reason.FORBIDDEN, unnamed + "the client certificate of a browser");
         }
         if (!Requests.userNames(ctx).isEmpty() && !followsPreflight(ctx)) {

@@ -2,6 +2,7 @@ package dev.quorumgate.http.otlp;
 
 import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.gateway.push.MemoryBudget;
+import dev.quorumgate.gateway.request.BodyLimit;
 import dev.quorumgate.gateway.request.Reason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.metrics.format.ByteBuilder;
@@ -33,13 +34,13 @@ final class ArrivingMessage extends ServerStreamTracer {
 
     private final CompletableFuture<ByteBuilder> bytes = new CompletableFuture<>();
     private final MemoryBudget.Share memory;
-    private final int bytesMax;
+    private final BodyLimit limit;
     private long wireBytes;
     private boolean isOver;
 
-    ArrivingMessage(MemoryBudget budget, int bytesMax) {
+    ArrivingMessage(MemoryBudget budget, BodyLimit limit) {
         this.memory = budget.share();
-        this.bytesMax = bytesMax;
+        this.limit = limit;
         Futures.whenDone(bytes.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS), (done, failure) -> release());
         take(EACH_BYTES);
     }
@@ -68,8 +69,8 @@ final class ArrivingMessage extends ServerStreamTracer {
     @Override
     public void inboundWireSize(long more) {
         wireBytes += more;
-        if (wireBytes > bytesMax) {
-            bytes.completeExceptionally(RequestException.bodyTooLarge(bytesMax));
+        if (wireBytes > limit.bytes()) {
+            bytes.completeExceptionally(limit.refusal());
         } else {
             take(more);
         }
@@ -81,8 +82,8 @@ final class ArrivingMessage extends ServerStreamTracer {
         byte[] block = new byte[BLOCK_BYTES];
         try {
             for (int length = message.read(block); length >= 0 && !bytes.isDone(); length = message.read(block)) {
-                if (length > bytesMax - all.length()) {
-                    bytes.completeExceptionally(RequestException.bodyTooLarge(bytesMax));
+                if (length > limit.bytes() - all.length()) {
+                    bytes.completeExceptionally(limit.refusal());
                 }
                 take(length);
                 all.append(block, 0, length);

@@ -22,6 +22,7 @@ import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -100,6 +101,7 @@ final class ExportCalls implements ServerCallHandler<InputStream, ExportMetricsS
                 Actor.of(decision.userNames(), source.getAddress().getHostAddress() + ":" + source.getPort()),
                 RequestLine.ofGrpc(call.getMethodDescriptor().getFullMethodName()),
                 Client.hashOfKey(idempotencyKey),
+                Duration.ZERO,
                 call::isCancelled,
                 executor);
     }

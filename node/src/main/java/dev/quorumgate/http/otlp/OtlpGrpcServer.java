@@ -1,8 +1,10 @@
 package dev.quorumgate.http.otlp;
 
+import dev.quorumgate.cluster.model.HeapPlan;
 import dev.quorumgate.config.ListenAddress;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.gateway.push.MemoryBudget;
+import dev.quorumgate.gateway.request.BodyLimit;
 import dev.quorumgate.http.auth.Admission;
 import dev.quorumgate.http.server.ServerLimits;
 import dev.quorumgate.http.server.TrustedProxies;
@@ -125,18 +127,20 @@ public final class OtlpGrpcServer implements Closeable {
     }
 
     private static void limit(NettyServerBuilder builder, int bodyBytesMax) {
+        HeapPlan plan = HeapPlan.ofThisProcess();
+        BodyLimit limit = BodyLimit.of(bodyBytesMax, plan);
         // A message is held as it was sent, and then once more decompressed.
-        MemoryBudget arriving = new MemoryBudget(
-                Math.max(Runtime.getRuntime().maxMemory() / ServerLimits.ARRIVING_PART, bodyBytesMax * 9L / 8));
+        MemoryBudget arriving = new MemoryBudget(plan.bytesOf(HeapPlan.Part.BODIES), 3L * limit.bytes() + WINDOW_BYTES);
         builder.maxInboundMessageSize(
                         2 * bodyBytesMax) // ArrivingMessage has the real limit, with a status that is not retried
                 .addStreamTracerFactory(new ServerStreamTracer.Factory() {
                     @Override
                     public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
-                        return new ArrivingMessage(arriving, bodyBytesMax);
+                        return new ArrivingMessage(arriving, limit);
                     }
                 })
-                .addTransportFilter(new ConnectionLimit())
+                .addTransportFilter(new ConnectionLimit(
+                        ServerLimits.Connections.of(plan, true).max()))
                 .flowControlWindow(WINDOW_BYTES)
                 .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
                 .maxConnectionIdle(ServerLimits.IDLE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
@@ -158,7 +162,12 @@ public final class OtlpGrpcServer implements Closeable {
     private static final class ConnectionLimit extends ServerTransportFilter {
         private static final Attributes.Key<Boolean> COUNTED = Attributes.Key.create("counted");
 
-        private final Semaphore room = new Semaphore(ServerLimits.CONNECTIONS_MAX);
+        private final Semaphore room;
+
+        /** @param max a connection of gRPC takes as much memory as one with TLS on the web server */
+        ConnectionLimit(int max) {
+            this.room = new Semaphore(max);
+        }
 
         @Override
         public Attributes transportReady(Attributes attributes) {

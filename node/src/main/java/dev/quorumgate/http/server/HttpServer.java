@@ -2,6 +2,7 @@ package dev.quorumgate.http.server;
 
 import dev.quorumgate.config.ListenAddress;
 import dev.quorumgate.config.NodeConfig;
+import dev.quorumgate.http.server.jetty.KeepAliveLimit;
 import dev.quorumgate.http.server.jetty.PassedSocket;
 import dev.quorumgate.http.server.jetty.StoppingConnector;
 import dev.quorumgate.http.webconfig.WebConfigFile;
@@ -41,7 +42,12 @@ public final class HttpServer implements Closeable {
     private static final Logger logger = LoggerFactory.getLogger(HttpServer.class);
 
     private static final int THREADS_MIN = 8;
-    private static final int ACCEPT_QUEUE = 1024;
+
+    /** The system lowers this to its own limit. A client beyond it must repeat its first packet, a second later. */
+    private static final int ACCEPT_QUEUE = 65_535;
+
+    /** Each waiting push holds such a buffer. */
+    private static final int INPUT_BUFFER_BYTES = 4 << 10;
 
     private final ServerLimits limits;
     private final Javalin javalin;
@@ -72,13 +78,15 @@ public final class HttpServer implements Closeable {
             config.jetty.threadPool = pool;
             config.jetty.modifyServletContextHandler(HttpServer::configure);
             config.jetty.modifyHttpConfiguration(HttpServer::configure);
-            config.jetty.modifyServer(server -> configure(server, web.routePrefix()));
+            config.jetty.modifyServer(HttpServer::removeStatistics);
             passed.ifPresentOrElse(
                     socket -> config.jetty.addConnector((server, http) -> connector(server, http, socket)),
                     () -> web.listenAddresses()
                             .forEach(address ->
                                     config.jetty.addConnector((server, http) -> connector(server, http, address))));
             api.accept(config);
+            // After the API, so that these handlers are in front of those that it adds.
+            config.jetty.modifyServer(server -> configure(server, web.routePrefix()));
         });
     }
 
@@ -174,18 +182,20 @@ public final class HttpServer implements Closeable {
     }
 
     private boolean hasRoom() {
-        return connections() < limits.restingMax();
+        return connections() < limits.connections().restingMax();
     }
 
     /** The number of open connections, including idle ones. */
     public int connections() {
-        return connectors.stream()
-                .mapToInt(each -> each.getConnectedEndPoints().size())
-                .sum();
+        int count = 0;
+        for (ServerConnector each : connectors) {
+            count += each.getConnectedEndPoints().size();
+        }
+        return count;
     }
 
     private ServerConnector added(ServerConnector connector) {
-        connector.setIdleTimeout(limits.idleTimeout().toMillis());
+        connector.setIdleTimeout(limits.connections().idleTimeout().toMillis());
         connectors.add(connector);
         return connector;
     }
@@ -211,17 +221,23 @@ public final class HttpServer implements Closeable {
                 // The chunks count, whatever the length says: section 6.3.
                 HttpCompliance.Violation.TRANSFER_ENCODING_WITH_CONTENT_LENGTH));
         http.setSendServerVersion(false);
+        http.setInputBufferSize(INPUT_BUFFER_BYTES);
+        http.setHeaderCacheSize(0); // it would take 100 kB for each connection, from its second request on
     }
 
-    private static void configure(Server server, String routePrefix) {
-        // Javalin adds these two, which work for each request and each second. Nothing reads their results.
+    /** Javalin adds these two, which work for each request and each second. Nothing reads their results. */
+    private static void removeStatistics(Server server) {
         server.setHandler((Handler) null);
         server.removeBean(server.getBean(LowResourceMonitor.class));
+    }
+
+    private void configure(Server server, String routePrefix) {
         server.setRequestLog(new AccessLog());
         server.setStopTimeout(StoppingConnector.STOP_TIMEOUT.toMillis());
         server.insertHandler(new Normalizer(routePrefix));
+        server.insertHandler(new KeepAliveLimit(this::hasRoom));
         server.insertHandler(new GracefulHandler());
-        server.addBean(new NetworkConnectionLimit(ServerLimits.CONNECTIONS_MAX, server));
+        server.addBean(new NetworkConnectionLimit(limits.connections().max(), server));
         server.setErrorHandler((request, response, callback) -> {
             PlainErrors.write(request, response, callback);
             return true;

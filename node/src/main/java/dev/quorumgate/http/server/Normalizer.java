@@ -5,7 +5,7 @@ import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 
-/** The only step of ours in front of Javalin. It passes on a {@link NormalizedRequest}, and answers nothing itself. */
+/** A step in front of Javalin. It passes on a {@link NormalizedRequest}, and answers nothing itself. */
 final class Normalizer extends Handler.Wrapper {
     private final String routePrefix;
 

@@ -1,5 +1,6 @@
 package dev.quorumgate.http.server;
 
+import dev.quorumgate.cluster.model.HeapPlan;
 import dev.quorumgate.gateway.scrape.ScrapeCache;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.state.view.ReplacedBytes;
@@ -24,12 +25,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class ReadMemory {
     private static final Logger logger = LoggerFactory.getLogger(ReadMemory.class);
-
-    /** The budget of the cache, as a part of the heap. */
-    private static final int CACHE_PART = 8;
-
-    /** What old views may keep of a nearly full heap, as a part of it. */
-    private static final int OLD_VIEWS_PART = 16;
 
     /** The estimated size of the buffers of a response. */
     private static final int RESPONSE_BYTES = 160 << 10;
@@ -62,9 +57,9 @@ public final class ReadMemory {
         }
     }
 
-    public ReadMemory(long heapBytes) {
-        this.cache = new ScrapeCache(heapBytes / CACHE_PART);
-        this.oldViewBytesMax = heapBytes / OLD_VIEWS_PART;
+    public ReadMemory(HeapPlan plan) {
+        this.cache = new ScrapeCache(plan.bytesOf(HeapPlan.Part.SCRAPE_CACHE));
+        this.oldViewBytesMax = plan.bytesOf(HeapPlan.Part.OLD_VIEWS);
     }
 
     public ScrapeCache cache() {

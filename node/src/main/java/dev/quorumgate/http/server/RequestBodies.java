@@ -1,6 +1,7 @@
 package dev.quorumgate.http.server;
 
 import dev.quorumgate.gateway.push.RawBody;
+import dev.quorumgate.gateway.request.BodyLimit;
 import dev.quorumgate.gateway.request.Reason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.metrics.format.ByteBuilder;
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -62,7 +64,7 @@ public final class RequestBodies {
         }
     }
 
-    private final int bytesMax;
+    private final BodyLimit limit;
     private final long memoryBytes;
     private final Pace pace;
 
@@ -72,11 +74,10 @@ public final class RequestBodies {
     private long waitingBytes;
 
     /**
-     * @param bytesMax how large a body may be
      * @param memoryBytes for all bodies that have not arrived completely
      */
-    public RequestBodies(int bytesMax, long memoryBytes, Pace pace) {
-        this.bytesMax = bytesMax;
+    public RequestBodies(BodyLimit limit, long memoryBytes, Pace pace) {
+        this.limit = limit;
         this.memoryBytes = memoryBytes;
         this.pace = pace;
     }
@@ -93,8 +94,13 @@ public final class RequestBodies {
     private CompletableFuture<ByteBuilder> read(Request request) {
         boolean isChunked = request.getHeaders().contains(HttpHeader.TRANSFER_ENCODING); // then a length does not count
         long announced = isChunked ? 0 : Math.max(0, request.getLength());
-        if (announced > bytesMax) {
-            return CompletableFuture.failedFuture(RequestException.bodyTooLarge(bytesMax));
+        try {
+            PushQueueHandler.placeOf(request).ifPresent(PushQueue.Place::requireTurn);
+        } catch (RequestException full) {
+            return CompletableFuture.failedFuture(full);
+        }
+        if (announced > limit.bytes()) {
+            return CompletableFuture.failedFuture(limit.refusal());
         }
         Kept body = new Kept(request, (int) Math.min(announced, FIRST_CAPACITY_MAX));
         body.run();
@@ -256,6 +262,7 @@ public final class RequestBodies {
 
     private final class Kept extends Arriving {
         private final ByteBuilder bytes;
+        private final Optional<PushQueue.Place> place;
         private long usedBytes;
         private long latest = begun;
         private boolean isWaiting;
@@ -263,12 +270,13 @@ public final class RequestBodies {
         Kept(Request request, int capacity) {
             super(request);
             this.bytes = new ByteBuilder(capacity);
+            this.place = PushQueueHandler.placeOf(request);
         }
 
         @Override
         void take(ByteBuffer part) {
-            if (part.remaining() > bytesMax - bytes.length()) {
-                throw RequestException.bodyTooLarge(bytesMax);
+            if (part.remaining() > limit.bytes() - bytes.length()) {
+                throw limit.refusal();
             }
             if (isWaiting) {
                 use(this, 2L * part.remaining()); // the array doubles when it is full
@@ -279,11 +287,13 @@ public final class RequestBodies {
         @Override
         void beginToWait() {
             isWaiting = true;
+            place.ifPresent(PushQueue.Place::stepAside);
             use(this, EACH_BYTES + Math.max(bytes.array().length, 2L * bytes.length()));
         }
 
         @Override
         void end() {
+            place.ifPresent(own -> own.hold(bytes.length()));
             if (isWaiting) {
                 release(this);
             }
@@ -309,7 +319,7 @@ public final class RequestBodies {
         void take(ByteBuffer part) {
             left -= part.remaining();
             if (left < 0) {
-                throw RequestException.bodyTooLarge(bytesMax);
+                throw limit.refusal();
             }
         }
 
@@ -326,8 +336,8 @@ public final class RequestBodies {
         body.latest = NanoTime.now();
         waitingBytes += bytes;
         // Small bodies find some room beside large ones.
-        long limit = body.usedBytes <= memoryBytes / 64 ? memoryBytes / 8 * 9 : memoryBytes;
-        while (waitingBytes > limit && waiting.size() > 1) {
+        long room = body.usedBytes <= memoryBytes / 64 ? memoryBytes / 8 * 9 : memoryBytes;
+        while (waitingBytes > room && waiting.size() > 1) {
             Kept slowest = Collections.max(waiting, Comparator.comparing(Kept::behindNanos));
             Kept loser = slowest.behindNanos() > pace.slowAfter.toNanos() ? slowest : body;
             release(loser);
@@ -339,6 +349,15 @@ public final class RequestBodies {
             }
             loser.giveUp(refusal);
         }
+    }
+
+    /** The memory of the bodies that have not arrived completely. */
+    public synchronized long usedBytes() {
+        return waitingBytes;
+    }
+
+    public BodyLimit limit() {
+        return limit;
     }
 
     /** How many bodies have not arrived completely. */

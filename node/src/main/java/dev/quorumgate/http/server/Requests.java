@@ -9,6 +9,7 @@ import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.view.Groups;
 import io.javalin.http.Context;
 import io.javalin.http.Header;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -95,6 +96,7 @@ public final class Requests {
                 Actor.of(userNames(ctx), source(ctx)),
                 new RequestLine(method(ctx), rawPath(ctx), Objects.requireNonNullElse(ctx.queryString(), "")),
                 Client.hashOfKey(header(ctx, "Idempotency-Key")),
+                PushQueueHandler.placeOf(request).map(PushQueue.Place::waited).orElse(Duration.ZERO),
                 PeekingEndPoint.hasClientGone(request),
                 request.getConnectionMetaData().getConnector().getExecutor());
     }

@@ -1,16 +1,17 @@
 package dev.quorumgate.http.server;
 
+import dev.quorumgate.cluster.model.HeapPlan;
+import dev.quorumgate.gateway.request.BodyLimit;
 import java.time.Duration;
 
 /**
  * The limits of the web server on the sum of all clients.
  *
+ * @param pushes lets requests that write wait for their turn
  * @param bodies reads the bodies of requests
  * @param scrapes for the responses with pushed metrics
- * @param idleTimeout how long a connection may be idle within a request
- * @param restingMax the number of connections from which on that also holds between two requests
  */
-public record ServerLimits(RequestBodies bodies, SendingSlots scrapes, Duration idleTimeout, int restingMax) {
+public record ServerLimits(PushQueue pushes, RequestBodies bodies, SendingSlots scrapes, Connections connections) {
     static final int THREADS_MAX = 200;
 
     /** Fewer than there are threads, so that health checks and pushes find one. */
@@ -25,25 +26,47 @@ public record ServerLimits(RequestBodies bodies, SendingSlots scrapes, Duration 
     /** Pages that wait to be rendered, without a thread each. */
     public static final int PAGES_WAITING_MAX = 100;
 
-    public static final int CONNECTIONS_MAX = 10_000;
+    /** Pushes that wait for their turn. A cold node on two cores answers so many well within the minute that balancers wait. */
+    public static final int PUSHES_WAITING_MAX = 12_000;
 
     /** As Go's server has it: a grouping key may be long. */
     static final int REQUEST_HEADER_BYTES_MAX = 1 << 20;
 
     public static final Duration IDLE_TIMEOUT = Duration.ofMinutes(2);
 
-    public static final int RESTING_MAX = CONNECTIONS_MAX / 2;
+    /**
+     * The limits on connections.
+     *
+     * @param max further clients wait in the queue of the operating system
+     * @param restingMax the number of connections from which on none is kept for a next request
+     * @param bytesEach the heap for a connection with a waiting request
+     * @param idleTimeout how long a connection may be idle within a request
+     */
+    public record Connections(int max, int restingMax, int bytesEach, Duration idleTimeout) {
+        private static final int MAX = 16_000;
+        private static final int PLAIN_BYTES = 5 << 10;
+        private static final int TLS_BYTES = 16 << 10;
 
-    /** Memory for bodies that have not arrived completely, as a part of the heap. */
-    public static final int ARRIVING_PART = 16;
+        public static Connections of(HeapPlan plan, boolean hasTls) {
+            int bytesEach = hasTls ? TLS_BYTES : PLAIN_BYTES;
+            int max = (int) Math.min(MAX, plan.bytesOf(HeapPlan.Part.CONNECTIONS) / bytesEach);
+            return new Connections(max, max / 4 * 3, bytesEach, IDLE_TIMEOUT);
+        }
+    }
 
-    /** The limits of a node that accepts bodies of this size. */
-    public static ServerLimits of(int bodyBytesMax) {
+    /** The limits of a node with this {@code --push.max-body-size}. */
+    public static ServerLimits of(HeapPlan plan, int bodyBytesMax, boolean hasTls) {
+        Connections connections = Connections.of(plan, hasTls);
         return new ServerLimits(
+                // Each request of HTTP/2 needs about as much memory as a plain connection.
+                new PushQueue(
+                        plan.bytesOf(HeapPlan.Part.PUSHES),
+                        Math.min(PUSHES_WAITING_MAX, Connections.of(plan, false).max)),
                 new RequestBodies(
-                        bodyBytesMax, Runtime.getRuntime().maxMemory() / ARRIVING_PART, RequestBodies.Pace.DEFAULT),
+                        BodyLimit.of(bodyBytesMax, plan),
+                        plan.bytesOf(HeapPlan.Part.BODIES),
+                        RequestBodies.Pace.DEFAULT),
                 new SendingSlots(SCRAPES_MAX, SendingSlots.SLOW_AFTER, "scrapes"),
-                IDLE_TIMEOUT,
-                RESTING_MAX);
+                connections);
     }
 }

@@ -3,6 +3,7 @@ package dev.quorumgate.state.delta;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.command.TableRoom;
 import dev.quorumgate.state.runs.PushHistory;
 import dev.quorumgate.state.runs.RefusedGroups;
 import dev.quorumgate.state.runs.Run;
@@ -25,7 +26,7 @@ import java.util.concurrent.TimeUnit;
 
 /** The next {@link History} while a batch is applied. For one thread. */
 public final class HistoryDelta {
-    /** The work of an entry for groups and keys that have become too old. Later entries drop the rest, which counts as gone meanwhile. */
+    /** The work of an entry for each table whose rows are too old or too many. Later entries drop the rest; what is too old counts as gone meanwhile. */
     private static final long AGED_STEPS_MAX = EntryWork.SLICE_STEPS / 8;
 
     private static final long KEY_STEPS = 15;
@@ -35,6 +36,7 @@ public final class HistoryDelta {
     private final GroupsDelta groups;
     private final EntryWork work;
     private final EntryFormat format;
+    private final TableRoom room;
     private final long timeNanos;
     private final TrashDelta trash;
 
@@ -44,7 +46,7 @@ public final class HistoryDelta {
     /** Without the changes to {@link #trash}. */
     private History history;
 
-    public HistoryDelta(Groups before, GroupsDelta groups, OptionalLong trashBytesMax, long timeNanos) {
+    public HistoryDelta(Groups before, GroupsDelta groups, OptionalLong trashBytesMax, TableRoom room, long timeNanos) {
         this.before = before;
         this.history = before.history();
         this.groups = groups;
@@ -52,11 +54,24 @@ public final class HistoryDelta {
         this.timeNanos = timeNanos;
         this.format = groups.format();
         this.trash = new TrashDelta(history.trash(), groups, trashBytesMax, timeNanos, this::removed);
-        trash.dropExpired(AGED_STEPS_MAX);
-        while (history.keys().hasExcess(timeNanos) && !work.hasUsed(2 * AGED_STEPS_MAX)) {
+        this.room = room;
+        forgetOldest();
+    }
+
+    private void forgetOldest() {
+        trash.dropOldest(room.trashBytes(), AGED_STEPS_MAX);
+        while (history.keys().hasExcess(timeNanos, room.keys()) && !work.hasUsed(2 * AGED_STEPS_MAX)) {
             work.spend(KEY_STEPS, 0);
             history = history.with(history.keys().withoutOldest());
         }
+        while (history.senders().bytes() > room.senderBytes() && !work.hasUsed(3 * AGED_STEPS_MAX)) {
+            work.spend(SendersDelta.stepsToForgetOne(history.senders()), 0);
+            history = history.with(history.senders().withoutOne(timeNanos));
+        }
+    }
+
+    TableRoom room() {
+        return room;
     }
 
     public TrashDelta trash() {
@@ -161,7 +176,7 @@ public final class HistoryDelta {
     public void used(IdempotencyKeys.Use use) {
         work.spendExcused(2 * KEY_STEPS, 0);
         IdempotencyKeys keys = history.keys().with(use);
-        history = history.with(keys.hasExcess(timeNanos) ? keys.withoutOldest() : keys);
+        history = history.with(keys.hasExcess(timeNanos, room.keys()) ? keys.withoutOldest() : keys);
     }
 
     public Senders senders() {

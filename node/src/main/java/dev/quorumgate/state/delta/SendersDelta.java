@@ -161,12 +161,16 @@ public final class SendersDelta {
             work.spendExcused(EntryWork.Kind.SENDERS, SENDER_STEPS, 0);
             next = next.with(new Sender(export.id(), share, 0, timeNanos, false, StreamValues.NONE));
         }
-        while (next.bytes() > Math.max(export.senderBytesMax(), Math.max(0, bytesBefore - EXTRA_FREED_BYTES))) {
+        long room = Math.min(export.senderBytesMax(), history.room().senderBytes());
+        while (next.bytes() > Math.max(room, Math.max(0, bytesBefore - EXTRA_FREED_BYTES))) {
             long bytes = next.bytes();
             next = next.withoutOne(timeNanos);
-            work.spendExcused(
-                    EntryWork.Kind.SENDERS, SENDER_STEPS + next.shares().size() / 8, bytes - next.bytes());
+            work.spendExcused(EntryWork.Kind.SENDERS, stepsToForgetOne(next), bytes - next.bytes());
         }
         history.setSenders(next);
+    }
+
+    static long stepsToForgetOne(Senders senders) {
+        return SENDER_STEPS + senders.shares().size() / 8;
     }
 }

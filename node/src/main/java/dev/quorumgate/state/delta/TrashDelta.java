@@ -150,17 +150,14 @@ public final class TrashDelta {
         groups.backlog().trashBytesGoal().ifPresent(goal -> shrinkTo(goal, EntryWork.SLICE_STEPS));
     }
 
-    void dropExpired(long stepsMax) {
-        dropOldest(Long.MAX_VALUE, stepsMax);
-    }
-
     private void shrinkTo(long bytes, long stepsMax) {
         dropOldest(bytes, stepsMax);
         OptionalLong goal = trash.bytes() > bytes ? OptionalLong.of(bytes) : OptionalLong.empty();
         groups.setBacklog(groups.backlog().withTrashBytesGoal(goal));
     }
 
-    private void dropOldest(long bytesLeft, long stepsMax) {
+    /** Drops the groups that have expired, and the oldest ones beyond this size. */
+    void dropOldest(long bytesLeft, long stepsMax) {
         long pauseAt = format.deletesInSteps() ? work.steps() + stepsMax : Long.MAX_VALUE;
         DeletedGroup oldest = trash.oldest();
         while (oldest != null && (oldest.isExpired(timeNanos) || trash.bytes() > bytesLeft) && work.steps() < pauseAt) {

@@ -3,6 +3,7 @@ package dev.quorumgate.state.view;
 import dev.quorumgate.common.text.CodePointOrder;
 import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.metrics.model.Hash64;
+import dev.quorumgate.state.command.TableRoom;
 import dev.quorumgate.state.runs.PushHistory;
 import dev.quorumgate.state.runs.RefusedGroups;
 import dev.quorumgate.state.senders.Senders;
@@ -74,6 +75,11 @@ public final class History {
 
     public Senders senders() {
         return senders;
+    }
+
+    /** Returns the room that the tables take now. */
+    public TableRoom usedRoom() {
+        return new TableRoom(trash.bytes(), senders.bytes(), keys.byId().size());
     }
 
     /** Returns whether there are no jobs and no deleted groups. The other parts exist only in later formats. */

@@ -64,9 +64,11 @@ public final class IdempotencyKeys {
     }
 
     /** Returns for how long a retry is recognized. At a high rate of pushes, that is less than a day. */
-    public Duration window(long nowNanos) {
+    public Duration window(long nowNanos, long room) {
         Use oldest = oldestFirst.firstKey();
-        return oldest == null || byId.size() < KEYS_MAX ? RETENTION : Duration.ofNanos(nowNanos - oldest.timeNanos);
+        return oldest == null || byId.size() < Math.min(KEYS_MAX, room)
+                ? RETENTION
+                : Duration.ofNanos(nowNanos - oldest.timeNanos);
     }
 
     /** Adds a use, in place of an expired one with its id. */
@@ -77,10 +79,10 @@ public final class IdempotencyKeys {
                 rest.byId.with(use.id, use), rest.oldestFirst.with(use, true), rest.hash + use.hash());
     }
 
-    /** Returns whether the oldest key is beyond one of the limits. */
-    public boolean hasExcess(long nowNanos) {
+    /** Returns whether the oldest key is beyond one of the limits, or beyond this number of keys. */
+    public boolean hasExcess(long nowNanos, long room) {
         Use oldest = oldestFirst.firstKey();
-        return oldest != null && (byId.size() > KEYS_MAX || oldest.isExpired(nowNanos));
+        return oldest != null && (byId.size() > Math.min(KEYS_MAX, room) || oldest.isExpired(nowNanos));
     }
 
     public IdempotencyKeys withoutOldest() {

@@ -11,6 +11,7 @@ import dev.quorumgate.proto.log.Push;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.LogFormat;
+import dev.quorumgate.state.command.TableRoom;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -158,16 +159,22 @@ public final class CommandCodec {
     }
 
     /**
-     * The bytes that the leader appends to an entry: its time, the format whose rules apply to it, and the size of the trash.
+     * The bytes that the leader appends to an entry: its time, the format whose rules apply to it, and the sizes of the tables.
      * If a protobuf field occurs twice, the last one counts.
      */
-    public static byte[] encodeStamp(long proposedAtNanos, int format, long trashBytesMax) {
+    public static byte[] encodeStamp(long proposedAtNanos, int format, long trashBytesMax, TableRoom room) {
         LogEntry.Builder stamp = LogEntry.newBuilder().setProposedAtNanos(proposedAtNanos);
         if (format > LogFormat.READ_BY_ALL) {
             stamp.setFormatVersion(format);
         }
         if (format >= LogFormat.HISTORY) {
             stamp.setTrashBytesMax(trashBytesMax);
+        }
+        if (format >= LogFormat.FITTING_KEYS && !room.equals(TableRoom.UNLIMITED)) {
+            stamp.getTableRoomBuilder()
+                    .setTrashBytes(room.trashBytes())
+                    .setSenderBytes(room.senderBytes())
+                    .setIdempotencyKeys(room.keys());
         }
         return stamp.build().toByteArray();
     }
@@ -190,7 +197,17 @@ public final class CommandCodec {
                 commands,
                 entry.getFormatVersion(),
                 entry.hasTrashBytesMax() ? OptionalLong.of(entry.getTrashBytesMax()) : OptionalLong.empty(),
+                roomOf(entry),
                 origins(entry, id));
+    }
+
+    private static TableRoom roomOf(LogEntry entry) {
+        return entry.hasTableRoom()
+                ? new TableRoom(
+                        entry.getTableRoom().getTrashBytes(),
+                        entry.getTableRoom().getSenderBytes(),
+                        entry.getTableRoom().getIdempotencyKeys())
+                : TableRoom.UNLIMITED;
     }
 
     private static List<Batch.Origin> origins(LogEntry entry, Optional<Proposal.Id> id) {

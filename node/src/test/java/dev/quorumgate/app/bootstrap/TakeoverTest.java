@@ -162,7 +162,7 @@ class TakeoverTest {
     @Test
     void waitsWhileTheClusterCannotStore() throws Exception {
         AtomicInteger failures = new AtomicInteger(2);
-        CommandLog flaky = (command, isWanted) -> failures.getAndDecrement() > 0
+        CommandLog flaky = (command, waited, isWanted) -> failures.getAndDecrement() > 0
                 ? CompletableFuture.failedFuture(new NotAppendedException("no leader"))
                 : log.append(command);
 

@@ -33,8 +33,30 @@ class HeapWatchTest {
             return () -> heldByReads;
         }
     };
+    private boolean tablesCanShrink;
+    private final HeapWatch.Contents contents = new HeapWatch.Contents() {
+        @Override
+        public long storeBytes() {
+            return storeSize;
+        }
+
+        @Override
+        public boolean tablesCanShrink() {
+            return tablesCanShrink;
+        }
+
+        @Override
+        public String describe() {
+            return "connections 70 B";
+        }
+
+        @Override
+        public boolean groupsMatter() {
+            return storeSize > 0;
+        }
+    };
     private final HeapWatch watch = new HeapWatch(
-            () -> used + garbage + cached + heldByReads, () -> storeSize, 100, this::collect, reads, "n1", board);
+            () -> used + garbage + cached + heldByReads, contents, 100, this::collect, reads, "n1", board);
 
     @Test
     void isRaisedWhenTwoCollectionsFreeNothing() {
@@ -48,6 +70,44 @@ class HeapWatchTest {
         assertThat(alarms).isOne();
         assertThat(watch.hasRoom()).isFalse();
         assertThat(collections).isEqualTo(2);
+    }
+
+    @Test
+    void tablesGiveWayBeforeTheAlarm() {
+        used = 82;
+        tablesCanShrink = true;
+        check(10);
+        assertThat(watch.isTight()).isTrue();
+
+        used = 72;
+        garbage = 10;
+        tablesCanShrink = false;
+        check(10);
+        assertThat(alarms).isZero();
+        assertThat(watch.isTight()).isTrue();
+
+        used = 59;
+        check(1);
+        assertThat(watch.isTight()).isFalse();
+    }
+
+    @Test
+    void tablesThatDoNotShrinkDelayTheAlarmOnlyBriefly() {
+        used = 82;
+        tablesCanShrink = true;
+
+        check(30);
+
+        assertThat(isRaised()).isTrue();
+    }
+
+    @Test
+    void theAlarmSaysWhatHoldsTheHeapAndBlamesNoGroupsWithoutAny() {
+        used = 85;
+
+        check(3);
+
+        assertThat(board.all().get(0).detail()).contains("connections 70 B").doesNotContain("delete groups");
     }
 
     @Test
@@ -109,7 +169,7 @@ class HeapWatchTest {
 
     @Test
     void checksLessOftenOnlyWhileMuchOfTheHeapIsFree() {
-        HeapWatch large = new HeapWatch(() -> used, () -> storeSize, 1000L << 20, this::collect, reads, "n1", board);
+        HeapWatch large = new HeapWatch(() -> used, contents, 1000L << 20, this::collect, reads, "n1", board);
         used = 500L << 20;
         assertThat(large.periodMillis()).isEqualTo(1000);
 
@@ -119,8 +179,7 @@ class HeapWatchTest {
 
     @Test
     void waitsHalfAMinuteBetweenCollectionsAlsoWithFewerChecks() {
-        HeapWatch large =
-                new HeapWatch(() -> used + garbage, () -> storeSize, 1000L << 20, this::collect, reads, "n1", board);
+        HeapWatch large = new HeapWatch(() -> used + garbage, contents, 1000L << 20, this::collect, reads, "n1", board);
         garbage = 850L << 20;
         large.check();
         for (int second = 0; second < 30; second++) {

@@ -1,6 +1,7 @@
 package dev.quorumgate.cluster.raft;
 
 import dev.quorumgate.cluster.raft.base.WriteAdmission;
+import dev.quorumgate.state.command.TableRoom;
 import java.util.Optional;
 
 /** Admits all entries, unless a test overrides that. */
@@ -18,6 +19,11 @@ public class AnyWrite implements WriteAdmission {
     @Override
     public int commonFormat() {
         return Integer.MAX_VALUE;
+    }
+
+    @Override
+    public TableRoom tableRoom() {
+        return TableRoom.UNLIMITED;
     }
 
     @Override

@@ -20,6 +20,7 @@ import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.PushLimits;
 import dev.quorumgate.state.command.PushRules;
+import dev.quorumgate.state.command.TableRoom;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.select.GroupSelector;
@@ -108,6 +109,7 @@ final class FormatsHistory {
                     List.of(TestPushes.put(TestPushes.key("f"))),
                     LogFormat.NEWEST,
                     OptionalLong.of(1 << 20),
+                    TableRoom.UNLIMITED,
                     List.of(new Batch.Origin(Integer.toString(i), 1, 1)))));
         }
     }
@@ -193,6 +195,7 @@ final class FormatsHistory {
                     each.commands(),
                     each.format(),
                     each.trashBytesMax(),
+                    each.room(),
                     each.origins());
             view = CommandExecutor.apply(view, batch).next();
             batches.add(batch);

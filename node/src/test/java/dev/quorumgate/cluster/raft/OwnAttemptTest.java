@@ -7,6 +7,7 @@ import dev.quorumgate.cluster.raft.base.WriteAdmission;
 import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.command.TableRoom;
 import java.nio.file.Path;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -29,6 +30,11 @@ class OwnAttemptTest {
         }
 
         /** Asked while an entry is appended. */
+        @Override
+        public TableRoom tableRoom() {
+            return TableRoom.UNLIMITED;
+        }
+
         @Override
         public long trashBytesMax() {
             return logMoves.join();

@@ -42,7 +42,8 @@ class RecordFormats {
                 ByteString time = ByteString.copyFrom(CommandCodec.encodeStamp(
                         batch.proposedAtNanos(),
                         batch.format(),
-                        batch.trashBytesMax().orElse(0)));
+                        batch.trashBytesMax().orElse(0),
+                        batch.room()));
                 LogEntry.Builder entry = LogEntry.newBuilder().mergeFrom(commands.concat(time));
                 batch.origins()
                         .forEach(origin -> entry.addOriginsBuilder()

@@ -19,7 +19,8 @@ class PacedExecutorTest {
     private final Deque<Runnable> threads = new ArrayDeque<>();
     private final Deque<Runnable> timers = new ArrayDeque<>();
     private final List<Integer> done = new ArrayList<>();
-    private final PacedExecutor executor = new PacedExecutor(threads::add, 1, timers::add);
+    private long nanos;
+    private final PacedExecutor executor = new PacedExecutor(threads::add, 1, timers::add, () -> nanos);
 
     @Test
     void oneThreadRunsAllWaitingTasksInOrder() {
@@ -44,24 +45,25 @@ class PacedExecutorTest {
     }
 
     @Test
-    void aThreadOfAnEarlierRoundEndsAfterItsTask() {
-        submit(1, 2, 3, 4);
+    void aLongQueueAloneStartsNoMoreThreads() {
+        submit(1, 2, 3, 4, 5, 6);
+        nanos += PacedExecutor.BUSY_NANOS - 1;
+        timers.remove().run();
         timers.remove().run();
 
-        threads.remove().run();
-
-        assertThat(done).containsExactly(1);
+        assertThat(threads).hasSize(1);
     }
 
     @Test
-    void afterTwoRoundsEachWaitingTaskHasAThread() {
-        submit(1, 2, 3, 4, 5, 6);
-        timers.remove().run();
+    void aThreadWithALongTaskIsReplacedAndEndsAfterIt() {
+        submit(1, 2, 3);
+        nanos += PacedExecutor.BUSY_NANOS;
         timers.remove().run();
 
-        assertThat(threads).hasSize(6);
-        threads.forEach(Runnable::run);
-        assertThat(done).containsExactly(1, 2, 3, 4, 5, 6);
+        threads.remove().run();
+        assertThat(done).containsExactly(1);
+        threads.remove().run();
+        assertThat(done).containsExactly(1, 2, 3);
     }
 
     @Test
@@ -72,6 +74,7 @@ class PacedExecutorTest {
         submit(1);
 
         assertThatIllegalStateException().isThrownBy(threads.remove()::run);
+        nanos += PacedExecutor.BUSY_NANOS;
         timers.remove().run();
         threads.remove().run();
 

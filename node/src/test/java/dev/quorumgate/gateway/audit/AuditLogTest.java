@@ -13,6 +13,7 @@ import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.PushRules;
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -74,9 +75,9 @@ class AuditLogTest {
     private static CompletableFuture<Outcome> append(
             Command command, CompletableFuture<Outcome> first, CompletableFuture<Outcome> second) {
         Iterator<CompletableFuture<Outcome>> outcomes = List.of(first, second).iterator();
-        Client client =
-                new Client(true, List.of(), ACTOR, RequestLine.NONE, Optional.empty(), () -> false, Runnable::run);
-        return new CommandAppender((step, isWanted) -> outcomes.next()).append(client, command);
+        Client client = new Client(
+                true, List.of(), ACTOR, RequestLine.NONE, Optional.empty(), Duration.ZERO, () -> false, Runnable::run);
+        return new CommandAppender((step, waited, isWanted) -> outcomes.next()).append(client, command);
     }
 
     /** Other tests write to the same logger. */

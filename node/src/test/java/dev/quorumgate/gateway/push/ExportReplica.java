@@ -36,8 +36,8 @@ public final class ExportReplica implements GroupsReader {
         service = new PushService(
                 new PushSettings(NameRules.LEGACY, PushRules.CHECKED, false, 8 << 20, senderBytesMax),
                 this,
-                new CommandAppender((command, isWanted) -> CompletableFuture.completedFuture(apply(command))),
-                new MemoryBudget(1L << 32),
+                new CommandAppender((command, waited, isWanted) -> CompletableFuture.completedFuture(apply(command))),
+                new MemoryBudget(1L << 32, 1L << 33),
                 Optional.empty());
     }
 
@@ -66,6 +66,7 @@ public final class ExportReplica implements GroupsReader {
                 Actor.of(List.of(), "host:1"),
                 RequestLine.NONE,
                 Optional.empty(),
+                Duration.ZERO,
                 () -> false,
                 Runnable::run);
         return service.export(client, encoding, RawBody.of(ByteBuffer.wrap(body)))

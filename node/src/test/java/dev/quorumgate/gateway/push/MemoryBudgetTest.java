@@ -1,13 +1,15 @@
 package dev.quorumgate.gateway.push;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorumgate.gateway.request.RequestException;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class MemoryBudgetTest {
-    private final MemoryBudget budget = new MemoryBudget(100);
+    private final MemoryBudget budget = new MemoryBudget(100, 200);
 
     @Test
     void isSharedByAllConnections() {
@@ -68,7 +70,7 @@ class MemoryBudgetTest {
 
     @Test
     void reservesMemoryForSmallRequests() {
-        MemoryBudget thousand = new MemoryBudget(1000);
+        MemoryBudget thousand = new MemoryBudget(1000, 2000);
         try (MemoryBudget.Share large = thousand.share()) {
             large.take(2000);
             try (MemoryBudget.Share small = thousand.share();
@@ -82,6 +84,32 @@ class MemoryBudgetTest {
             assertThatCode(() -> takeSeveral(thousand, 8)).doesNotThrowAnyException();
             assertThatThrownBy(() -> takeSeveral(thousand, 9)).isInstanceOf(RequestException.class);
         }
+    }
+
+    @Test
+    void requestsWaitForMemoryInTheirOrder() {
+        try (MemoryBudget.Share third = budget.share();
+                MemoryBudget.Share second = budget.share()) {
+            MemoryBudget.Share first = budget.share();
+            first.take(60);
+            CompletableFuture<Void> large = second.reserve(150, 5, Runnable::run);
+            CompletableFuture<Void> fitting = third.reserve(20, 5, Runnable::run);
+            assertThat(large).isNotDone();
+            assertThat(fitting).isNotDone();
+
+            first.close();
+            assertThat(large).isCompleted();
+            assertThat(fitting).isNotDone();
+        }
+        assertThat(budget.usedBytes()).isZero();
+    }
+
+    @Test
+    void refusesWhenThoseThatWaitHoldTooMuch() {
+        budget.share().take(100);
+
+        assertThat(budget.share().reserve(50, 201, Runnable::run)).isNotDone();
+        assertThat(budget.share().reserve(50, 1, Runnable::run)).isCompletedExceptionally();
     }
 
     private static void takeSeveral(MemoryBudget budget, int count) {

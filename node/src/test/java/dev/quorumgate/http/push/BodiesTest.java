@@ -373,24 +373,29 @@ class BodiesTest extends SharedServer {
                 .isEqualTo(202);
     }
 
-    @Test
-    void answers503WhenMemoryIsFull() throws IOException {
+    @ParameterizedTest(name = "compressed: {0}")
+    @ValueSource(booleans = {false, true})
+    void aBodyWaitsForTheMemoryToParseIt(boolean isCompressed) throws IOException {
         byte[] large = comment(100_000);
-        try (TestServer small = TestServer.with().bodyMemory(2 << 20).start()) {
-            // Alone, a body may take more than there is for all: it could never be pushed otherwise.
-            assertThat(small.ask("PUT", GROUP, large).status()).isEqualTo(200);
+        byte[] sent = isCompressed ? Bytes.gzip(large) : large;
+        try (TestServer small = TestServer.with().bodyMemory(2 << 20).start();
+                RawConnection connection = small.connect()) {
             try (MemoryBudget.Share another = small.memory.share()) {
                 another.take(large.length);
-
-                Reply reply = small.ask("PUT", "/metrics/job/b", large);
-                assertThat(reply.status()).isEqualTo(503);
-                assertThat(reply.header("Retry-After")).isEqualTo("1");
-                assertThat(reply.text())
-                        .isEqualTo("other requests use 100000 bytes of memory for their bodies; try again soon\n");
+                connection
+                        .send(RawConnection.head(
+                                "PUT",
+                                GROUP,
+                                "Content-Length: " + sent.length,
+                                "Content-Encoding: " + (isCompressed ? "gzip" : "identity")))
+                        .send(sent);
+                await().until(() -> small.queue.usedBytes() > sent.length);
+                assertThat(small.put("/metrics/job/small", "m 1\n").status()).isEqualTo(200);
+                assertThat(connection.isAnswered()).isFalse();
             }
-            assertThat(small.ask("PUT", "/metrics/job/b", large).status())
-                    .as("each has given back what it took")
-                    .isEqualTo(200);
+            // Alone, a body may take more than there is for all: it could never be pushed otherwise.
+            assertThat(connection.receive().status()).isEqualTo(200);
+            assertThat(small.memory.usedBytes()).isZero();
         }
     }
 

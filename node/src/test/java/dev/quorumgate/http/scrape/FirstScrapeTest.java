@@ -2,6 +2,7 @@ package dev.quorumgate.http.scrape;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.cluster.model.HeapPlan;
 import dev.quorumgate.gateway.scrape.Compression;
 import dev.quorumgate.gateway.scrape.Scrape;
 import dev.quorumgate.http.server.ReadMemory;
@@ -23,7 +24,7 @@ class FirstScrapeTest {
             + "application/openmetrics-text;version=0.0.1;q=0.5,text/plain;version=1.0.0;escaping=allow-utf-8;q=0.4,"
             + "text/plain;version=0.0.4;q=0.3,*/*;q=0.2";
 
-    private final ReadMemory memory = new ReadMemory(64 << 20);
+    private final ReadMemory memory = new ReadMemory(new HeapPlan(64 << 20));
     private final Groups view = CommandExecutor.tried(
                     Groups.EMPTY,
                     TestRules.put(

@@ -2,6 +2,7 @@ package dev.quorumgate.http.scrape;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.cluster.model.HeapPlan;
 import dev.quorumgate.http.server.ReadMemory;
 import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.apply.TestPushes;
@@ -23,7 +24,7 @@ class ReadMemoryTest {
 
     @Test
     void aViewThatIsKeptCounts() {
-        assertThat(new ReadMemory(64 << 20)
+        assertThat(new ReadMemory(new HeapPlan(64 << 20))
                         .giveWay(CommandExecutor.tried(old, push("b")).next(), held)
                         .getAsLong())
                 .isGreaterThan(VALUE_BYTES);
@@ -34,7 +35,7 @@ class ReadMemoryTest {
     @Test
     void aReleasedViewCountsUntilItIsCollected() {
         Groups[] reader = {CommandExecutor.tried(old, push("b")).next()};
-        LongSupplier kept = new ReadMemory(1 << 20)
+        LongSupplier kept = new ReadMemory(new HeapPlan(1 << 20))
                 .giveWay(
                         CommandExecutor.tried(reader[0], push("c")).next(),
                         List.of(new ReadMemory.HeldView(reader[0], () -> isReleased.set(true))));
@@ -51,7 +52,8 @@ class ReadMemoryTest {
     void groupsInTheTrashAreNotTheFaultOfAReader() {
         Groups deleted = CommandExecutor.tried(old, new Command.Wipe()).next();
 
-        assertThat(new ReadMemory(1 << 20).giveWay(deleted, held).getAsLong()).isLessThan(VALUE_BYTES);
+        assertThat(new ReadMemory(new HeapPlan(1 << 20)).giveWay(deleted, held).getAsLong())
+                .isLessThan(VALUE_BYTES);
         assertThat(isReleased).isFalse();
     }
 

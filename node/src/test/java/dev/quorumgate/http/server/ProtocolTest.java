@@ -7,6 +7,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import dev.quorumgate.cluster.model.HeapPlan;
 import dev.quorumgate.common.concurrent.Moment;
 import dev.quorumgate.common.concurrent.PauseWatch;
 import dev.quorumgate.config.ListenAddress;
@@ -356,8 +357,10 @@ class ProtocolTest extends SharedServer {
     @Test
     void closesIdleConnections() throws IOException {
         try (Logs logs = Logs.open();
-                TestServer impatient =
-                        TestServer.with().idleTimeout(Duration.ofSeconds(3)).start();
+                TestServer impatient = TestServer.with()
+                        .idleTimeout(Duration.ofSeconds(3))
+                        .pace(Duration.ofSeconds(4), 1 << 30)
+                        .start();
                 RawConnection head = impatient.connect();
                 RawConnection body = impatient.connect()) {
             head.send("PUT /metrics/job/a HTTP/1.1\r\nHost:");
@@ -409,16 +412,30 @@ class ProtocolTest extends SharedServer {
     }
 
     @Test
-    void closesIdleConnectionsWhenThereAreTooMany() throws IOException {
+    void keepsNoFurtherConnectionsWhenThereAreTooMany() throws IOException {
         try (TestServer crowded = TestServer.with()
                         .idleTimeout(Duration.ofSeconds(1))
                         .restingMax(1)
                         .start();
+                RawConnection unused = crowded.connect();
                 RawConnection client = crowded.connect()) {
-            client.send(PUSH);
-            assertThat(client.receive().status()).isEqualTo(200);
+            Reply reply = client.send(PUSH).receive();
 
+            assertThat(reply.status()).isEqualTo(200);
+            assertThat(reply.header("Connection")).isEqualTo("close");
             assertThat(client.isEnded()).isTrue();
+            assertThat(unused.isEnded()).isTrue();
+        }
+    }
+
+    @Test
+    void keepsNoConnectionAfterALongRequest() throws IOException {
+        try (RawConnection client = server.connect()) {
+            Reply reply = client.send(RawConnection.head("GET", "/-/healthy", "Cookie: " + "x".repeat(5000)))
+                    .receive();
+
+            assertThat(reply.status()).isEqualTo(200);
+            assertThat(reply.header("Connection")).isEqualTo("close");
         }
     }
 
@@ -446,7 +463,8 @@ class ProtocolTest extends SharedServer {
     void explainsWhatToDoAboutAPortInUse() throws IOException {
         WebConfigFile noConfig = WebConfigFile.open(Optional.empty());
         NodeConfig.Web web = NodeConfig.Web.on(List.of(new ListenAddress("localhost", server.port())));
-        assertThatThrownBy(() -> HttpServer.start(noRoutes -> {}, web, noConfig, ServerLimits.of(1 << 20)))
+        assertThatThrownBy(() -> HttpServer.start(
+                        noRoutes -> {}, web, noConfig, ServerLimits.of(HeapPlan.ofThisProcess(), 1 << 20, false)))
                 .isInstanceOf(IOException.class)
                 .hasMessageMatching(
                         "--web.listen-address: cannot listen on \\[localhost:\\d+]: .*; stop the process that"

@@ -7,6 +7,7 @@ import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.command.TableRoom;
 import dev.quorumgate.state.view.AppliedBatches;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.state.view.IdempotencyKeys;
@@ -83,11 +84,11 @@ class ExactlyOnceTest {
         IdempotencyKeys keys = IdempotencyKeys.EMPTY;
         for (int i = 0; i <= IdempotencyKeys.KEYS_MAX; i++) {
             keys = keys.with(new IdempotencyKeys.Use(new UUID(0, i), 0, i, i));
-            keys = keys.hasExcess(i) ? keys.withoutOldest() : keys;
+            keys = keys.hasExcess(i, Long.MAX_VALUE) ? keys.withoutOldest() : keys;
         }
 
         assertThat(keys.byId().firstKey()).isEqualTo(new UUID(0, 1));
-        assertThat(keys.window(300_001)).isEqualTo(Duration.ofNanos(300_000));
+        assertThat(keys.window(300_001, Long.MAX_VALUE)).isEqualTo(Duration.ofNanos(300_000));
     }
 
     private List<Outcome> send(String sender, long call, Command... commands) {
@@ -99,6 +100,7 @@ class ExactlyOnceTest {
                         List.of(commands),
                         LogFormat.RULES,
                         OptionalLong.empty(),
+                        TableRoom.UNLIMITED,
                         List.of(new Batch.Origin(sender, call, commands.length))));
         view = step.next();
         return step.outcomes();

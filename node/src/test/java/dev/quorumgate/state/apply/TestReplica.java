@@ -9,6 +9,7 @@ import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.command.TableRoom;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.state.view.Views;
 import java.lang.management.ManagementFactory;
@@ -41,6 +42,7 @@ public final class TestReplica {
     private Groups view = Groups.EMPTY;
     private long timeNanos = START_NANOS;
     private long trashBytesMax = Long.MAX_VALUE;
+    private TableRoom room = TableRoom.UNLIMITED;
     private int format = LogFormat.NEWEST;
     private long stepsMax = STEPS_MAX;
     private long steps;
@@ -85,6 +87,10 @@ public final class TestReplica {
 
     void limitTrash(long bytes) {
         trashBytesMax = bytes;
+    }
+
+    void limitTables(TableRoom next) {
+        room = next;
     }
 
     /** Sets something that happens between the steps of a command. */
@@ -132,7 +138,7 @@ public final class TestReplica {
 
     /** Does what the leader does when no node resumes a command. */
     public void workOffBacklog() {
-        BacklogWatch watch = new BacklogWatch(this::view, this::append, () -> true);
+        BacklogWatch watch = new BacklogWatch(this::view, this::append, () -> true, () -> room);
         watch.run();
         watch.run();
     }
@@ -140,7 +146,13 @@ public final class TestReplica {
     /** Applies one entry. */
     public List<Outcome> entry(List<Command> commands) {
         Batch batch = new Batch(
-                view.position().appliedIndex() + 1, timeNanos, commands, format, OptionalLong.of(trashBytesMax));
+                view.position().appliedIndex() + 1,
+                timeNanos,
+                commands,
+                format,
+                OptionalLong.of(trashBytesMax),
+                room,
+                List.of());
         long before = THREADS.getCurrentThreadAllocatedBytes();
         Transition step = CommandExecutor.apply(view, batch);
         long allocated = IS_FUZZING ? 0 : THREADS.getCurrentThreadAllocatedBytes() - before;

@@ -60,7 +60,8 @@ class CommandCodecTest {
             entry.write(CommandCodec.encodeStamp(
                     batch.proposedAtNanos(),
                     batch.format(),
-                    batch.trashBytesMax().orElse(0)));
+                    batch.trashBytesMax().orElse(0),
+                    batch.room()));
 
             assertThat(CommandCodec.decode(batch.index(), ByteBuffer.wrap(entry.toByteArray())))
                     .isEqualTo(batch);

@@ -1,6 +1,7 @@
 package dev.quorumgate.admin.cli.doctor;
 
 import dev.quorumgate.admin.cli.output.Cell;
+import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.proto.admin.DiagnoseReply;
 import dev.quorumgate.proto.admin.NodeReport;
 import java.time.Duration;
@@ -58,6 +59,7 @@ final class NodeCheck {
         check.ports();
         check.clocks();
         check.disk();
+        check.memory();
         check.files();
         check.certificates();
     }
@@ -132,6 +134,24 @@ final class NodeCheck {
                     "put --storage.path on a local disk or on a volume");
         }
         findings.okUnlessMoreThan(before, "disk", name, room);
+    }
+
+    private void memory() {
+        NodeReport report = reply.getReport();
+        if (reply.getHeapHolders().isEmpty()) {
+            return; // an earlier version
+        }
+        String found = "its heap of " + Cell.describeBytes(report.getHeapBytes()) + " holds about this: "
+                + reply.getHeapHolders();
+        if (report.getHeapIsTight()) {
+            findings.warning(
+                    "memory",
+                    name,
+                    found + "; it is so full that the trash, OTLP senders and idempotency keys have less room",
+                    "delete groups or series, or give all members more memory (" + Alarm.HEAP_SETTING + ")");
+        } else {
+            findings.ok("memory", name, found);
+        }
     }
 
     private void files() {

@@ -16,6 +16,7 @@ import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.apply.Transition;
 import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.state.command.TableRoom;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.storage.codec.CommandCodec;
 import dev.quorumgate.storage.folder.DataLayout;
@@ -83,6 +84,7 @@ public final class GroupStateMachine extends BaseStateMachine {
     private volatile AppliedState state = AppliedState.EMPTY;
     private volatile Runnable afterEntry = () -> {};
 
+    private volatile TableRoom tableRoom = TableRoom.UNLIMITED;
     private volatile boolean closing;
     private volatile Optional<VoteFile> vote = Optional.empty();
 
@@ -128,7 +130,10 @@ public final class GroupStateMachine extends BaseStateMachine {
         Instant now = clock.instant();
         long nanos = TimeUnit.SECONDS.toNanos(now.getEpochSecond()) + now.getNano();
         byte[] stamp = CommandCodec.encodeStamp(
-                nanos, CommandCodec.formatToStamp(entry.newInput(), commonFormat.get()), admission.trashBytesMax());
+                nanos,
+                CommandCodec.formatToStamp(entry.newInput(), commonFormat.get()),
+                admission.trashBytesMax(),
+                admission.tableRoom());
         return context.setLogData(entry.concat(UnsafeByteOperations.unsafeWrap(stamp)))
                 .build();
     }
@@ -142,6 +147,7 @@ public final class GroupStateMachine extends BaseStateMachine {
             ByteString data = entry.getStateMachineLogEntry().getLogData();
             Batch batch = RatisEntries.decode(entry);
             commonFormat.applied(batch.format());
+            tableRoom = batch.room();
             Transition step = CommandExecutor.apply(view(), batch);
             // First, so that requests that wait for the index find it.
             state = new AppliedState(step.next(), entry.getTerm(), state.logBytes() + data.size());
@@ -182,6 +188,11 @@ public final class GroupStateMachine extends BaseStateMachine {
     /** The latest view. Any thread may read it. */
     public Groups view() {
         return state.view();
+    }
+
+    /** The room for the tables in the latest entry. */
+    public TableRoom tableRoom() {
+        return tableRoom;
     }
 
     /** The view at the last mark. */

@@ -1,5 +1,6 @@
 package dev.quorumgate.cluster.raft.base;
 
+import dev.quorumgate.state.command.TableRoom;
 import java.util.Optional;
 
 /** What the members can store, which a leader must know before it appends an entry. Thread-safe. */
@@ -15,6 +16,9 @@ public interface WriteAdmission {
 
     /** The room for deleted groups. */
     long trashBytesMax();
+
+    /** The room for the replicated tables, which fits the member with the least memory. */
+    TableRoom tableRoom();
 
     /** Makes a new leader ask the others immediately. */
     void askOthers();

@@ -2,18 +2,34 @@ package dev.quorumgate.cluster.raft.ratis;
 
 import java.lang.reflect.Field;
 
-/** Reads a field of Ratis that has no accessor. */
+/** Reads or sets a field of Ratis that has no accessor. */
 public final class PrivateField {
     private PrivateField() {}
 
     public static Object of(Object owner, String name) {
         try {
-            Field field = owner.getClass().getDeclaredField(name);
-            field.setAccessible(true);
-            return field.get(owner);
+            return field(owner.getClass(), name).get(owner);
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException(
-                    "this version of Ratis has no field '" + name + "' in " + owner.getClass(), e);
+            throw missing(owner.getClass(), name, e);
         }
+    }
+
+    /** Sets a field that this class declares. */
+    public static void set(Class<?> type, Object owner, String name, Object value) {
+        try {
+            field(type, name).set(owner, value);
+        } catch (ReflectiveOperationException e) {
+            throw missing(type, name, e);
+        }
+    }
+
+    private static Field field(Class<?> type, String name) throws NoSuchFieldException {
+        Field field = type.getDeclaredField(name);
+        field.setAccessible(true);
+        return field;
+    }
+
+    private static IllegalStateException missing(Class<?> type, String name, Exception cause) {
+        return new IllegalStateException("this version of Ratis has no field '" + name + "' in " + type, cause);
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorumgate.cluster.raft.ratis;
 
+import dev.quorumgate.cluster.model.HeapPlan;
 import dev.quorumgate.cluster.raft.base.RaftSettings;
 import dev.quorumgate.storage.folder.DataLayout;
 import java.io.File;
@@ -89,16 +90,18 @@ public final class RatisProperties {
 
     private static void setLog(RaftProperties properties, RaftSettings settings, int entryBytesMax) {
         // Small segments, and few of them in memory: the log is deleted by segments, and closed ones stay on the heap.
-        long segmentBytes = Math.min(2L * MEBIBYTE, settings.snapshotLogBytes() / 8);
+        long share = HeapPlan.ofThisProcess().bytesOf(HeapPlan.Part.LOG);
+        long segmentBytes = Math.min(Math.min(2L * MEBIBYTE, share / 6), settings.snapshotLogBytes() / 8);
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(segmentBytes));
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);
-        RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf(6L * MEBIBYTE));
+        RaftServerConfigKeys.Log.setSegmentCacheSizeMax(
+                properties, SizeInBytes.valueOf(Math.min(6L * MEBIBYTE, share / 2)));
         RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf(Math.min(MEBIBYTE, segmentBytes)));
         // an entry above this limit makes the leader step down, so nothing larger may reach Ratis
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf(entryBytesMax));
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf(entryBytesMax + 8L));
-        // a follower that catches up has eight such requests on its heap, and an entry has the pushes of many clients
-        RaftServerConfigKeys.Log.Appender.setBufferElementLimit(properties, 16);
+        // AppendRequestSize limits the bytes of a request
+        RaftServerConfigKeys.Log.Appender.setBufferElementLimit(properties, 32);
         RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
         // The pause after errors, such as each attempt to reach a member that is down. By default, it grows to 7 s,
         // during which the member may return, and is zero after a thousand errors.
@@ -143,7 +146,8 @@ public final class RatisProperties {
         GrpcConfigKeys.setMessageSizeMax(properties, SizeInBytes.valueOf(1024L * MEBIBYTE));
         GrpcConfigKeys.setFlowControlWindow(properties, SizeInBytes.valueOf(MEBIBYTE));
         GrpcConfigKeys.Server.setHeartbeatChannel(properties, true);
-        GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(properties, 8);
+        // A member that catches up has so many requests on its heap, each with an entry of any size.
+        GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(properties, 4);
     }
 
     private static void setReadsAndWrites(RaftProperties properties, RaftSettings settings, int entryBytesMax) {

@@ -6,6 +6,7 @@ import dev.quorumgate.cluster.log.NotAppendedException;
 import dev.quorumgate.cluster.log.OutcomeUnknownException;
 import dev.quorumgate.cluster.log.StoreFullException;
 import dev.quorumgate.cluster.log.TooLargeException;
+import dev.quorumgate.cluster.model.HeapPlan;
 import dev.quorumgate.cluster.raft.base.ProposeResult;
 import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.common.concurrent.Inbox;
@@ -57,7 +58,8 @@ public final class Batcher implements CommandLog, AutoCloseable {
     private final Supplier<Optional<String>> foreignMembership;
     private final Sender sender;
     private final ByteString clientId = Proposal.newClientId();
-    private final HeldLimit held = new HeldLimit();
+    private final HeldLimit held = new HeldLimit(HeapPlan.ofThisProcess().bytesOf(HeapPlan.Part.COMMANDS));
+    private final Progress progress;
     private final OwnerThread thread = new OwnerThread("command-log");
     private final Inbox<HeldCommand> arrivals = new Inbox<>(() -> thread.run(this::sendMore));
     private final Linger linger = new Linger(LINGER_PER_COMMAND, System::nanoTime, thread::later);
@@ -92,7 +94,7 @@ public final class Batcher implements CommandLog, AutoCloseable {
 
     /**
      * @param commandBytesMax size of the largest command, encoded
-     * @param timeout how long a command is held and retried
+     * @param timeout how long a command is held and retried while the log makes no {@link Progress}
      * @param clock for the deadlines of commands
      * @param foreignMembership why this node must not store anything, because another cluster has it as a member; usually empty
      */
@@ -107,11 +109,12 @@ public final class Batcher implements CommandLog, AutoCloseable {
         this.clock = clock;
         this.foreignMembership = foreignMembership;
         this.sender = sender;
-        this.waiting = new CommandQueue(timeout, sender::leaderless, foreignMembership);
+        this.progress = new Progress(clock.get());
+        this.waiting = new CommandQueue(timeout, progress, sender::leaderless, foreignMembership);
     }
 
     @Override
-    public CompletableFuture<Outcome> append(Command command, BooleanSupplier isWanted) {
+    public CompletableFuture<Outcome> append(Command command, Duration waited, BooleanSupplier isWanted) {
         EncodedCommand encoded = CommandCodec.encode(command);
         if (encoded.size() > commandBytesMax) {
             return CompletableFuture.failedFuture(new TooLargeException("it takes " + encoded.size()
@@ -121,7 +124,7 @@ public final class Batcher implements CommandLog, AutoCloseable {
         boolean alone = encoded.format() > appliedFormat;
         HeldCommand arrived = new HeldCommand(
                 encoded,
-                clock.get(),
+                progress.arrival(clock.get(), waited),
                 () -> foreignMembership.get().isEmpty() && isWanted.getAsBoolean(),
                 new CompletableFuture<>(),
                 alone);
@@ -130,6 +133,11 @@ public final class Batcher implements CommandLog, AutoCloseable {
             arrived.fail(new NotAppendedException(STOPPING));
         }
         return arrived.outcome();
+    }
+
+    /** The size of the commands that have no outcome yet. */
+    public long heldBytes() {
+        return held.bytes();
     }
 
     private void sendMore() {
@@ -204,6 +212,7 @@ public final class Batcher implements CommandLog, AutoCloseable {
             dissolve(batch, "the cluster is busy with other large requests");
             return;
         }
+        progress.stored(clock.get());
         waiting.putBack(deferred);
         finish(batch); // before the answers, so that the next batch does not wait
         for (int i = 0; i < commands.size(); i++) {
@@ -273,6 +282,7 @@ public final class Batcher implements CommandLog, AutoCloseable {
         sweeping = false;
         waiting.addFrom(arrivals);
         Moment now = clock.get();
+        progress.busy(now);
         waiting.expireLate(now);
         batches.forEach(batch -> batch.sweep(sender, now));
         sender.check();

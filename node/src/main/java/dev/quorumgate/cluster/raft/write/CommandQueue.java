@@ -26,6 +26,7 @@ final class CommandQueue {
     private static final Duration WAIT_WITHOUT_LEADER_MIN = Duration.ofSeconds(1);
 
     private final Duration timeout;
+    private final Progress progress;
     private final Supplier<Duration> leaderless;
     private final Supplier<Optional<String>> foreignMembership;
     private final Deque<HeldCommand> waiting = new ArrayDeque<>();
@@ -33,8 +34,13 @@ final class CommandQueue {
     /** Why the latest batch was not stored; empty if a later one was. */
     private String lastRefusal = "";
 
-    CommandQueue(Duration timeout, Supplier<Duration> leaderless, Supplier<Optional<String>> foreignMembership) {
+    CommandQueue(
+            Duration timeout,
+            Progress progress,
+            Supplier<Duration> leaderless,
+            Supplier<Optional<String>> foreignMembership) {
         this.timeout = timeout;
+        this.progress = progress;
         this.leaderless = leaderless;
         this.foreignMembership = foreignMembership;
     }
@@ -68,10 +74,11 @@ final class CommandQueue {
     /** Takes the first commands that fit into a batch. The result is empty if none of them may be sent any more. */
     List<HeldCommand> takeBatch(Moment now) {
         Duration waitMax = waitMax();
+        Moment lastStored = progress.lastStored();
         List<HeldCommand> batch = new ArrayList<>();
         int bytes = 0;
         while (!waiting.isEmpty() && (batch.isEmpty() || fits(waiting.element(), batch, bytes))) {
-            HeldCommand next = waiting.remove();
+            HeldCommand next = waiting.remove().since(lastStored);
             if (next.isLate(now, waitMax)) {
                 failLate(next, now);
             } else if (!next.isWanted().getAsBoolean()) {
@@ -92,8 +99,9 @@ final class CommandQueue {
 
     void expireLate(Moment now) {
         Duration waitMax = waitMax();
+        Moment lastStored = progress.lastStored();
         waiting.removeIf(each -> {
-            boolean isLate = each.isLate(now, waitMax);
+            boolean isLate = each.since(lastStored).isLate(now, waitMax);
             if (isLate) {
                 failLate(each, now);
             }

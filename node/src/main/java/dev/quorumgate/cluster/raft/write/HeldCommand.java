@@ -24,6 +24,11 @@ record HeldCommand(
         return new HeldCommand(command, arrived, isWanted, outcome, true);
     }
 
+    /** The same command, whose timeout counts from this moment at the earliest. */
+    HeldCommand since(Moment moment) {
+        return new HeldCommand(command, arrived.orLater(moment), isWanted, outcome, alone);
+    }
+
     boolean mayShareABatchWith(HeldCommand other) {
         return !alone && !other.alone;
     }

@@ -8,32 +8,37 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Limits the number and the size of the commands that have no outcome yet. Thread-safe. */
 final class HeldLimit {
     private static final int COMMANDS_MAX = 20_000;
-    private static final long BYTES_MAX = 64L << 20;
-
-    /** Reserves some space for small commands next to large ones. */
-    private static final long BYTES_OF_SMALL_MAX = BYTES_MAX / 8 * 9;
-
     private static final int SMALL_BYTES = 64 << 10;
 
+    private final long bytesMax;
     private final AtomicInteger heldCommands = new AtomicInteger();
-    private final AtomicLong heldBytes = new AtomicLong();
+    private final AtomicLong smallBytes = new AtomicLong();
+    private final AtomicLong largeBytes = new AtomicLong();
+
+    /** @param bytesMax a single large command may exceed it */
+    HeldLimit(long bytesMax) {
+        this.bytesMax = bytesMax;
+    }
 
     /** Counts a command until it is answered. If there is no room for it, it fails at once. */
     void hold(HeldCommand held) {
         int bytes = held.command().size();
+        // Small commands are counted apart, so that large ones cannot crowd them out.
+        AtomicLong ofItsSize = bytes <= SMALL_BYTES ? smallBytes : largeBytes;
         Futures.whenDone(held.outcome(), (done, failure) -> {
             heldCommands.decrementAndGet();
-            heldBytes.addAndGet(-bytes);
+            ofItsSize.addAndGet(-bytes);
         });
         int commandsNow = heldCommands.incrementAndGet();
-        long bytesNow = heldBytes.addAndGet(bytes);
-        if (commandsNow > COMMANDS_MAX || bytesNow > (bytes <= SMALL_BYTES ? BYTES_OF_SMALL_MAX : BYTES_MAX)) {
+        long bytesNow = ofItsSize.addAndGet(bytes);
+        if (commandsNow > COMMANDS_MAX
+                || (bytesNow > bytes && (bytes <= SMALL_BYTES ? bytesNow : bytes()) > bytesMax)) {
             held.fail(new NotAppendedException(
-                    "this node holds " + (commandsNow - 1) + " other pushes with " + (bytesNow - bytes) + " bytes"));
+                    "this node holds " + (commandsNow - 1) + " other pushes with " + (bytes() - bytes) + " bytes"));
         }
     }
 
     long bytes() {
-        return heldBytes.get();
+        return smallBytes.get() + largeBytes.get();
     }
 }

@@ -565,6 +565,41 @@ class BatcherTest {
     }
 
     @Test
+    void aCommandWaitsBeyondItsTimeoutWhileOthersAreStored() throws Exception {
+        AtomicReference<Moment> now = new AtomicReference<>(new Moment(0, 0));
+        batcher.close();
+        batcher = new Batcher(COMMAND_BYTES_MAX, Duration.ofSeconds(6), now::get, Optional::empty, sending(this::send));
+        List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();
+        for (int i = 0; i < 5000; i++) {
+            outcomes.add(batcher.append(delete("a")));
+        }
+
+        int batches = 0;
+        for (int accepted = 0; accepted < outcomes.size(); batches++) {
+            Sent next = next();
+            now.set(now.get().minus(Duration.ofSeconds(-2)));
+            next.accept();
+            accepted += next.size();
+            outcomes.get(accepted - 1).join();
+        }
+
+        assertThat(2 * batches).as("seconds").isGreaterThan(12);
+        assertThat(outcomes).allMatch(outcome -> outcome.join().equals(Outcome.ACCEPTED));
+    }
+
+    @Test
+    void anEarlierWaitCountsOnlyIfTheLogStoredNothingMeanwhile() {
+        Moment start = new Moment(0, 0);
+        Progress progress = new Progress(start);
+        Moment afterAnIdleHour = start.minus(Duration.ofHours(-1));
+        Moment later = afterAnIdleHour.minus(Duration.ofSeconds(-10));
+
+        assertThat(progress.arrival(afterAnIdleHour, Duration.ofSeconds(7))).isEqualTo(afterAnIdleHour);
+        progress.busy(later);
+        assertThat(progress.arrival(later, Duration.ofSeconds(7))).isEqualTo(later.minus(Duration.ofSeconds(7)));
+    }
+
+    @Test
     void refusesCommandsAfterClose() throws Exception {
         CompletableFuture<Outcome> underWay = batcher.append(delete("a"));
         next();

@@ -1,0 +1,77 @@
+package dev.quorumgate.clustertests.harness.shipped;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.quorumgate.clustertests.harness.Build;
+import dev.quorumgate.clustertests.harness.FreePorts;
+import dev.quorumgate.clustertests.harness.Gateway;
+import dev.quorumgate.clustertests.harness.TestRun;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Starts HAProxy and nginx with the shipped files, on free ports of this machine. */
+public final class Balancers {
+    private static final Path PROGRAM = Path.of("/usr/sbin/haproxy");
+    private static final Path NGINX = Path.of("/usr/sbin/nginx");
+
+    private Balancers() {}
+
+    /** HAProxy as clients see it, and as its operator does. */
+    public record Balancer(Gateway gateway, Gateway metrics) {}
+
+    public static Balancer startHaProxy(
+            TestRun run, String name, List<String> nodes, String prefix, List<String> variables) throws Exception {
+        assumeTrue(Files.isExecutable(PROGRAM), "skipped: the program 'haproxy' is missing");
+        String address = "127.0.0.1:" + FreePorts.take();
+        String metrics = "127.0.0.1:" + FreePorts.take();
+        List<String> command = new ArrayList<>(List.of("env", "BALANCER=" + address, "BALANCER_METRICS=" + metrics));
+        command.addAll(variables);
+        if (!prefix.isEmpty()) {
+            command.add("ROUTE_PREFIX=" + prefix);
+        }
+        for (int i = 0; i < nodes.size(); i++) {
+            command.add("QUORUMGATE_" + (i + 1) + "=" + nodes.get(i));
+        }
+        command.addAll(List.of(
+                PROGRAM.toString(),
+                "-db",
+                "-f",
+                Build.root().resolve("docker/haproxy.cfg").toString()));
+        run.process(name, command).start();
+        Gateway balancer = new Gateway(URI.create("http://" + address + prefix));
+        return new Balancer(balancer, new Gateway(URI.create("http://" + metrics)));
+    }
+
+    /** One worker, with the limit on open files that a service usually gets. */
+    public static Gateway startNginx(TestRun run, String name, List<String> nodes, UnaryOperator<String> edit)
+            throws Exception {
+        assumeTrue(Files.isExecutable(NGINX), "skipped: the program 'nginx' is missing");
+        Path folder = run.folder(name);
+        String address = "127.0.0.1:" + FreePorts.take();
+        // The default folders are writable only for root.
+        String temporary = Stream.of("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
+                .map(kind -> kind + "_temp_path " + folder.resolve(kind) + ";")
+                .collect(Collectors.joining());
+        String text = edit.apply(Files.readString(Build.root().resolve("docker/nginx.conf")))
+                .replace("worker_processes auto", "worker_processes 1")
+                .replace("listen 9091", "listen " + address)
+                .replace("listen 4317", "listen 127.0.0.1:" + FreePorts.take())
+                .replaceAll("quorumgate-\\d:4317", "127.0.0.1:" + FreePorts.take())
+                .replace("http {", "http {" + temporary);
+        for (int i = 0; i < nodes.size(); i++) {
+            text = text.replace("quorumgate-" + (i + 1) + ":9091", nodes.get(i));
+        }
+        Path file = Files.writeString(folder.resolve("nginx.conf"), text);
+        String options = "daemon off; pid " + folder.resolve("pid") + ";";
+        List<String> command = new ArrayList<>(List.of("prlimit", "--nofile=1024:", NGINX.toString()));
+        command.addAll(List.of("-c", file.toString(), "-g", options, "-e", "stderr"));
+        run.process(name, command).start();
+        return new Gateway(URI.create("http://" + address));
+    }
+}

@@ -1,0 +1,87 @@
+package dev.quorumgate.clustertests.limits;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.clustertests.harness.Build;
+import dev.quorumgate.clustertests.harness.Burst;
+import dev.quorumgate.clustertests.harness.ClusterNode;
+import dev.quorumgate.clustertests.harness.Gateway;
+import dev.quorumgate.clustertests.harness.TestCluster;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.machine.MemoryLimit;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntFunction;
+
+/** The nodes and the requests of the tests in which many jobs end at once. */
+final class Midnight {
+    /** The heap that the launcher chooses in 256 MiB. This variable overrides the command line. */
+    static final List<String> SMALL_HEAP = List.of("env", "_JAVA_OPTIONS=-Xmx51m -XX:NewRatio=6");
+
+    private static final long STARTED_NANOS = System.currentTimeMillis() * 1_000_000;
+
+    private Midnight() {}
+
+    /** Plans nodes that start as the README says. */
+    static TestCluster.Builder launched(TestRun run, int nodes) {
+        return run.cluster()
+                .nodes(nodes)
+                .program(temporary ->
+                        List.of(Build.root().resolve("scripts/quorumgate").toString(), "serve"))
+                .flagsOfTheProduct();
+    }
+
+    /** Plans such nodes with 256 MiB each, in control groups of their own. */
+    static TestCluster.Builder launchedIn256Mib(TestRun run, int nodes) {
+        TestCluster.Builder plan = launched(run, nodes);
+        for (int node = 1; node <= nodes; node++) {
+            plan.prefixOf("n" + node, MemoryLimit.of(run, "n" + node, 256).prefix());
+        }
+        return plan;
+    }
+
+    static List<InetSocketAddress> addresses(List<ClusterNode> nodes) {
+        return nodes.stream().map(node -> address(node.gateway())).toList();
+    }
+
+    static InetSocketAddress address(Gateway gateway) {
+        URI url = URI.create(gateway.url());
+        return new InetSocketAddress(url.getHost(), url.getPort());
+    }
+
+    static void assertAllGet200(TestRun run, List<InetSocketAddress> servers, int clients, IntFunction<byte[]> requests)
+            throws IOException {
+        Burst burst = Burst.run(servers, clients, requests);
+        run.note("a burst: " + burst);
+        assertThat(burst.answers()).isEqualTo(Map.of("200", clients));
+    }
+
+    /** Returns a push, a ping or an export, in turn. */
+    static byte[] anyKind(int client) {
+        return switch (client % 3) {
+            case 0 -> Burst.push(client);
+            case 1 -> Burst.request("GET", "/ping/job/cron/instance/host-" + client + "/0", "");
+            default -> export(client, 1);
+        };
+    }
+
+    /** Returns the export of a process that has counted one row in each of so many series. */
+    static byte[] export(int process, int series) {
+        StringBuilder points = new StringBuilder();
+        for (int i = 0; i < series; i++) {
+            points.append(i == 0 ? "" : ",")
+                    .append("""
+                    {"asInt":"1","startTimeUnixNano":"%d","timeUnixNano":"%d",\
+                    "attributes":[{"key":"table","value":{"stringValue":"t%d"}}]}\
+                    """.formatted(STARTED_NANOS + process, STARTED_NANOS + 1_000_000_000, i));
+        }
+        return Burst.request("POST", "/v1/metrics", """
+                {"resourceMetrics":[{"resource":{"attributes":[{"key":"service.name","value":{"stringValue":"etl"}},
+                {"key":"service.instance.id","value":{"stringValue":"%d"}}]},"scopeMetrics":[{"metrics":[{"name":"rows",
+                "sum":{"aggregationTemporality":2,"isMonotonic":true,"dataPoints":[%s]}}]}]}]}
+                """.formatted(process, points), "Content-Type: application/json");
+    }
+}

@@ -1,0 +1,194 @@
+package dev.quorumgate.clustertests.limits;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.Burst;
+import dev.quorumgate.clustertests.harness.ClusterNode;
+import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.Exposition;
+import dev.quorumgate.clustertests.harness.TestCluster;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.Waiting;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Goal: all that can grow fits into a small heap together. Method: three members in 256 MiB each get everything at once. */
+@ClusterTest
+@Tag("long")
+class SmallHeapTest {
+    private static final String RULES = "rules: [{match: '{job=\"sums\"}', aggregate: true}]\n";
+    private static final String OF_450_KB = IntStream.range(0, 4500)
+            .mapToObj(i -> "file_bytes{path=\"/" + "x".repeat(72) + i + "\"} 1\n")
+            .collect(Collectors.joining());
+    private static final String OF_7_MB = OF_450_KB.repeat(16);
+
+    private final AtomicBoolean isOver = new AtomicBoolean();
+
+    @Test
+    void noNodeDiesAndEverySmallPushGets200(TestRun run) throws Exception {
+        TestCluster cluster = Midnight.launchedIn256Mib(run, 3).start();
+        cluster.cli().applyRules(RULES);
+        fillTables(run, cluster);
+        ClusterNode late = cluster.followers().get(0);
+        List<ClusterNode> others = cluster.except(late);
+        assertThat(late.process().stop()).isZero();
+        for (int i = 0; i < 100; i++) {
+            Answer answer = others.get(i % 2).gateway().push("/job/large", OF_450_KB);
+            assertThat(answer.status()).as(answer.text()).isEqualTo(200);
+        }
+        List<Socket> kept = keepConnections(run, Midnight.addresses(others), 2000);
+        ExecutorService threads = Executors.newCachedThreadPool();
+        run.atEnd(threads::shutdownNow);
+        List<Future<Integer>> loads = new ArrayList<>();
+        for (ClusterNode node : others) {
+            loads.add(threads.submit(() -> scrapeUntilOver(node)));
+            loads.add(threads.submit(() -> sendLargeBodiesUntilOver(node)));
+        }
+
+        late.start();
+        Midnight.assertAllGet200(run, Midnight.addresses(others), 3000, Midnight::anyKind);
+        TestCluster.awaitReady(late);
+        Midnight.assertAllGet200(run, Midnight.addresses(cluster.all()), 3000, Midnight::anyKind);
+        isOver.set(true);
+
+        for (Future<Integer> load : loads) {
+            assertThat(load.get()).isPositive();
+        }
+        for (Socket socket : kept) {
+            assertThat(exchange(socket)).startsWith("HTTP/1.1 200");
+        }
+        cluster.awaitEqualStates();
+        for (ClusterNode node : cluster.all()) {
+            assertThat(node.isRunning()).isTrue();
+            assertThat(node.log().says("NOMEMORY")).isFalse();
+        }
+        assertThat(cluster.cli().run("doctor").out()).contains("holds about this: ", "OTLP senders");
+    }
+
+    /** The leader has the usual heap, so only the report of the small member can limit the tables. */
+    @Test
+    void tablesFitTheSmallestMemberAndGiveWayBeforePushesAreRefused(TestRun run) throws Exception {
+        TestCluster cluster = run.cluster()
+                .flags(TestCluster.NO_ELECTION)
+                .flagsOf("n3", "--otlp.sender-memory=16MiB")
+                .prefixOf("n3", Midnight.SMALL_HEAP)
+                .start();
+        ClusterNode small = cluster.node("n3");
+        if (cluster.leader().equals(small)) {
+            cluster.cli().require("leader", "transfer", "n1");
+        }
+        assertThat(small.log().says("--otlp.sender-memory does not fit")).isTrue();
+        cluster.cli().applyRules(RULES);
+        fillTables(run, cluster);
+        double full = used(small, "senders");
+
+        String body = "big{v=\"" + "x".repeat(20_000) + "\"} 1\n";
+        Answer answer;
+        int group = 0;
+        do {
+            answer = cluster.node("n1").gateway().push("/job/fill/group/" + group++, body);
+        } while (answer.status() == 200 && used(small, "senders") > full / 2);
+
+        assertThat(answer.status()).as(answer.text()).isEqualTo(200);
+        while (answer.status() == 200) {
+            answer = cluster.node("n1").gateway().push("/job/fill/group/" + group++, body);
+        }
+        assertThat(answer.status()).as(answer.text()).isEqualTo(507);
+        small.log().awaitSaying("it holds about this: groups ");
+    }
+
+    /** Sends more than the shares of the smallest node hold, which is the last one. */
+    private static void fillTables(TestRun run, TestCluster cluster) throws Exception {
+        List<InetSocketAddress> nodes = Midnight.addresses(cluster.all());
+        for (int round = 1; round <= 5; round++) {
+            int first = 3000 * round;
+            Midnight.assertAllGet200(run, nodes, 1000, client -> Midnight.export(first + client, 50));
+            Midnight.assertAllGet200(
+                    run,
+                    nodes,
+                    3000,
+                    client -> Burst.request(
+                            "POST", "/metrics/job/sums", "runs_total 1\n", "Idempotency-Key: " + (first + client)));
+        }
+        for (int i = 0; i < 10; i++) {
+            cluster.node("n1").gateway().push("/job/gone" + i, OF_450_KB);
+            cluster.node("n1").gateway().delete("/job/gone" + i);
+        }
+        ClusterNode small = cluster.node("n3");
+        Waiting.until("the last node has applied all", () -> used(small, "trash") > 0);
+        Exposition metrics = small.gateway().nodeMetrics();
+        for (String part : List.of("keys", "senders", "trash")) {
+            double share = metrics.value("quorumgate_heap_share_bytes{node=\"n3\",part=\"" + part + "\"}");
+            assertThat(used(small, part)).as(part).isBetween(share / 2, share);
+        }
+    }
+
+    private static double used(ClusterNode node, String part) throws Exception {
+        return node.gateway()
+                .nodeMetrics()
+                .value("quorumgate_heap_used_bytes{node=\"" + node.name() + "\",part=\"" + part + "\"}");
+    }
+
+    /** Each connection sends two requests, because Jetty would begin a cache of headers with the second. */
+    private static List<Socket> keepConnections(TestRun run, List<InetSocketAddress> nodes, int count)
+            throws IOException {
+        List<Socket> kept = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            Socket socket = new Socket();
+            run.atEnd(socket::close);
+            socket.connect(nodes.get(i % nodes.size()));
+            socket.setSoTimeout(60_000);
+            assertThat(exchange(socket) + exchange(socket))
+                    .startsWith("HTTP/1.1 200")
+                    .doesNotContain("close");
+            kept.add(socket);
+        }
+        return kept;
+    }
+
+    private static String exchange(Socket socket) throws IOException {
+        socket.getOutputStream().write(Burst.push(0, "User-Agent: a client library", "Accept: text/plain"));
+        InputStream in = socket.getInputStream();
+        byte[] answer = new byte[1024];
+        return new String(answer, 0, Math.max(0, in.read(answer)), StandardCharsets.ISO_8859_1);
+    }
+
+    private int scrapeUntilOver(ClusterNode node) throws Exception {
+        int scrapes = 0;
+        for (; !isOver.get(); scrapes++) {
+            Answer scrape = node.gateway().scrape();
+            assertThat(scrape.status()).as("a scrape").isEqualTo(200);
+        }
+        return scrapes;
+    }
+
+    private int sendLargeBodiesUntilOver(ClusterNode node) throws Exception {
+        int rounds = 0;
+        for (; !isOver.get(); rounds++) {
+            List<CompletableFuture<Answer>> tooLarge = IntStream.range(0, 8)
+                    .mapToObj(i -> node.gateway().pushAsync("/job/huge", OF_7_MB))
+                    .toList();
+            assertThat(node.gateway().push("/job/large", OF_450_KB).status()).isEqualTo(200);
+            assertThat(node.gateway().send("POST", "/ping/job/huge", OF_7_MB).text())
+                    .contains("the ping was stored without its output");
+            assertThat(tooLarge.stream().map(CompletableFuture::join))
+                    .allMatch(answer -> answer.status() == 413 && answer.text().contains("more memory"));
+        }
+        return rounds;
+    }
+}

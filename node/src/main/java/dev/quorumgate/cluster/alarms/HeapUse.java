@@ -1,0 +1,91 @@
+package dev.quorumgate.cluster.alarms;
+
+import dev.quorumgate.cluster.model.HeapPlan;
+import dev.quorumgate.common.text.ByteCount;
+import dev.quorumgate.state.command.TableRoom;
+import dev.quorumgate.state.view.Groups;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** Tells what holds the heap, by the estimates that the parts of the {@link HeapPlan} keep. Thread-safe. */
+public final class HeapUse implements HeapWatch.Contents {
+    private static final int NAMED_MAX = 4;
+
+    private final HeapPlan plan;
+    private final TableRoom tightRoom;
+    private final Map<HeapPlan.Part, LongSupplier> parts = new ConcurrentSkipListMap<>();
+    private volatile Supplier<Groups> latest = () -> Groups.EMPTY;
+
+    /**
+     * The memory of one part.
+     *
+     * @param label its name as the value of a label
+     * @param words its name in a sentence
+     */
+    public record Holder(String label, String words, long usedBytes, long shareBytes) {}
+
+    /** @param senderBytes the value of {@code --otlp.sender-memory} */
+    public HeapUse(HeapPlan plan, long senderBytes) {
+        this.tightRoom = plan.tables(senderBytes, true);
+        this.plan = plan;
+    }
+
+    public HeapPlan plan() {
+        return plan;
+    }
+
+    public void add(HeapPlan.Part part, LongSupplier usedBytes) {
+        parts.put(part, usedBytes);
+    }
+
+    /** Adds the groups and the replicated tables. */
+    public void addState(Supplier<Groups> views) {
+        latest = views;
+        add(HeapPlan.Part.TRASH, () -> views.get().history().trash().bytes());
+        add(HeapPlan.Part.SENDERS, () -> views.get().history().senders().bytes());
+        add(HeapPlan.Part.KEYS, () -> views.get().history().usedRoom().keys() * HeapPlan.KEY_BYTES);
+    }
+
+    /** Returns the groups, and then the other parts. It visits each group. */
+    public List<Holder> holders() {
+        List<Holder> holders = new ArrayList<>();
+        holders.add(new Holder("groups", "groups", storeBytes(), plan.groupBytes()));
+        parts.forEach((part, used) ->
+                holders.add(new Holder(part.label(), part.words(), used.getAsLong(), plan.bytesOf(part))));
+        return holders;
+    }
+
+    /** Names the largest parts, as in "groups 30 MiB, the node itself 14 MiB". */
+    @Override
+    public String describe() {
+        List<Holder> holders = holders();
+        holders.add(new Holder("", "the node itself", HeapPlan.BASE_BYTES, HeapPlan.BASE_BYTES));
+        return holders.stream()
+                .filter(holder -> holder.usedBytes > plan.heapBytes() / 1000)
+                .sorted(Comparator.comparingLong(Holder::usedBytes).reversed())
+                .limit(NAMED_MAX)
+                .map(holder -> holder.words + " " + ByteCount.text(holder.usedBytes))
+                .collect(Collectors.joining(", "));
+    }
+
+    @Override
+    public long storeBytes() {
+        return StoreSize.of(latest.get());
+    }
+
+    @Override
+    public boolean tablesCanShrink() {
+        return !latest.get().history().usedRoom().fitsInto(tightRoom);
+    }
+
+    @Override
+    public boolean groupsMatter() {
+        return storeBytes() >= plan.heapBytes() / 10;
+    }
+}

@@ -1,0 +1,25 @@
+package dev.quorumgate.gateway.request;
+
+import dev.quorumgate.cluster.model.Alarm;
+import dev.quorumgate.cluster.model.HeapPlan;
+
+/**
+ * The size of the largest body that is read. A body that could not be parsed is refused before it takes any memory.
+ *
+ * @param isOfHeap whether the heap sets it, and not {@code --push.max-body-size}
+ */
+public record BodyLimit(int bytes, boolean isOfHeap) {
+    public static BodyLimit of(int flagBytes, HeapPlan plan) {
+        return new BodyLimit((int) Math.min(flagBytes, plan.bodyBytesMax()), plan.bodyBytesMax() < flagBytes);
+    }
+
+    public RequestException refusal() {
+        return isOfHeap
+                ? new RequestException(
+                        Reason.TOO_LARGE,
+                        "the body has more than " + bytes + " bytes, which is all that this node has the memory to"
+                                + " parse; push less at a time, or give the node more memory (" + Alarm.HEAP_SETTING
+                                + ")")
+                : RequestException.bodyTooLarge(bytes);
+    }
+}

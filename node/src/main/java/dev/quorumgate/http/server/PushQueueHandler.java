@@ -1,0 +1,69 @@
+package dev.quorumgate.http.server;
+
+import io.javalin.http.Context;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.eclipse.jetty.http.HttpStatus;
+import org.eclipse.jetty.server.Handler;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Callback;
+
+/** Passes a request that writes to Javalin when the {@link PushQueue} says so, and any other at once. It gets a {@link NormalizedRequest}. */
+public final class PushQueueHandler extends Handler.Wrapper {
+    private static final String PLACE = PushQueue.Place.class.getName();
+
+    private final PushQueue queue;
+    private final Function<Request, CompletableFuture<Boolean>> admission;
+
+    /** @param admission checks the password of a request, so that the wait for that is cheap as well */
+    public PushQueueHandler(PushQueue queue, Function<Request, CompletableFuture<Boolean>> admission) {
+        this.queue = queue;
+        this.admission = admission;
+    }
+
+    @Override
+    public boolean handle(Request request, Response response, Callback callback) throws Exception {
+        if (!writes(request)) {
+            return super.handle(request, response, callback);
+        }
+        PushQueue.Place place = queue
+        .new Place(
+                request.getLength(),
+                request.getConnectionMetaData().getConnector().getExecutor());
+        request.setAttribute(PLACE, place);
+        place.enter(
+                admission.apply(request), () -> handleNow(request, response, Callback.from(place::leave, callback)));
+        return true;
+    }
+
+    private static boolean writes(Request request) {
+        String path = request.getHttpURI().getPath();
+        return switch (request.getMethod()) {
+            case "PUT", "POST", "DELETE" -> !path.startsWith("/-/");
+            case "GET" -> path.startsWith("/ping/");
+            default -> false;
+        };
+    }
+
+    private void handleNow(Request request, Response response, Callback callback) {
+        try {
+            if (!super.handle(request, response, callback)) {
+                Response.writeError(request, response, callback, HttpStatus.NOT_FOUND_404);
+            }
+        } catch (Throwable failure) { // as Jetty treats a handler that throws
+            Response.writeError(request, response, callback, failure);
+        }
+    }
+
+    /** Frees the place of a request before its response is sent, because the client may be slow to read that. */
+    public static void leave(Context ctx) {
+        placeOf(Requests.sent(ctx)).ifPresent(PushQueue.Place::leave);
+    }
+
+    /** Returns the place of a request; empty for one that only reads. */
+    static Optional<PushQueue.Place> placeOf(Request request) {
+        return Optional.ofNullable((PushQueue.Place) request.getAttribute(PLACE));
+    }
+}

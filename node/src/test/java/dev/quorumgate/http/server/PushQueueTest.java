@@ -1,0 +1,114 @@
+package dev.quorumgate.http.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.quorumgate.http.RawConnection;
+import dev.quorumgate.http.Reply;
+import dev.quorumgate.http.TestServer;
+import dev.quorumgate.metrics.model.GroupingKey;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Goal: pushes wait for their turn in their order, and hold up nobody else. Method: one push at a time has its turn, and the log holds it. */
+class PushQueueTest {
+    private final List<RawConnection> clients = new ArrayList<>();
+
+    @AfterEach
+    void close() throws IOException {
+        for (RawConnection client : clients) {
+            client.close();
+        }
+    }
+
+    @Test
+    void pushesAreStoredInTheOrderOfTheirArrival() throws IOException {
+        try (TestServer server = TestServer.with().oneAtATime(10).start()) {
+            lineUp(server, "a", "b", "c", "d", "e");
+            assertThat(server.log.heldCount()).isOne();
+
+            server.log.release();
+
+            for (RawConnection client : clients) {
+                assertThat(client.receive().status()).isEqualTo(200);
+            }
+            assertThat(server.log.keys()).extracting(GroupingKey::job).containsExactly("a", "b", "c", "d", "e");
+            await().until(() -> server.queue.usedBytes() == 0);
+        }
+    }
+
+    @Test
+    void aFullQueueRefusesPushesAndAnswersReads() throws IOException {
+        try (TestServer server = TestServer.with().oneAtATime(2).start()) {
+            lineUp(server, "a", "b", "c");
+
+            for (Reply refused : List.of(server.put("/metrics/job/d", "m 1\n"), server.get("/ping/job/d"))) {
+                assertThat(refused.status()).isEqualTo(503);
+                assertThat(refused.header("Retry-After")).isEqualTo("1");
+                assertThat(refused.text())
+                        .isEqualTo("2 other pushes are waiting on this node; nothing was stored, try again soon\n");
+            }
+            assertThat(server.get("/-/ready").status()).isEqualTo(200);
+            assertThat(server.get("/metrics").text())
+                    .contains("quorumgate_pushes_refused_total{reason=\"unavailable\"} 2");
+            server.log.release();
+        }
+    }
+
+    @Test
+    void aSlowBodyAndARefusedRequestKeepNobodyWaiting() throws IOException {
+        try (TestServer server = TestServer.with().oneAtATime(10).start()) {
+            RawConnection slow = connect(server);
+            slow.send(RawConnection.head("PUT", "/metrics/job/slow", "Content-Length: 4") + "m 1");
+            RawConnection refused = connect(server);
+            refused.send(RawConnection.head("PUT", "/nope", "Content-Length: 4") + "m 1");
+            assertThat(refused.receive().status()).isEqualTo(404);
+            await().until(() -> server.bodies.waiting() == 1);
+
+            assertThat(server.put("/metrics/job/a", "m 1\n").status()).isEqualTo(200);
+            assertThat(slow.send("\n").receive().status()).isEqualTo(200);
+            refused.send("\n");
+        }
+    }
+
+    @Test
+    void aWrongPasswordNeedsNoTurn(@TempDir Path folder) throws IOException {
+        Path config = Files.writeString(
+                folder.resolve("web.yml"),
+                "basic_auth_users: {etl: $2y$08$FLJh5iU8hlHFWClewr2ptu5SmVZW629AzzWl/KhzBP7aq3.lwLci2}\n");
+        try (TestServer server =
+                TestServer.with().oneAtATime(10).webConfig(config).start()) {
+            server.log.holdCommands();
+            RawConnection right = connect(server);
+            right.send(RawConnection.head("PUT", "/metrics/job/a", "Authorization: Basic ZXRsOnNlY3JldA=="));
+            await().until(() -> server.log.heldCount() == 1);
+
+            assertThat(server.put("/metrics/job/b", "", "Authorization: Basic ZXRsOndyb25n")
+                            .status())
+                    .isEqualTo(401);
+
+            server.log.release();
+            assertThat(right.receive().status()).isEqualTo(200);
+        }
+    }
+
+    private void lineUp(TestServer server, String... jobs) throws IOException {
+        server.log.holdCommands();
+        for (String job : jobs) {
+            connect(server).send(RawConnection.head("PUT", "/metrics/job/" + job, "Content-Length: 4") + "m 1\n");
+            await().until(() -> server.log.heldCount() == 1 && server.queue.waiting() == clients.size() - 1);
+        }
+    }
+
+    private RawConnection connect(TestServer server) throws IOException {
+        RawConnection client = server.connect();
+        clients.add(client);
+        return client;
+    }
+}

@@ -1,0 +1,100 @@
+package dev.quorumgate.state.apply;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.gateway.push.ExportReplica;
+import dev.quorumgate.metrics.parse.otlp.TestExports;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.LogFormat;
+import dev.quorumgate.state.command.TableRoom;
+import dev.quorumgate.storage.codec.CommandCodec;
+import io.opentelemetry.proto.metrics.v1.Metric;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Goal: the replicated tables stay within the room that the leader states, and shrink to it in entries of bounded work. */
+class TableRoomTest {
+    private static final int ROWS = 3000;
+    private static final TableRoom SMALL = new TableRoom(10_000, 20_000, 100);
+
+    private final ExportReplica exports = new ExportReplica(16 << 20);
+    private final TestReplica replica = exports.replica;
+
+    @Test
+    void fullTablesShrinkWithoutAnyRequestAndKeepTheirNewestRows() {
+        fillTables();
+        assertThat(used().min(SMALL)).isEqualTo(SMALL);
+
+        replica.limitTables(SMALL);
+        replica.workOffBacklog();
+
+        assertFillsTheRoom();
+        replica.store(List.of(keyedPush(ROWS - 1)));
+        export(ROWS - 1);
+        assertThat(exports.total("sums", "c").getCounter().getValue()).isEqualTo(ROWS);
+        assertThat(exports.total("etl", "rows_total").getCounter().getValue()).isEqualTo(ROWS);
+    }
+
+    @Test
+    void tablesDoNotGrowBeyondTheRoom() {
+        replica.limitTables(SMALL);
+        replica.limitTrash(SMALL.trashBytes());
+
+        fillTables();
+
+        assertFillsTheRoom();
+    }
+
+    @Test
+    void theRoomIsOnlyInEntriesThatAllMembersApplyItTo() throws IOException {
+        assertThat(roomAfterStamp(LogFormat.FITTING_KEYS)).isEqualTo(SMALL);
+        assertThat(roomAfterStamp(LogFormat.BOUNDED_WORK)).isEqualTo(TableRoom.UNLIMITED);
+    }
+
+    private static TableRoom roomAfterStamp(int format) throws IOException {
+        return CommandCodec.decode(1, ByteBuffer.wrap(CommandCodec.encodeStamp(1, format, 0, SMALL)))
+                .room();
+    }
+
+    private void assertFillsTheRoom() {
+        assertThat(used().keys()).isEqualTo(SMALL.keys());
+        assertThat(used().senderBytes()).isBetween(SMALL.senderBytes() / 2, SMALL.senderBytes());
+        assertThat(used().trashBytes()).isBetween(SMALL.trashBytes() / 2, SMALL.trashBytes());
+    }
+
+    private TableRoom used() {
+        return replica.view().history().usedRoom();
+    }
+
+    private void fillTables() {
+        replica.run(TestRules.set("rules: [{match: '{job=\"sums\"}', aggregate: true}]"));
+        replica.store(
+                IntStream.range(0, ROWS).mapToObj(TableRoomTest::keyedPush).toList());
+        for (int i = 0; i < ROWS; i++) {
+            export(i);
+            replica.store(List.of(
+                    TestRules.put(TestPushes.key("gone" + i), "m 1\n"),
+                    new Command.Delete(TestPushes.key("gone" + i))));
+        }
+    }
+
+    private void export(int process) {
+        Metric.Builder rows = TestExports.counter("rows", TestExports.CUMULATIVE, 1);
+        rows.getSumBuilder().getDataPointsBuilder(0).setStartTimeUnixNano(TestExports.START + process);
+        replica.pass(Duration.ofMillis(1));
+        exports.export(TestExports.ofProcess("p" + process, rows));
+    }
+
+    private static Command keyedPush(int key) {
+        return new Command.Request(
+                TestRules.put(TestPushes.key("sums"), "# TYPE c counter\nc 1\n"),
+                List.of(),
+                Optional.of(new UUID(1, key)));
+    }
+}
