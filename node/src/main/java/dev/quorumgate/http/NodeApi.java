@@ -135,6 +135,7 @@ public final class NodeApi {
         config.routes.before(cors::answerPreflight);
         config.routes.before(cors::addHeaders);
         config.routes.before(auth);
+        config.routes.before(PushQueueHandler::refuseDeletionWithoutTurn);
         config.routes.beforeMatched(ctx -> Guard.check(ctx, node.reader(), csrf, cors));
         config.routes.afterMatched(ctx -> Counted.count(ctx, node.metrics()));
         config.routes.after(PushQueueHandler::leave);

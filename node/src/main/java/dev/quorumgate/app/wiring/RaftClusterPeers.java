@@ -1,5 +1,6 @@
 package dev.quorumgate.app.wiring;
 
+import dev.quorumgate.state.command.TableRoom;
 import dev.quorumgate.cluster.alarms.ClusterPeers;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NodeReport;
@@ -88,5 +89,10 @@ final class RaftClusterPeers implements ClusterPeers {
                 answer,
                 (report, failure) -> contacts.record(member, report != null && report.role() != RaftStatus.Role.NONE));
         return answer;
+    }
+
+    @Override
+    public TableRoom tableRoom() {
+        return node.tableRoom();
     }
 }

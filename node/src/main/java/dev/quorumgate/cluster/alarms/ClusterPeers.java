@@ -1,5 +1,6 @@
 package dev.quorumgate.cluster.alarms;
 
+import dev.quorumgate.state.command.TableRoom;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.storage.folder.NodeId;
@@ -44,4 +45,7 @@ public interface ClusterPeers {
      * @return completes exceptionally if it does not answer in time
      */
     CompletableFuture<NodeReport> ask(Member member, boolean pushesRefused, long term, Duration timeout);
+
+    /** The room for the tables in the latest entry. */
+    TableRoom tableRoom();
 }

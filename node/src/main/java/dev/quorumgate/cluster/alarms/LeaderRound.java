@@ -1,5 +1,6 @@
 package dev.quorumgate.cluster.alarms;
 
+import dev.quorumgate.state.command.TableRoom;
 import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.model.ForeignMembership;
 import dev.quorumgate.cluster.model.Member;
@@ -203,9 +204,19 @@ public final class LeaderRound implements Closeable {
 
     private void decide() {
         admission.decide(leads ? DiskSpacePolicy.refusal(voters()) : Optional.empty());
-        heaps.keySet().retainAll(peers.members().stream().map(Member::id).toList());
-        admission.fitTables(List.copyOf(heaps.values()));
+        fitTables();
         limitEntries();
+    }
+
+    /** A member that has not answered this leader may be the smallest. So the room does not grow until all have. */
+    private void fitTables() {
+        List<NodeId> others = peers.members().stream()
+                .map(Member::id)
+                .filter(id -> !id.equals(self))
+                .toList();
+        heaps.keySet().retainAll(others);
+        admission.fitTables(
+                List.copyOf(heaps.values()), heaps.size() == others.size() ? TableRoom.UNLIMITED : peers.tableRoom());
     }
 
     /** Limits the size and the format of log entries to what all members support. This waits until all members that are not silent have answered. Versions that do not report their limits all have the same ones. */

@@ -55,9 +55,13 @@ public final class PushAdmission implements WriteAdmission {
         return roomIn(ownHeap.get()).min(roomOfOthers);
     }
 
-    /** Makes the tables fit into the heaps of the other members as well. */
-    void fitTables(List<NodeReport.Heap> heaps) {
-        roomOfOthers = heaps.stream().map(this::roomIn).reduce(TableRoom.UNLIMITED, TableRoom::min);
+    /**
+     * Makes the tables fit into the heaps of the other members as well.
+     *
+     * @param forUnknown the room for the members that have not reported their heap
+     */
+    void fitTables(List<NodeReport.Heap> heaps, TableRoom forUnknown) {
+        roomOfOthers = heaps.stream().map(this::roomIn).reduce(forUnknown, TableRoom::min);
     }
 
     private TableRoom roomIn(NodeReport.Heap heap) {

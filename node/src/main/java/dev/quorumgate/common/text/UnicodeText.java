@@ -23,7 +23,7 @@ public final class UnicodeText {
     }
 
     /**
-     * Returns the text in these bytes. Text in UTF-8 is neither copied nor checked, but may be moved within the array.
+     * Returns the text in these bytes. The array stays as it is. Text in UTF-8 is not checked, and is copied only if it has a byte order mark.
      *
      * @param length number of bytes of the array that belong to the text
      * @throws CharacterCodingException if the text begins as UTF-16 and continues in another way
@@ -41,8 +41,7 @@ public final class UnicodeText {
         if (mark == 0) {
             return new UnicodeText(bytes, length);
         }
-        System.arraycopy(bytes, mark, bytes, 0, length - mark);
-        return new UnicodeText(bytes, length - mark);
+        return new UnicodeText(Arrays.copyOfRange(bytes, mark, length), length - mark);
     }
 
     /** Returns the length of the UTF-8 byte order mark at this place; 0 if there is none. */

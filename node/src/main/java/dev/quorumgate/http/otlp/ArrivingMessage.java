@@ -28,7 +28,7 @@ final class ArrivingMessage extends ServerStreamTracer {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     /** A call and its headers, before any of its message has arrived. */
-    private static final int EACH_BYTES = 16 << 10;
+    private static final int EACH_BYTES = 8 << 10;
 
     private static final int BLOCK_BYTES = 8 << 10;
 

@@ -28,6 +28,11 @@ public final class PushQueue {
     /** A body is held as metric families, and again as a command, with the grouping labels on each metric. */
     private static final int BYTES_PER_BODY_BYTE = 4;
 
+    private static final int USUAL_COMPRESSION = 10;
+
+    /** It takes so many large requests to keep small ones waiting. The limits on parsers and commands bound their real size. */
+    private static final int LARGE_AT_ONCE = 4;
+
     /** A larger body counts once it has arrived. Otherwise a client could keep others waiting by announcing one. */
     private static final long ANNOUNCED_MAX = 64 << 10;
 
@@ -54,6 +59,7 @@ public final class PushQueue {
     /** The place of one request. */
     public final class Place {
         private final Executor executor;
+        private final boolean isCompressed;
         private long number;
         private long readyNanos;
         private Duration waited = Duration.ZERO;
@@ -64,9 +70,15 @@ public final class PushQueue {
         private boolean isOver;
 
         /** @param announcedBytes the length of the body; negative if it is unknown */
-        Place(long announcedBytes, Executor executor) {
+        Place(long announcedBytes, boolean isCompressed, Executor executor) {
+            this.isCompressed = isCompressed;
             this.bytes = bytesFor(announcedBytes > ANNOUNCED_MAX ? 0 : Math.max(0, announcedBytes));
             this.executor = executor;
+        }
+
+        private long bytesFor(long bodyBytes) {
+            long estimate = BYTES_PER_BODY_BYTE * bodyBytes * (isCompressed ? USUAL_COMPRESSION : 1);
+            return REQUEST_BYTES + Math.min(estimate, bytesMax / LARGE_AT_ONCE);
         }
 
         /**
@@ -170,10 +182,6 @@ public final class PushQueue {
                 usedBytes += counts ? bytes : -bytes;
             }
         }
-    }
-
-    private static long bytesFor(long bodyBytes) {
-        return REQUEST_BYTES + BYTES_PER_BODY_BYTE * bodyBytes;
     }
 
     private void startNext() {

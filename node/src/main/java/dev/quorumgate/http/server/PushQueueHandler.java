@@ -1,5 +1,7 @@
 package dev.quorumgate.http.server;
 
+import io.javalin.http.HandlerType;
+import org.eclipse.jetty.http.HttpHeader;
 import io.javalin.http.Context;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -28,10 +30,12 @@ public final class PushQueueHandler extends Handler.Wrapper {
         if (!writes(request)) {
             return super.handle(request, response, callback);
         }
-        PushQueue.Place place = queue
-        .new Place(
+        PushQueue.Place place = queue.new Place(
                 request.getLength(),
+                request.getHeaders().contains(HttpHeader.CONTENT_ENCODING),
                 request.getConnectionMetaData().getConnector().getExecutor());
+        // A request that waits is not idle. Jetty would fail it, and after half a second if the node is stopping.
+        request.addIdleTimeoutListener(timeout -> false);
         request.setAttribute(PLACE, place);
         place.enter(
                 admission.apply(request), () -> handleNow(request, response, Callback.from(place::leave, callback)));
@@ -54,6 +58,13 @@ public final class PushQueueHandler extends Handler.Wrapper {
             }
         } catch (Throwable failure) { // as Jetty treats a handler that throws
             Response.writeError(request, response, callback, failure);
+        }
+    }
+
+    /** Refuses a deletion that found the queue full. A push is refused when its body is read, so that it counts as a refused push. */
+    public static void refuseDeletionWithoutTurn(Context ctx) {
+        if (ctx.method().equals(HandlerType.DELETE)) {
+            placeOf(Requests.sent(ctx)).ifPresent(PushQueue.Place::requireTurn);
         }
     }
 

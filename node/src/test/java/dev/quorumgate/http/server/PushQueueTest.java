@@ -1,5 +1,6 @@
 package dev.quorumgate.http.server;
 
+import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -48,7 +49,7 @@ class PushQueueTest {
         try (TestServer server = TestServer.with().oneAtATime(2).start()) {
             lineUp(server, "a", "b", "c");
 
-            for (Reply refused : List.of(server.put("/metrics/job/d", "m 1\n"), server.get("/ping/job/d"))) {
+            for (Reply refused : List.of(server.put("/metrics/job/d", "m 1\n"), server.get("/ping/job/d"), server.delete("/metrics/job/d"))) {
                 assertThat(refused.status()).isEqualTo(503);
                 assertThat(refused.header("Retry-After")).isEqualTo("1");
                 assertThat(refused.text())
@@ -95,6 +96,24 @@ class PushQueueTest {
 
             server.log.release();
             assertThat(right.receive().status()).isEqualTo(200);
+        }
+    }
+
+    /** A stop shortens the idle timeout to half a second. */
+    @Test
+    void aWaitingPushOutlastsTheIdleTimeout() throws IOException {
+        try (TestServer server = TestServer.with()
+                .oneAtATime(10)
+                .idleTimeout(Duration.ofSeconds(1))
+                .start()) {
+            lineUp(server, "a", "b");
+            try (RawConnection younger = server.connect()) {
+                assertThat(younger.send("PUT /").isEnded()).isTrue();
+            }
+
+            server.log.release();
+
+            assertThat(clients.get(1).receive().status()).isEqualTo(200);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.quorumgate.admin.service.members;
 
+import dev.quorumgate.config.Machine;
 import dev.quorumgate.admin.service.base.CallDeadline;
 import dev.quorumgate.admin.service.base.Errors;
 import dev.quorumgate.admin.service.base.Round;
@@ -203,7 +204,7 @@ final class ChangeGuard {
 
     /** Checks that no voter is known by a loopback address, which a new member on another machine could not reach. */
     void requireReachable(Member added) throws RefusedException {
-        if (resolvesToLoopback(added.host())) {
+        if (Machine.LOCAL.locate(added.host()) == Machine.Location.LOOPBACK) {
             return;
         }
         for (Member voter : view.configuration().voters()) {
@@ -220,14 +221,6 @@ final class ChangeGuard {
                                         + voter.name(),
                         false);
             }
-        }
-    }
-
-    private static boolean resolvesToLoopback(String host) {
-        try {
-            return InetAddress.getByName(host).isLoopbackAddress();
-        } catch (UnknownHostException e) {
-            return false;
         }
     }
 

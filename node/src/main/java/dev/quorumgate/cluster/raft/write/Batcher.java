@@ -212,6 +212,7 @@ public final class Batcher implements CommandLog, AutoCloseable {
             dissolve(batch, "the cluster is busy with other large requests");
             return;
         }
+        waiting.expireLate(clock.get()); // after a pause of this process, an old answer must not revive them
         progress.stored(clock.get());
         waiting.putBack(deferred);
         finish(batch); // before the answers, so that the next batch does not wait
