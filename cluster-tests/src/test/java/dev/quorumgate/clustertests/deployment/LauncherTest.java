@@ -102,8 +102,7 @@ class LauncherTest {
         assertThat(options(24, Long.toString(256L << 20), ""))
                 .contains("-Xmx51m", "UseSerialGC", "TieredStopAtLevel=1");
         assertThat(options(24, Long.toString(512L << 20), ""))
-                .contains("-Xmx205m", "UseG1GC")
-                .doesNotContain("TieredStop");
+                .contains("-Xmx205m", "UseG1GC");
         assertThat(options(512, Long.toString(128L << 30), "")).contains("-Xmx31744m");
         assertThat(options(24, "max", "")).contains("-Xms24m").doesNotContain("-Xmx");
         assertThat(options(24, Long.toString(256L << 20), "-XX:MaxRAMPercentage=20"))
@@ -113,6 +112,17 @@ class LauncherTest {
                 .contains("-Xmx51m")
                 .doesNotContain("Serial");
         assertThat(options(24, "max", "-Xms1g")).doesNotContain("-Xms24m");
+    }
+
+    @Test
+    void onlyLargeNodesGetTheOptimizingCompiler() throws Exception {
+        assertThat(List.of(options(24, "max", ""), options(24, Long.toString(1L << 30), "")))
+                .allMatch(options -> options.contains("TieredStopAtLevel=1"));
+        assertThat(List.of(
+                        options(24, Long.toString(6L << 30), ""),
+                        options(24, "max", "-Xmx3g"),
+                        options(24, "max", "-XX:TieredStopAtLevel=4")))
+                .noneMatch(options -> options.contains("TieredStopAtLevel=1"));
     }
 
     @Test

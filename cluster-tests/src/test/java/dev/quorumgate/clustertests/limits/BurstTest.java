@@ -128,7 +128,7 @@ class BurstTest {
                 done; wait
                 """, "https://" + node.address().http()));
         command.addAll(
-                List.of(protocol, "--cacert", tls.resolve("ca.crt").toString(), "--data-binary", Burst.tenGauges()));
+                List.of(protocol, "--curves", "X25519", "--cacert", tls.resolve("ca.crt").toString(), "--data-binary", Burst.tenGauges()));
 
         Shell.Result answers = Shell.run(command, Map.of(), "");
 

@@ -133,7 +133,7 @@ class SmallHeapTest {
         Waiting.until("the last node has applied all", () -> used(small, "trash") > 0);
         Exposition metrics = small.gateway().nodeMetrics();
         for (String part : List.of("keys", "senders", "trash")) {
-            double share = metrics.value("quorumgate_heap_share_bytes{node=\"n3\",part=\"" + part + "\"}");
+            double share = metrics.value("quorumgate_heap_share_bytes{instance=\"n3\",part=\"" + part + "\"}");
             assertThat(used(small, part)).as(part).isBetween(share / 2, share);
         }
     }
@@ -141,7 +141,7 @@ class SmallHeapTest {
     private static double used(ClusterNode node, String part) throws Exception {
         return node.gateway()
                 .nodeMetrics()
-                .value("quorumgate_heap_used_bytes{node=\"" + node.name() + "\",part=\"" + part + "\"}");
+                .value("quorumgate_heap_used_bytes{instance=\"" + node.name() + "\",part=\"" + part + "\"}");
     }
 
     /** Each connection sends two requests, because Jetty would begin a cache of headers with the second. */

@@ -27,7 +27,7 @@ final class BatchInFlight {
             new Command.Delete(GroupingKey.of(Map.of("job", "none-2f1c9a04-7d5e-4b7e-9d0a-5a8e61c0b3f7"))));
 
     private final List<HeldCommand> commands;
-    private final Duration timeout;
+    private final Progress progress;
     private Proposal proposal;
     private boolean mayBeInLog;
     private String lastReason = "";
@@ -36,10 +36,9 @@ final class BatchInFlight {
 
     private record Attempt(CompletableFuture<ProposeResult> result, Moment begun, Duration timeout) {}
 
-    /** @param timeout how long after its arrival a command is retried */
-    BatchInFlight(Proposal.Id id, List<HeldCommand> commands, Duration timeout) {
+    BatchInFlight(Proposal.Id id, List<HeldCommand> commands, Progress progress) {
         this.commands = commands;
-        this.timeout = timeout;
+        this.progress = progress;
         this.proposal = new Proposal(
                 id,
                 CommandCodec.encode(commands.stream().map(HeldCommand::command).toList()));
@@ -67,6 +66,7 @@ final class BatchInFlight {
      * newer pushes.
      */
     private Duration attemptTimeout(Moment now) {
+        Duration timeout = progress.timeout(now);
         Duration left = commands.stream()
                 .map(each -> timeout.minus(each.arrived().until(now)))
                 .max(Comparator.naturalOrder())
@@ -133,6 +133,7 @@ final class BatchInFlight {
     }
 
     private void expireLate(Moment now) {
+        Duration timeout = progress.timeout(now);
         for (HeldCommand each : commands) {
             if (each.isLate(now, timeout)) {
                 each.fail(new OutcomeUnknownException("no answer in " + timeout.toSeconds() + " s: " + lastReason));

@@ -1,5 +1,6 @@
 package dev.quorumgate.cluster.raft.write;
 
+import dev.quorumgate.common.concurrent.PauseWatch;
 import com.google.protobuf.ByteString;
 import dev.quorumgate.cluster.log.CommandLog;
 import dev.quorumgate.cluster.log.NotAppendedException;
@@ -53,7 +54,6 @@ public final class Batcher implements CommandLog, AutoCloseable {
     private static final String STOPPING = "this node is stopping";
 
     private final int commandBytesMax;
-    private final Duration timeout;
     private final Supplier<Moment> clock;
     private final Supplier<Optional<String>> foreignMembership;
     private final Sender sender;
@@ -90,6 +90,9 @@ public final class Batcher implements CommandLog, AutoCloseable {
 
         /** How long this node has known no leader; zero if it knows one. */
         Duration leaderless();
+
+        /** The index of the last entry that this node has applied. */
+        long appliedIndex();
     }
 
     /**
@@ -105,11 +108,10 @@ public final class Batcher implements CommandLog, AutoCloseable {
             Supplier<Optional<String>> foreignMembership,
             Sender sender) {
         this.commandBytesMax = commandBytesMax;
-        this.timeout = timeout;
         this.clock = clock;
         this.foreignMembership = foreignMembership;
         this.sender = sender;
-        this.progress = new Progress(clock.get());
+        this.progress = new Progress(timeout, clock.get(), PauseWatch.ofThisProcess()::endedWithin);
         this.waiting = new CommandQueue(timeout, progress, sender::leaderless, foreignMembership);
     }
 
@@ -145,7 +147,7 @@ public final class Batcher implements CommandLog, AutoCloseable {
         while (inFlight < IN_FLIGHT_MAX && !waiting.isEmpty() && !lingers()) {
             List<HeldCommand> commands = waiting.takeBatch(clock.get());
             if (!commands.isEmpty()) {
-                BatchInFlight batch = new BatchInFlight(new Proposal.Id(clientId, ++lastCallId), commands, timeout);
+                BatchInFlight batch = new BatchInFlight(new Proposal.Id(clientId, ++lastCallId), commands, progress);
                 batches.add(batch);
                 inFlight++;
                 linger.sent();
@@ -283,7 +285,7 @@ public final class Batcher implements CommandLog, AutoCloseable {
         sweeping = false;
         waiting.addFrom(arrivals);
         Moment now = clock.get();
-        progress.busy(now);
+        progress.busy(now, sender.appliedIndex());
         waiting.expireLate(now);
         batches.forEach(batch -> batch.sweep(sender, now));
         sender.check();

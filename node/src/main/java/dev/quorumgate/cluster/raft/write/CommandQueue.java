@@ -17,7 +17,8 @@ import java.util.function.Supplier;
  * late, or when it is not wanted any more. For one thread.
  */
 final class CommandQueue {
-    private static final int BATCH_COMMANDS_MAX = 512;
+    /** Cold nodes need about a second for so many. A larger batch would outlast its attempt, and save little. */
+    private static final int BATCH_COMMANDS_MAX = 128;
 
     /** A batch with a single command may be larger. */
     static final int BATCH_BYTES_MAX = 1 << 20;
@@ -73,7 +74,7 @@ final class CommandQueue {
 
     /** Takes the first commands that fit into a batch. The result is empty if none of them may be sent any more. */
     List<HeldCommand> takeBatch(Moment now) {
-        Duration waitMax = waitMax();
+        Duration waitMax = waitMax(now);
         Moment lastStored = progress.lastStored();
         List<HeldCommand> batch = new ArrayList<>();
         int bytes = 0;
@@ -98,7 +99,7 @@ final class CommandQueue {
     }
 
     void expireLate(Moment now) {
-        Duration waitMax = waitMax();
+        Duration waitMax = waitMax(now);
         Moment lastStored = progress.lastStored();
         waiting.removeIf(each -> {
             boolean isLate = each.since(lastStored).isLate(now, waitMax);
@@ -118,9 +119,9 @@ final class CommandQueue {
      * How long a command may wait. This includes the time without a leader before it arrived, so that a load balancer that
      * tries one node after the other gets an answer before its client gives up.
      */
-    private Duration waitMax() {
+    private Duration waitMax(Moment now) {
         boolean isShort = leaderless.get().compareTo(timeout) >= 0 && WAIT_WITHOUT_LEADER_MIN.compareTo(timeout) < 0;
-        return isShort ? WAIT_WITHOUT_LEADER_MIN : timeout;
+        return isShort ? WAIT_WITHOUT_LEADER_MIN : progress.timeout(now);
     }
 
     private void failLate(HeldCommand late, Moment now) {

@@ -1,5 +1,6 @@
 package dev.quorumgate.cluster.raft.write;
 
+import java.util.function.LongSupplier;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.raft.base.PeerLink;
 import dev.quorumgate.cluster.raft.base.ProposeResult;
@@ -32,6 +33,7 @@ public final class LeaderPath implements Batcher.Sender {
 
     private final PeerLink link;
     private final Supplier<String> whyNotStarted;
+    private final LongSupplier appliedIndex;
 
     /** Null until Raft has started. */
     private volatile @Nullable Local local;
@@ -53,7 +55,8 @@ public final class LeaderPath implements Batcher.Sender {
     private record Local(Division division, EntryAppender appender, Supplier<Duration> leaderless) {}
 
     /** @param whyNotStarted the reason for which batches are refused until {@link #open} */
-    public LeaderPath(PeerLink link, Supplier<String> whyNotStarted) {
+    public LeaderPath(PeerLink link, Supplier<String> whyNotStarted, LongSupplier appliedIndex) {
+        this.appliedIndex = appliedIndex;
         this.link = link;
         this.whyNotStarted = whyNotStarted;
     }
@@ -121,6 +124,11 @@ public final class LeaderPath implements Batcher.Sender {
     public Duration leaderless() {
         Local raft = local;
         return raft == null ? Duration.ZERO : raft.leaderless.get();
+    }
+
+    @Override
+    public long appliedIndex() {
+        return appliedIndex.getAsLong();
     }
 
     private CompletableFuture<ProposeResult> watched(Optional<Member> leader, CompletableFuture<ProposeResult> result) {

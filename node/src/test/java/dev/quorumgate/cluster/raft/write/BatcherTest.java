@@ -570,7 +570,7 @@ class BatcherTest {
         batcher.close();
         batcher = new Batcher(COMMAND_BYTES_MAX, Duration.ofSeconds(6), now::get, Optional::empty, sending(this::send));
         List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();
-        for (int i = 0; i < 5000; i++) {
+        for (int i = 0; i < 1200; i++) {
             outcomes.add(batcher.append(delete("a")));
         }
 
@@ -585,18 +585,6 @@ class BatcherTest {
 
         assertThat(2 * batches).as("seconds").isGreaterThan(12);
         assertThat(outcomes).allMatch(outcome -> outcome.join().equals(Outcome.ACCEPTED));
-    }
-
-    @Test
-    void anEarlierWaitCountsOnlyIfTheLogStoredNothingMeanwhile() {
-        Moment start = new Moment(0, 0);
-        Progress progress = new Progress(start);
-        Moment afterAnIdleHour = start.minus(Duration.ofHours(-1));
-        Moment later = afterAnIdleHour.minus(Duration.ofSeconds(-10));
-
-        assertThat(progress.arrival(afterAnIdleHour, Duration.ofSeconds(7))).isEqualTo(afterAnIdleHour);
-        progress.busy(later);
-        assertThat(progress.arrival(later, Duration.ofSeconds(7))).isEqualTo(later.minus(Duration.ofSeconds(7)));
     }
 
     @Test
@@ -651,8 +639,13 @@ class BatcherTest {
 
         @Override
         public Duration leaderless() {
-            return Duration.ZERO;
-        }
+ return Duration.ZERO;
+ }
+
+ @Override
+ public long appliedIndex() {
+ return 0;
+ }
     }
 
     private static Batcher.Sender sending(BiFunction<Proposal, Duration, CompletableFuture<ProposeResult>> send) {
