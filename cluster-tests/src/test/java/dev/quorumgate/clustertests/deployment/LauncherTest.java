@@ -101,8 +101,7 @@ class LauncherTest {
     void theHeapFitsIntoALimitAndLeavesRoomForACommand() throws Exception {
         assertThat(options(24, Long.toString(256L << 20), ""))
                 .contains("-Xmx51m", "UseSerialGC", "TieredStopAtLevel=1");
-        assertThat(options(24, Long.toString(512L << 20), ""))
-                .contains("-Xmx205m", "UseG1GC");
+        assertThat(options(24, Long.toString(512L << 20), "")).contains("-Xmx205m", "UseG1GC");
         assertThat(options(512, Long.toString(128L << 30), "")).contains("-Xmx31744m");
         assertThat(options(24, "max", "")).contains("-Xms24m").doesNotContain("-Xmx");
         assertThat(options(24, Long.toString(256L << 20), "-XX:MaxRAMPercentage=20"))

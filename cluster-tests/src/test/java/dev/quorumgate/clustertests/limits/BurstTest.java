@@ -62,7 +62,7 @@ class BurstTest {
                 clients,
                 client -> client % 100 != 99
                         ? Burst.push(client)
-                        : Burst.request("GET", client % 500 == 99 ? "/metrics" : "/-/ready", ""));
+                        : Burst.request("GET", client % 500 == 99 ? "/metrics" : "/-/healthy", ""));
 
         assertThat(term(cluster)).isEqualTo(term);
         assertThat(cluster.awaitEqualStates().text().lines().filter(line -> line.startsWith("batch_metric_0{")))
@@ -127,8 +127,14 @@ class BurstTest {
                     "$0/metrics/job/batch/instance/$part-[1-300]" &
                 done; wait
                 """, "https://" + node.address().http()));
-        command.addAll(
-                List.of(protocol, "--curves", "X25519", "--cacert", tls.resolve("ca.crt").toString(), "--data-binary", Burst.tenGauges()));
+        command.addAll(List.of(
+                protocol,
+                "--curves",
+                "X25519",
+                "--cacert",
+                tls.resolve("ca.crt").toString(),
+                "--data-binary",
+                Burst.tenGauges()));
 
         Shell.Result answers = Shell.run(command, Map.of(), "");
 

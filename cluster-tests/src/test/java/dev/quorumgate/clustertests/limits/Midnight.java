@@ -21,8 +21,6 @@ final class Midnight {
     /** The heap that the launcher chooses in 256 MiB. This variable overrides the command line. */
     static final List<String> SMALL_HEAP = List.of("env", "_JAVA_OPTIONS=-Xmx51m -XX:NewRatio=6");
 
-    private static final long STARTED_NANOS = System.currentTimeMillis() * 1_000_000;
-
     private Midnight() {}
 
     /** Plans nodes that start as the README says. */
@@ -70,13 +68,13 @@ final class Midnight {
 
     /** Returns the export of a process that has counted one row in each of so many series. */
     static byte[] export(int process, int series) {
+        long nowNanos = System.currentTimeMillis() * 1_000_000;
         StringBuilder points = new StringBuilder();
         for (int i = 0; i < series; i++) {
-            points.append(i == 0 ? "" : ",")
-                    .append("""
+            points.append(i == 0 ? "" : ",").append("""
                     {"asInt":"1","startTimeUnixNano":"%d","timeUnixNano":"%d",\
                     "attributes":[{"key":"table","value":{"stringValue":"t%d"}}]}\
-                    """.formatted(STARTED_NANOS + process, STARTED_NANOS + 1_000_000_000, i));
+                    """.formatted(nowNanos, nowNanos + 1000, i));
         }
         return Burst.request("POST", "/v1/metrics", """
                 {"resourceMetrics":[{"resource":{"attributes":[{"key":"service.name","value":{"stringValue":"etl"}},

@@ -109,19 +109,20 @@ class SmallHeapTest {
             answer = cluster.node("n1").gateway().push("/job/fill/group/" + group++, body);
         }
         assertThat(answer.status()).as(answer.text()).isEqualTo(507);
-        small.log().awaitSaying("it holds about this: groups ");
+        assertThat(small.log().lines())
+                .anyMatch(line -> line.matches(".*it holds about this: .*groups [0-9.]+ MiB.*delete groups.*"));
     }
 
     /** Sends more than the shares of the smallest node hold, which is the last one. */
     private static void fillTables(TestRun run, TestCluster cluster) throws Exception {
         List<InetSocketAddress> nodes = Midnight.addresses(cluster.all());
-        for (int round = 1; round <= 5; round++) {
-            int first = 3000 * round;
-            Midnight.assertAllGet200(run, nodes, 1000, client -> Midnight.export(first + client, 50));
+        for (int round = 1; round <= 4; round++) {
+            int first = 4000 * round;
+            Midnight.assertAllGet200(run, nodes, 600, client -> Midnight.export(first + client, 50));
             Midnight.assertAllGet200(
                     run,
                     nodes,
-                    3000,
+                    3500,
                     client -> Burst.request(
                             "POST", "/metrics/job/sums", "runs_total 1\n", "Idempotency-Key: " + (first + client)));
         }

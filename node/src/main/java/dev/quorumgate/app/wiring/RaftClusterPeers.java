@@ -1,6 +1,5 @@
 package dev.quorumgate.app.wiring;
 
-import dev.quorumgate.state.command.TableRoom;
 import dev.quorumgate.cluster.alarms.ClusterPeers;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NodeReport;
@@ -10,6 +9,7 @@ import dev.quorumgate.cluster.raft.RaftNode;
 import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.gateway.telemetry.MemberContacts;
 import dev.quorumgate.gateway.telemetry.Readiness;
+import dev.quorumgate.state.command.TableRoom;
 import dev.quorumgate.storage.folder.NodeId;
 import java.time.Duration;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.quorumgate.cluster.alarms;
 
-import dev.quorumgate.state.command.TableRoom;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NodeReport;
+import dev.quorumgate.state.command.TableRoom;
 import dev.quorumgate.storage.folder.NodeId;
 import java.time.Duration;
 import java.util.List;

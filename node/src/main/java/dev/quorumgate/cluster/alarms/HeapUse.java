@@ -80,6 +80,14 @@ public final class HeapUse implements HeapWatch.Contents {
     }
 
     @Override
+    public long requestBytes() {
+        return parts.entrySet().stream()
+                .filter(part -> part.getKey().isOfRequests())
+                .mapToLong(part -> part.getValue().getAsLong())
+                .sum();
+    }
+
+    @Override
     public boolean tablesCanShrink() {
         return !latest.get().history().usedRoom().fitsInto(tightRoom);
     }

@@ -58,6 +58,9 @@ public final class HeapWatch implements Closeable {
         /** Returns the size of the groups. It is only asked for when the heap is nearly full. */
         long storeBytes();
 
+        /** Returns the memory of connections and pushes. */
+        long requestBytes();
+
         /** Returns whether the tables are larger than they may be in a tight heap. */
         boolean tablesCanShrink();
 
@@ -170,6 +173,9 @@ public final class HeapWatch implements Closeable {
         }
         long used = measured - heldByReads;
         heldByReads = 0;
+        if (used < NEARLY_OVERFLOWING * maxBytes) {
+            used -= contents.requestBytes(); // a burst ends by itself, and sooner if its pushes are stored
+        }
         if (used < LOOSE * maxBytes) {
             isTight = false;
             shrinkingMillis = 0;

@@ -1,6 +1,5 @@
 package dev.quorumgate.cluster.alarms;
 
-import dev.quorumgate.state.command.TableRoom;
 import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.model.ForeignMembership;
 import dev.quorumgate.cluster.model.Member;
@@ -9,6 +8,7 @@ import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.common.concurrent.OwnerThread;
 import dev.quorumgate.state.command.LogFormat;
+import dev.quorumgate.state.command.TableRoom;
 import dev.quorumgate.storage.folder.NodeId;
 import java.io.Closeable;
 import java.time.Clock;

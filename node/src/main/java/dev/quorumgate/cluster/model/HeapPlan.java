@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  */
 public record HeapPlan(long heapBytes) {
     /** The heap that an empty member of a cluster uses. */
-    public static final long BASE_BYTES = 14L << 20;
+    public static final long BASE_BYTES = 18L << 20;
 
     /** An idempotency key in both its indexes. */
     public static final int KEY_BYTES = 128;
@@ -32,7 +32,7 @@ public record HeapPlan(long heapBytes) {
     /** A user of the heap, with its share in sixty-fourths, and the size beyond which more would not help it. */
     public enum Part {
         /** Connections of clients, each with a request that waits for its turn. */
-        CONNECTIONS("connections", 10, 256L << 20),
+        CONNECTIONS("connections", 7, 192L << 20),
         /** Pushes from their turn until their response. */
         PUSHES("pushes under way", 3, NO_CAP),
         /** Bodies that have not arrived completely. */
@@ -71,6 +71,14 @@ public record HeapPlan(long heapBytes) {
         /** Its name as the value of a label. */
         public String label() {
             return name().toLowerCase(Locale.ROOT);
+        }
+
+        /** Whether it is free again when its clients have their responses and have left. */
+        public boolean isOfRequests() {
+            return switch (this) {
+                case CONNECTIONS, PUSHES, BODIES, PARSING, COMMANDS -> true;
+                default -> false;
+            };
         }
 
         /** Whether it only uses room that is free, and returns it when the heap fills up. */

@@ -97,7 +97,8 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
                 settings.self(),
                 () -> settings.beganEmpty() && configuration().all().size() <= 1,
                 System::nanoTime);
-        this.leaderPath = new LeaderPath(link, whyNotStarted, () -> latest().position().appliedIndex());
+        this.leaderPath =
+                new LeaderPath(link, whyNotStarted, () -> latest().position().appliedIndex());
         this.batcher = new Batcher(
                 settings.commandBytesMax(),
                 settings.pushTimeout(),

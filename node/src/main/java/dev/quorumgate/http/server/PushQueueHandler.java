@@ -1,11 +1,11 @@
 package dev.quorumgate.http.server;
 
-import io.javalin.http.HandlerType;
-import org.eclipse.jetty.http.HttpHeader;
 import io.javalin.http.Context;
+import io.javalin.http.HandlerType;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
@@ -30,7 +30,8 @@ public final class PushQueueHandler extends Handler.Wrapper {
         if (!writes(request)) {
             return super.handle(request, response, callback);
         }
-        PushQueue.Place place = queue.new Place(
+        PushQueue.Place place = queue
+        .new Place(
                 request.getLength(),
                 request.getHeaders().contains(HttpHeader.CONTENT_ENCODING),
                 request.getConnectionMetaData().getConnector().getExecutor());

@@ -44,8 +44,8 @@ public record ServerLimits(PushQueue pushes, RequestBodies bodies, SendingSlots 
      */
     public record Connections(int max, int restingMax, int bytesEach, Duration idleTimeout) {
         private static final int MAX = 16_000;
-        private static final int PLAIN_BYTES = 5 << 10;
-        private static final int TLS_BYTES = 16 << 10;
+        private static final int PLAIN_BYTES = 3584;
+        private static final int TLS_BYTES = 12 << 10;
 
         public static Connections of(HeapPlan plan, boolean hasTls) {
             int bytesEach = hasTls ? TLS_BYTES : PLAIN_BYTES;

@@ -34,10 +34,16 @@ class HeapWatchTest {
         }
     };
     private boolean tablesCanShrink;
+    private long requestBytes;
     private final HeapWatch.Contents contents = new HeapWatch.Contents() {
         @Override
         public long storeBytes() {
             return storeSize;
+        }
+
+        @Override
+        public long requestBytes() {
+            return requestBytes;
         }
 
         @Override
@@ -70,6 +76,18 @@ class HeapWatchTest {
         assertThat(alarms).isOne();
         assertThat(watch.hasRoom()).isFalse();
         assertThat(collections).isEqualTo(2);
+    }
+
+    @Test
+    void aBurstRaisesNoAlarmUnlessTheHeapIsAboutToOverflow() {
+        used = 89;
+        requestBytes = 20;
+        check(10);
+        assertThat(collections).isZero();
+
+        used = 90;
+        check(10);
+        assertThat(alarms).isPositive();
     }
 
     @Test

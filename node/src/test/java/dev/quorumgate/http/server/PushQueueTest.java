@@ -1,6 +1,5 @@
 package dev.quorumgate.http.server;
 
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -11,6 +10,7 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -49,7 +49,10 @@ class PushQueueTest {
         try (TestServer server = TestServer.with().oneAtATime(2).start()) {
             lineUp(server, "a", "b", "c");
 
-            for (Reply refused : List.of(server.put("/metrics/job/d", "m 1\n"), server.get("/ping/job/d"), server.delete("/metrics/job/d"))) {
+            for (Reply refused : List.of(
+                    server.put("/metrics/job/d", "m 1\n"),
+                    server.get("/ping/job/d"),
+                    server.delete("/metrics/job/d"))) {
                 assertThat(refused.status()).isEqualTo(503);
                 assertThat(refused.header("Retry-After")).isEqualTo("1");
                 assertThat(refused.text())

@@ -1,6 +1,5 @@
 package dev.quorumgate.admin.service.members;
 
-import dev.quorumgate.config.Machine;
 import dev.quorumgate.admin.service.base.CallDeadline;
 import dev.quorumgate.admin.service.base.Errors;
 import dev.quorumgate.admin.service.base.Round;
@@ -12,9 +11,8 @@ import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.QuorumChange;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.model.RefusedException;
+import dev.quorumgate.config.Machine;
 import dev.quorumgate.storage.folder.NodeId;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

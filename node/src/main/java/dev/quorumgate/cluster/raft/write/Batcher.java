@@ -1,6 +1,5 @@
 package dev.quorumgate.cluster.raft.write;
 
-import dev.quorumgate.common.concurrent.PauseWatch;
 import com.google.protobuf.ByteString;
 import dev.quorumgate.cluster.log.CommandLog;
 import dev.quorumgate.cluster.log.NotAppendedException;
@@ -13,6 +12,7 @@ import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.common.concurrent.Inbox;
 import dev.quorumgate.common.concurrent.Moment;
 import dev.quorumgate.common.concurrent.OwnerThread;
+import dev.quorumgate.common.concurrent.PauseWatch;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;

@@ -1,6 +1,5 @@
 package dev.quorumgate.cluster.raft.write;
 
-import java.util.function.LongSupplier;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.raft.base.PeerLink;
 import dev.quorumgate.cluster.raft.base.ProposeResult;
@@ -16,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 package dev.quorumgate.cluster.raft.write;
 
 import dev.quorumgate.cluster.raft.base.RaftSettings;
-import org.jspecify.annotations.Nullable;
-import java.util.function.Predicate;
 import dev.quorumgate.common.concurrent.Moment;
 import java.time.Duration;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when a command times out. A wait behind other commands does not count while the log stores them, so load alone

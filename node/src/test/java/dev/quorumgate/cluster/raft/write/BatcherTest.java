@@ -639,13 +639,13 @@ class BatcherTest {
 
         @Override
         public Duration leaderless() {
- return Duration.ZERO;
- }
+            return Duration.ZERO;
+        }
 
- @Override
- public long appliedIndex() {
- return 0;
- }
+        @Override
+        public long appliedIndex() {
+            return 0;
+        }
     }
 
     private static Batcher.Sender sending(BiFunction<Proposal, Duration, CompletableFuture<ProposeResult>> send) {
