@@ -138,6 +138,11 @@ data:
       default-server ssl verify required ca-file "${NODES_CA-none}" verifyhost "${NODES_NAME}"
       # The SNI takes precedence over verifyhost, and newer versions would take it from the client's Host header.
       default-server sni "str(${NODES_NAME})" check-sni "${NODES_NAME}"
+      # A handshake costs a node more than a push, and counts as connecting. So a burst waits here, and shares few connections.
+      default-server maxconn 64
+      http-reuse always
+      timeout connect 10s
+      timeout queue 60s
     .endif
     .if defined(NODES_CLIENT_CERTIFICATE)
       default-server crt "${NODES_CLIENT_CERTIFICATE-none}"
@@ -208,6 +213,10 @@ data:
     .endif
 
     backend alive from tried-again
+    .if defined(NODES_CA)
+      # In a burst, the handshakes of the checks may be late on all nodes.
+      default-server fall 40
+    .endif
       acl may-come-twice method GET HEAD OPTIONS
       acl may-come-twice path_reg "^${ROUTE_PREFIX}/+((metrics|ping)/|(api/v1/otlp/)?v1/metrics\$)"
       http-request disable-l7-retry unless may-come-twice
@@ -386,7 +395,7 @@ spec:
         app.kubernetes.io/name: quorumgate-balancer
       annotations:
         # HAProxy reads this file only when it starts.
-        checksum/config: c49ea0d597f7d1dd94e7f41a64d02cdc16ac0d8fcabea5680f339cf631797d69
+        checksum/config: ddf2366cb00ed3a268c024e5c22a01933cce5d7c7baf3f4b2698f70d2ec40f7a
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false

@@ -11,7 +11,6 @@ import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.PushedFamily;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Limits the memory that all requests use together while their bodies are parsed. Thread-safe. */
@@ -58,15 +57,9 @@ final class ParseLimits {
         private <T> CompletableFuture<T> parse(ByteBuilder body, Supplier<T> parser, long reserved) {
             return share.reserve(reserved, body.length(), client.executor())
                     .thenApply(turn -> parseAndRelease(body, parser))
-                    .handle((parsed, failure) -> {
-                        if (share.wasShort()) {
-                            return parse(body, parser, 2 * wanted);
-                        }
-                        return failure == null
-                                ? CompletableFuture.completedFuture(parsed)
-                                : CompletableFuture.<T>failedFuture(failure);
-                    })
-                    .thenCompose(Function.identity());
+                    .exceptionallyCompose(failure -> share.wasShort()
+                            ? parse(body, parser, 2 * wanted)
+                            : CompletableFuture.failedFuture(failure));
         }
 
         private <T> T parseAndRelease(ByteBuilder body, Supplier<T> parser) {
@@ -75,7 +68,11 @@ final class ParseLimits {
             size = PushResult.Size.NONE;
             try (share) {
                 take(body.length());
-                return parser.get();
+                T parsed = parser.get();
+                if (share.wasShort()) { // the parser of an export keeps refusals in its result
+                    throw new RequestException(Reason.UNAVAILABLE, "other requests use the memory for bodies");
+                }
+                return parsed;
             }
         }
 

@@ -13,6 +13,7 @@ import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.command.TableRoom;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.Groups;
@@ -54,7 +55,7 @@ class MixedModelTest {
     void checkedCommandsKeepEachAcknowledgedValueInTheScrape(long seed, @TempDir Path folder) throws IOException {
         MixedLog log = new MixedLog(seed, false);
         for (int i = 0; i < ENTRIES; i++) {
-            Batch batch = log.next(running, LogFormat.NEWEST);
+            Batch batch = sometimesTight(log.next(running, LogFormat.NEWEST));
             int last = batch.commands().size() - 1;
             Groups before = CommandExecutor.apply(
                             running,
@@ -63,7 +64,9 @@ class MixedModelTest {
                                     batch.proposedAtNanos(),
                                     batch.commands().subList(0, last),
                                     batch.format(),
-                                    batch.trashBytesMax()))
+                                    batch.trashBytesMax(),
+                                    batch.room(),
+                                    List.of()))
                     .next();
             Outcome outcome = applyToBoth(batch).get(last);
 
@@ -232,5 +235,16 @@ class MixedModelTest {
             total = rule.droppedLabels().contains("env") ? total.replace("env=\"x\",", "") : total;
             return rule.droppedLabels().contains("instance") ? total.replaceFirst("\"h\\d\"", "\"\"") : total;
         }
+    }
+
+    private static Batch sometimesTight(Batch batch) {
+        return new Batch(
+                batch.index(),
+                batch.proposedAtNanos(),
+                batch.commands(),
+                batch.format(),
+                batch.trashBytesMax(),
+                batch.index() % 40 < 3 ? new TableRoom(3000, 500, 2) : TableRoom.UNLIMITED,
+                batch.origins());
     }
 }
