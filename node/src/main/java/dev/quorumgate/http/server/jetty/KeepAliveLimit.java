@@ -11,7 +11,7 @@ import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 
 /**
- * Ends a connection with its response if there is no memory to keep it. The client is told so, and opens another one for its next push. A
+ * Ends a connection with its response if there is no memory to keep it. The response says so, and the client opens another one for its next push. A
  * connection that was closed silently could lose that push.
  */
 public final class KeepAliveLimit extends Handler.Wrapper {
