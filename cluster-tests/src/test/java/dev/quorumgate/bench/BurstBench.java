@@ -38,6 +38,7 @@ final class BurstBench {
 
     private void add(String column, Start start) throws IOException, InterruptedException {
         Burst burst = measure(start);
+        System.err.println("bench: " + column + ": " + burst);
         String row = "burst of %,d clients, ".formatted(plan.groups(CLIENTS));
         table.add(row + "slowest answer, s", column, burst.slowest().toMillis() / 1000.0);
         table.addToSum(row + "failed in all rounds", column, burst.failed());

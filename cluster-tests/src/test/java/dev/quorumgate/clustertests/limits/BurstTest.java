@@ -36,6 +36,7 @@ class BurstTest {
             "basic_auth_users: {etl: $2y$08$FLJh5iU8hlHFWClewr2ptu5SmVZW629AzzWl/KhzBP7aq3.lwLci2}\n";
     private static final String PASSWORD = "Authorization: Basic ZXRsOnNlY3JldA==";
 
+    /** There are more clients than this heap has connections for. */
     @Test
     void oneNodeWithAPasswordAndASmallHeap(TestRun run) throws Exception {
         TestCluster cluster = run.cluster()
@@ -45,7 +46,7 @@ class BurstTest {
                 .start();
 
         Midnight.assertAllGet200(
-                run, Midnight.addresses(cluster.all()), CLIENTS, client -> Burst.push(client, PASSWORD));
+                run, Midnight.addresses(cluster.all()), 1800, client -> Burst.push(client, PASSWORD));
     }
 
     /** Each hundredth client is a health check or a scrape. */
