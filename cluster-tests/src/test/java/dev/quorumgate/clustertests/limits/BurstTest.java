@@ -45,8 +45,7 @@ class BurstTest {
                 .prefixOf("n1", Midnight.SMALL_HEAP)
                 .start();
 
-        Midnight.assertAllGet200(
-                run, Midnight.addresses(cluster.all()), 1800, client -> Burst.push(client, PASSWORD));
+        Midnight.assertAllGet200(run, Midnight.addresses(cluster.all()), 1800, client -> Burst.push(client, PASSWORD));
     }
 
     /** Each hundredth client is a health check or a scrape. */
