@@ -116,7 +116,8 @@ class LauncherTest {
     @Test
     void onlyLargeNodesGetTheOptimizingCompiler() throws Exception {
         assertThat(List.of(options(24, "max", ""), options(24, Long.toString(1L << 30), "")))
-                .allMatch(options -> options.contains("TieredStopAtLevel=1"));
+                .allMatch(options ->
+                        options.contains("TieredStopAtLevel=1") && options.contains("CompileThresholdScaling"));
         assertThat(List.of(
                         options(24, Long.toString(6L << 30), ""),
                         options(24, "max", "-Xmx3g"),
