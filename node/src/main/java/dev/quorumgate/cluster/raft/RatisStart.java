@@ -10,7 +10,7 @@ import dev.quorumgate.cluster.raft.logfile.StoredConfiguration;
 import dev.quorumgate.cluster.raft.ratis.RatisPeers;
 import dev.quorumgate.cluster.raft.ratis.RatisProperties;
 import dev.quorumgate.cluster.raft.ratis.RatisTls;
-import dev.quorumgate.cluster.raft.workaround.AppendRequestSize;
+import dev.quorumgate.cluster.raft.workaround.BoundedAppenders;
 import dev.quorumgate.cluster.raft.workaround.FollowerAnswers;
 import dev.quorumgate.cluster.raft.workaround.LostVote;
 import dev.quorumgate.cluster.raft.workaround.RatisPort;
@@ -147,7 +147,7 @@ final class RatisStart {
                 .setServerId(RatisPeers.ratis(settings.self().id()))
                 .setGroup(RaftGroup.valueOf(groupId(), initialPeers()))
                 .setStateMachine(stateMachine)
-                .setProperties(AppendRequestSize.limitedIn(properties))
+                .setProperties(BoundedAppenders.limitedIn(properties))
                 .setParameters(port.parameters())
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .build();

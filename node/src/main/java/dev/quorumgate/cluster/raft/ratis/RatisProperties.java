@@ -100,7 +100,7 @@ public final class RatisProperties {
         // an entry above this limit makes the leader step down, so nothing larger may reach Ratis
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf(entryBytesMax));
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf(entryBytesMax + 8L));
-        // AppendRequestSize limits the bytes of a request
+        // BoundedAppenders limits the bytes of a request
         RaftServerConfigKeys.Log.Appender.setBufferElementLimit(properties, 32);
         RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
         // The pause after errors, such as each attempt to reach a member that is down. By default, it grows to 7 s,

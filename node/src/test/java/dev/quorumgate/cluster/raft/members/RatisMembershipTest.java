@@ -42,10 +42,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -356,6 +360,29 @@ class RatisMembershipTest {
         assertThatThrownBy(() -> transfer.get(TIMEOUT_SECONDS, TimeUnit.SECONDS))
                 .hasMessageContaining("COMPLETED_EXCEPTIONALLY");
         push();
+    }
+
+    @Test
+    void aBlockedSenderDoesNotKeepALeaderFromSteppingDown() throws Exception {
+        RaftNode leader = leader();
+        RaftServer.Division ratis = (RaftServer.Division) ratisOf(leader);
+        AtomicBoolean isBlocked = new AtomicBoolean();
+        CompletableFuture<Boolean> released = new CompletableFuture<>();
+        CodeInjectionForTesting.put(
+                GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST,
+                (from, to, request) -> Thread.currentThread().getName().startsWith(ratis.getMemberId() + "->")
+                        && !isBlocked.getAndSet(true)
+                        && released.join());
+        try {
+            await().untilTrue(isBlocked);
+
+            assertThat(leader.stepDown(Duration.ofSeconds(TIMEOUT_SECONDS)))
+                    .succeedsWithin(Duration.ofSeconds(TIMEOUT_SECONDS));
+            push();
+        } finally {
+            released.complete(true);
+            CodeInjectionForTesting.remove(GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST);
+        }
     }
 
     /** A node with an empty folder, waiting. */

@@ -1,10 +1,13 @@
 package dev.quorumgate.cluster.raft.workaround;
 
 import dev.quorumgate.cluster.raft.ratis.PrivateField;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcFactory;
+import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
@@ -15,26 +18,32 @@ import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.leader.LogAppenderBase;
 import org.apache.ratis.server.raftlog.RaftLog.EntryWithData;
 import org.apache.ratis.util.DataQueue;
+import org.apache.ratis.util.LifeCycle;
 
 /**
- * Keeps the requests of a leader small. Ratis has one limit for the size of an entry and for the size of a request. So a member that catches
- * up would get several requests of 16 MiB at a time, which is more than a small heap holds.
+ * The gRPC transport of Ratis, with two more limits on the senders of a leader. Ratis creates it by its name.
  *
- * <p>This is the gRPC transport of Ratis, with another buffer in its senders. Ratis creates it by its name.
+ * <p>Requests stay small. Ratis has one limit for the size of an entry and for the size of a request. So a member that catches up would get
+ * several requests of 16 MiB at a time, which is more than a small heap holds.
+ *
+ * <p>A leader that steps down waits only briefly for its senders. Ratis would wait 5 s with the lock of the server, and the node could neither
+ * vote nor follow meanwhile. A sender that was stopped creates no further request.
  */
-public final class AppendRequestSize implements RpcType {
+public final class BoundedAppenders implements RpcType {
     /** A request with a single entry may be larger. */
     static final int BYTES_MAX = 128 << 10;
 
+    private static final long STOP_MILLIS_MAX = 200;
+
     /** Makes a server with these properties use this transport. */
     public static RaftProperties limitedIn(RaftProperties properties) {
-        RaftConfigKeys.Rpc.setType(properties, new AppendRequestSize());
+        RaftConfigKeys.Rpc.setType(properties, new BoundedAppenders());
         return properties;
     }
 
     @Override
     public String name() {
-        return AppendRequestSize.class.getName();
+        return BoundedAppenders.class.getName();
     }
 
     @Override
@@ -42,7 +51,14 @@ public final class AppendRequestSize implements RpcType {
         return new GrpcFactory(parameters) {
             @Override
             public LogAppender newLogAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
-                LogAppender sender = super.newLogAppender(server, state, follower);
+                LogAppender sender = new GrpcLogAppender(server, state, follower) {
+                    @Override
+                    public CompletableFuture<LifeCycle.State> stopAsync() {
+                        return super.stopAsync()
+                                .copy()
+                                .completeOnTimeout(LifeCycle.State.CLOSING, STOP_MILLIS_MAX, TimeUnit.MILLISECONDS);
+                    }
+                };
                 PrivateField.set(
                         LogAppenderBase.class,
                         sender,
