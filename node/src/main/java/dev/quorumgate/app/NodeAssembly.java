@@ -281,6 +281,7 @@ final class NodeAssembly implements Closeable {
         use.add(
                 HeapPlan.Part.CONNECTIONS,
                 () -> (long) http.connections() * limits.connections().bytesEach());
+        use.add(HeapPlan.Part.HEADERS, limits.headers()::usedBytes);
         use.add(HeapPlan.Part.PUSHES, limits.pushes()::usedBytes);
         use.add(HeapPlan.Part.BODIES, limits.bodies()::usedBytes);
         use.add(HeapPlan.Part.PARSING, parsing::usedBytes);

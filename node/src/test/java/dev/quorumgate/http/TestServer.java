@@ -107,6 +107,7 @@ public final class TestServer implements AutoCloseable {
 
     public final RequestBodies bodies;
     public final PushQueue queue;
+    public final MemoryBudget headers = new MemoryBudget(16 << 20, Long.MAX_VALUE);
 
     public final ReadMemory readMemory = new ReadMemory(new HeapPlan(64 << 20));
 
@@ -165,6 +166,7 @@ public final class TestServer implements AutoCloseable {
                 webConfig,
                 new ServerLimits(
                         queue,
+                        headers,
                         bodies,
                         setup.scrapes,
                         new ServerLimits.Connections(10_000, setup.restingMax, 0, setup.idleTimeout)));

@@ -5,7 +5,6 @@ import dev.quorumgate.common.text.ByteCount;
 import dev.quorumgate.state.command.TableRoom;
 import dev.quorumgate.state.view.Groups;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -13,7 +12,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Tells what holds the heap, by the estimates that the parts of the {@link HeapPlan} keep. Thread-safe. */
+/** Reports what holds the heap, by the estimates that the parts of the {@link HeapPlan} keep. Thread-safe. */
 public final class HeapUse implements HeapWatch.Contents {
     private static final int NAMED_MAX = 4;
 
@@ -28,7 +27,7 @@ public final class HeapUse implements HeapWatch.Contents {
      * @param label its name as the value of a label
      * @param words its name in a sentence
      */
-    public record Holder(String label, String words, long usedBytes, long shareBytes) {}
+    public record Holder(String label, String words, LongSupplier usedBytes, long shareBytes) {}
 
     /** @param senderBytes the value of {@code --otlp.sender-memory} */
     public HeapUse(HeapPlan plan, long senderBytes) {
@@ -52,12 +51,11 @@ public final class HeapUse implements HeapWatch.Contents {
         add(HeapPlan.Part.KEYS, () -> views.get().history().usedRoom().keys() * HeapPlan.KEY_BYTES);
     }
 
-    /** Returns the groups, and then the other parts. It visits each group. */
+    /** Returns the groups, and then the other parts. To measure the groups visits each of them. */
     public List<Holder> holders() {
         List<Holder> holders = new ArrayList<>();
-        holders.add(new Holder("groups", "groups", storeBytes(), plan.groupBytes()));
-        parts.forEach((part, used) ->
-                holders.add(new Holder(part.label(), part.words(), used.getAsLong(), plan.bytesOf(part))));
+        holders.add(new Holder("groups", "groups", this::storeBytes, plan.groupBytes()));
+        parts.forEach((part, used) -> holders.add(new Holder(part.label(), part.words(), used, plan.bytesOf(part))));
         return holders;
     }
 
@@ -65,12 +63,13 @@ public final class HeapUse implements HeapWatch.Contents {
     @Override
     public String describe() {
         List<Holder> holders = holders();
-        holders.add(new Holder("", "the node itself", HeapPlan.BASE_BYTES, HeapPlan.BASE_BYTES));
+        holders.add(new Holder("", "the node itself", () -> HeapPlan.BASE_BYTES, HeapPlan.BASE_BYTES));
         return holders.stream()
-                .filter(holder -> holder.usedBytes > plan.heapBytes() / 1000)
-                .sorted(Comparator.comparingLong(Holder::usedBytes).reversed())
+                .map(holder -> Map.entry(holder.words, holder.usedBytes.getAsLong()))
+                .filter(used -> used.getValue() > plan.heapBytes() / 1000)
+                .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
                 .limit(NAMED_MAX)
-                .map(holder -> holder.words + " " + ByteCount.text(holder.usedBytes))
+                .map(used -> used.getKey() + " " + ByteCount.text(used.getValue()))
                 .collect(Collectors.joining(", "));
     }
 

@@ -1,6 +1,7 @@
 package dev.quorumgate.cluster.model;
 
 import dev.quorumgate.state.command.TableRoom;
+import dev.quorumgate.state.view.IdempotencyKeys;
 import java.util.Locale;
 import java.util.stream.Stream;
 
@@ -33,6 +34,8 @@ public record HeapPlan(long heapBytes) {
     public enum Part {
         /** Connections of clients, each with a request that waits for its turn. */
         CONNECTIONS("connections", 7, 192L << 20),
+        /** Request lines and headers beyond their usual size. */
+        HEADERS("long headers", 1, NO_CAP),
         /** Pushes from their turn until their response. */
         PUSHES("pushes under way", 3, NO_CAP),
         /** Bodies that have not arrived completely. */
@@ -47,7 +50,7 @@ public record HeapPlan(long heapBytes) {
         STORE_LAG("unsaved changes", 1, NO_CAP),
         TRASH("the trash", 4, NO_CAP),
         SENDERS("OTLP senders", 5, NO_CAP),
-        KEYS("idempotency keys", 2, 200_000L * KEY_BYTES),
+        KEYS("idempotency keys", 2, (long) IdempotencyKeys.KEYS_MAX * KEY_BYTES),
         /** Rendered blocks of scrapes. */
         SCRAPE_CACHE("the cache of scrapes", 8, NO_CAP),
         /** Replaced groups that unfinished responses still hold. */
@@ -76,7 +79,7 @@ public record HeapPlan(long heapBytes) {
         /** Whether it is free again when its clients have their responses and have left. */
         public boolean isOfRequests() {
             return switch (this) {
-                case CONNECTIONS, PUSHES, BODIES, PARSING, COMMANDS -> true;
+                case CONNECTIONS, HEADERS, PUSHES, BODIES, PARSING, COMMANDS -> true;
                 default -> false;
             };
         }

@@ -16,7 +16,7 @@ final class HeapMetrics {
                 use,
                 "quorumgate_heap_used_bytes",
                 "Estimated part of the heap that the groups, each table and each kind of request hold.",
-                HeapUse.Holder::usedBytes);
+                holder -> holder.usedBytes().getAsLong());
         byPart(
                 registry,
                 use,

@@ -3,6 +3,7 @@ package dev.quorumgate.http.server;
 import dev.quorumgate.config.ListenAddress;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.http.server.jetty.KeepAliveLimit;
+import dev.quorumgate.http.server.jetty.LongHeaders;
 import dev.quorumgate.http.server.jetty.PassedSocket;
 import dev.quorumgate.http.server.jetty.StoppingConnector;
 import dev.quorumgate.http.webconfig.WebConfigFile;
@@ -201,8 +202,8 @@ public final class HttpServer implements Closeable {
     }
 
     private ConnectionFactory[] connectionFactories(HttpConfiguration http) {
-        return tls.map(each -> each.connectionFactories(new HttpConfiguration(http)))
-                .orElseGet(() -> new ConnectionFactory[] {new HttpConnectionFactory(http)});
+        HttpConnectionFactory http1 = new LongHeaders(new HttpConfiguration(http), limits.headers());
+        return tls.map(each -> each.connectionFactories(http1)).orElseGet(() -> new ConnectionFactory[] {http1});
     }
 
     private static void configure(ServletContextHandler context) {
@@ -222,7 +223,6 @@ public final class HttpServer implements Closeable {
                 HttpCompliance.Violation.TRANSFER_ENCODING_WITH_CONTENT_LENGTH));
         http.setSendServerVersion(false);
         http.setInputBufferSize(INPUT_BUFFER_BYTES);
-        http.setHeaderCacheSize(0); // it would take 100 kB for each connection, from its second request on
     }
 
     /** Javalin adds these two, which work for each request and each second. Nothing reads their results. */

@@ -9,7 +9,6 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Lets requests that write wait for their turn, in the order of their arrival. A waiting request has no thread, and only its headers have been
@@ -63,7 +62,7 @@ public final class PushQueue {
         private long number;
         private long readyNanos;
         private Duration waited = Duration.ZERO;
-        private @Nullable Runnable handle;
+        private Runnable handle = () -> {};
         private long bytes;
         private boolean isRefused;
         private boolean isCounted;
@@ -122,17 +121,12 @@ public final class PushQueue {
         }
 
         private void start() {
-            Runnable action;
             synchronized (PushQueue.this) {
                 isStarting = false;
                 waited = Duration.ofNanos(System.nanoTime() - readyNanos);
-                action = handle;
-                handle = null;
             }
             startNext();
-            if (action != null) {
-                action.run();
-            }
+            handle.run();
         }
 
         /** Returns how long the request has waited for its turn. */

@@ -356,10 +356,6 @@ public final class RequestBodies {
         return waitingBytes;
     }
 
-    public BodyLimit limit() {
-        return limit;
-    }
-
     /** How many bodies have not arrived completely. */
     public synchronized int waiting() {
         return waiting.size();

@@ -1,6 +1,7 @@
 package dev.quorumgate.http.server;
 
 import dev.quorumgate.cluster.model.HeapPlan;
+import dev.quorumgate.gateway.push.MemoryBudget;
 import dev.quorumgate.gateway.request.BodyLimit;
 import java.time.Duration;
 
@@ -8,10 +9,12 @@ import java.time.Duration;
  * The limits of the web server on the sum of all clients.
  *
  * @param pushes lets requests that write wait for their turn
+ * @param headers memory for long request lines and headers
  * @param bodies reads the bodies of requests
  * @param scrapes for the responses with pushed metrics
  */
-public record ServerLimits(PushQueue pushes, RequestBodies bodies, SendingSlots scrapes, Connections connections) {
+public record ServerLimits(
+        PushQueue pushes, MemoryBudget headers, RequestBodies bodies, SendingSlots scrapes, Connections connections) {
     static final int THREADS_MAX = 200;
 
     /** Fewer than there are threads, so that health checks and pushes find one. */
@@ -62,6 +65,7 @@ public record ServerLimits(PushQueue pushes, RequestBodies bodies, SendingSlots 
                 new PushQueue(
                         plan.bytesOf(HeapPlan.Part.PUSHES),
                         Math.min(PUSHES_WAITING_MAX, Connections.of(plan, false).max)),
+                new MemoryBudget(plan.bytesOf(HeapPlan.Part.HEADERS), Long.MAX_VALUE),
                 new RequestBodies(
                         BodyLimit.of(bodyBytesMax, plan),
                         plan.bytesOf(HeapPlan.Part.BODIES),

@@ -82,9 +82,10 @@ final class TlsServer {
     }
 
     /** The protocols of a connection, from the outside in. */
-    ConnectionFactory[] connectionFactories(HttpConfiguration http) {
+    ConnectionFactory[] connectionFactories(HttpConnectionFactory http1) {
+        HttpConfiguration http = http1.getHttpConfiguration();
         http.addCustomizer(new SecureRequestCustomizer(false)); // any host name is accepted, as by the Pushgateway
-        HttpConnectionFactory http1 = new HttpConnectionFactory(http);
+
         List<ConnectionFactory> factories = new ArrayList<>();
         if (http2) {
             ALPNServerConnectionFactory choice = new ALPNServerConnectionFactory();

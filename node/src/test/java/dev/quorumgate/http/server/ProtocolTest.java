@@ -25,6 +25,7 @@ import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -472,5 +473,29 @@ class ProtocolTest extends SharedServer {
                                 + "--web\\.listen-address=localhost:\\d+\\. If a"
                                 + " Pushgateway uses it, 'quorumgate import http://localhost:\\d+' can then "
                                 + "copy its groups");
+    }
+
+    @Test
+    void unfinishedLongHeadersShareTheirMemory() throws Exception {
+        String begun = "PUT /metrics/job/a HTTP/1.1\r\nHost: a\r\nX: " + "x".repeat(1_000_000);
+        String header = "X: " + "x".repeat(400_000);
+        try (TestServer own = TestServer.with().start()) {
+            List<RawConnection> slow = new ArrayList<>();
+            for (int i = 0; i < 4; i++) {
+                slow.add(own.connect().send(begun));
+            }
+            await().until(() -> own.headers.usedBytes() > 15_800_000);
+
+            Reply refused = own.put("/metrics/job/a", "m 1\n", header);
+            assertThat(refused.status()).isEqualTo(503);
+            assertThat(refused.text()).contains("memory for long headers");
+            assertThat(own.put("/metrics/job/a", "m 1\n").status()).isEqualTo(200);
+
+            for (RawConnection each : slow) {
+                each.close();
+            }
+            await().until(() -> own.headers.usedBytes() == 0);
+            assertThat(own.put("/metrics/job/a", "m 1\n", header).status()).isEqualTo(200);
+        }
     }
 }

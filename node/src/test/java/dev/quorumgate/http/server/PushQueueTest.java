@@ -66,7 +66,7 @@ class PushQueueTest {
     }
 
     @Test
-    void aSlowBodyAndARefusedRequestKeepNobodyWaiting() throws IOException {
+    void aSlowBodyAndARefusedRequestDelayNoOtherPush() throws IOException {
         try (TestServer server = TestServer.with().oneAtATime(10).start()) {
             RawConnection slow = connect(server);
             slow.send(RawConnection.head("PUT", "/metrics/job/slow", "Content-Length: 4") + "m 1");
