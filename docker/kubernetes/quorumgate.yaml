@@ -161,6 +161,8 @@ data:
     .endif
       # Adds X-Forwarded-For with the client's address, after any that the client has sent. Nodes use it with --web.trusted-proxies.
       option forwardfor
+      # In a burst, scrapes and pages pass the pushes that wait here.
+      http-request set-priority-class int(-1) if METH_GET !{ path_sub /ping/ }
       # With this key, a push that HAProxy repeats is added only once to an aggregated group.
       http-request set-header Idempotency-Key %[uuid()] unless { req.fhdr(Idempotency-Key) -m len gt 0 }
     .if defined(QUORUMGATE_GRPC_1)
@@ -395,7 +397,7 @@ spec:
         app.kubernetes.io/name: quorumgate-balancer
       annotations:
         # HAProxy reads this file only when it starts.
-        checksum/config: ddf2366cb00ed3a268c024e5c22a01933cce5d7c7baf3f4b2698f70d2ec40f7a
+        checksum/config: 13a5016f55571b0cc9bbfe31fdc8c680a22f0160149d1ceacc56fd0b6974d950
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false

@@ -173,7 +173,8 @@ public final class HeapWatch implements Closeable {
         }
         long used = measured - heldByReads;
         heldByReads = 0;
-        if (used < NEARLY_OVERFLOWING * maxBytes) {
+        // Requests may have arrived after the measurement, so they can delay an alarm, but not clear one.
+        if (used < NEARLY_OVERFLOWING * maxBytes && !board.has(Alarm.Kind.NOMEMORY, self)) {
             used -= contents.requestBytes(); // a burst ends by itself, and sooner if its pushes are stored
         }
         if (used < LOOSE * maxBytes) {

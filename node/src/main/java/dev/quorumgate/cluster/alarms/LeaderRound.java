@@ -56,6 +56,9 @@ public final class LeaderRound implements Closeable {
     /** The last known heap of each other member. It also counts while the member is down, because it will return. */
     private final Map<NodeId, NodeReport.Heap> heaps = new HashMap<>();
 
+    /** The first room that this leader found in the log. A later one may be small only because a heap was tight for a moment. */
+    private TableRoom inheritedRoom = TableRoom.UNLIMITED;
+
     private boolean leads;
     private long leadsSinceNanos;
 
@@ -101,6 +104,7 @@ public final class LeaderRound implements Closeable {
             known.clear();
             formatsOfNonVoters.clear();
             heaps.clear();
+            inheritedRoom = TableRoom.UNLIMITED;
         }
         clocks.keepOnly(answering().map(Known::report).map(LeaderRound::name).collect(Collectors.toSet()));
         leaders.check(peers.leader().map(Member::id), peers.voters());
@@ -215,8 +219,11 @@ public final class LeaderRound implements Closeable {
                 .filter(id -> !id.equals(self))
                 .toList();
         heaps.keySet().retainAll(others);
+        if (!leads || inheritedRoom.equals(TableRoom.UNLIMITED)) {
+            inheritedRoom = peers.tableRoom();
+        }
         admission.fitTables(
-                List.copyOf(heaps.values()), heaps.size() == others.size() ? TableRoom.UNLIMITED : peers.tableRoom());
+                List.copyOf(heaps.values()), heaps.size() == others.size() ? TableRoom.UNLIMITED : inheritedRoom);
     }
 
     /** Limits the size and the format of log entries to what all members support. This waits until all members that are not silent have answered. Versions that do not report their limits all have the same ones. */

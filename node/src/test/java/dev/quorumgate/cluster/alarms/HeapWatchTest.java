@@ -298,4 +298,15 @@ class HeapWatchTest {
     private boolean isRaised() {
         return board.has(Alarm.Kind.NOMEMORY, "n1");
     }
+
+    @Test
+    void newRequestsDoNotClearTheAlarm() {
+        used = 82;
+        check(10);
+
+        requestBytes = 20;
+        check(10);
+
+        assertThat(board.has(Alarm.Kind.NOMEMORY, "n1")).isTrue();
+    }
 }

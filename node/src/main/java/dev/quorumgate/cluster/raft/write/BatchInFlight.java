@@ -118,8 +118,7 @@ final class BatchInFlight {
     /** Answers the late commands, and ends the attempt if it is overdue or no client waits for it. */
     void sweep(Batcher.Sender sender, Moment now) {
         expireLate(now);
-        List<HeldCommand> open = unanswered();
-        if (!open.isEmpty() && open.stream().noneMatch(each -> each.isWanted().getAsBoolean())) {
+        if (unanswered().stream().noneMatch(each -> each.isWanted().getAsBoolean())) {
             sender.withdraw(attempt.result); // it might still succeed, after newer pushes
         }
         if (attempt.begun.until(now).compareTo(attempt.timeout) >= 0) {

@@ -62,7 +62,9 @@ public final class LongHeaders extends HttpConnectionFactory {
 
         @Override
         public boolean parseNext(ByteBuffer bytes) {
-            if (inHeaderState() && getHeaderLength() > USUAL_BYTES && !count(getHeaderLength())) {
+            if ((inHeaderState() || isState(State.TRAILER))
+                    && getHeaderLength() > USUAL_BYTES
+                    && !count(getHeaderLength())) {
                 BufferUtil.clear(bytes);
                 badMessage(new HttpException.RuntimeException(
                         HttpStatus.SERVICE_UNAVAILABLE_503,

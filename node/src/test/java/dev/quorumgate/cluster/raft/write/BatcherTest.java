@@ -588,6 +588,29 @@ class BatcherTest {
     }
 
     @Test
+    void withdrawsAnAttemptWhoseCommandsHaveTimedOut() {
+        CompletableFuture<ProposeResult> attempt = new CompletableFuture<>();
+        batcher.close();
+        batcher =
+                new Batcher(COMMAND_BYTES_MAX, Duration.ofMillis(500), Moment::now, Optional::empty, new OnlySending() {
+                    @Override
+                    public CompletableFuture<ProposeResult> send(Proposal proposal, Duration timeout) {
+                        return attempt;
+                    }
+
+                    @Override
+                    public void withdraw(CompletableFuture<ProposeResult> late) {
+                        late.cancel(false);
+                    }
+                });
+
+        CompletableFuture<Outcome> outcome = batcher.append(delete("a"));
+
+        await().until(attempt::isCancelled);
+        assertThat(outcome).isCompletedExceptionally();
+    }
+
+    @Test
     void refusesCommandsAfterClose() throws Exception {
         CompletableFuture<Outcome> underWay = batcher.append(delete("a"));
         next();
