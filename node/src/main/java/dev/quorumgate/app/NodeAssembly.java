@@ -14,6 +14,7 @@ import dev.quorumgate.app.lifecycle.ServiceManager;
 import dev.quorumgate.app.lifecycle.ShutdownHook;
 import dev.quorumgate.app.lifecycle.StartupBanner;
 import dev.quorumgate.app.lifecycle.Supervisor;
+import dev.quorumgate.app.lifecycle.WarmUp;
 import dev.quorumgate.app.wiring.FreeAddress;
 import dev.quorumgate.app.wiring.HeapFlags;
 import dev.quorumgate.app.wiring.HostDiagnosticsCollector;
@@ -256,6 +257,7 @@ final class NodeAssembly implements Closeable {
                 build.version());
         banner.print();
         ServiceManager.reportReady(banner.node());
+        WarmUp.start(services);
     }
 
     /**

@@ -35,6 +35,7 @@ import dev.quorumgate.http.scrape.ScrapeHandler;
 import dev.quorumgate.http.server.Counted;
 import dev.quorumgate.http.server.Failures;
 import dev.quorumgate.http.server.HttpServer;
+import dev.quorumgate.http.server.InProcessServer;
 import dev.quorumgate.http.server.LinearizableReads;
 import dev.quorumgate.http.server.NormalizedRequest;
 import dev.quorumgate.http.server.OtlpAnswer;
@@ -52,6 +53,7 @@ import io.javalin.config.RoutesConfig;
 import io.javalin.http.MethodNotAllowedResponse;
 import io.javalin.router.EndpointNotFound;
 import java.io.IOException;
+import java.security.GeneralSecurityException;
 import java.util.List;
 
 /**
@@ -104,19 +106,28 @@ public final class NodeApi {
         return new OtlpGrpcServer(address, new OtlpReceiver(node.pushes()), admission, webConfig, web);
     }
 
+    /** Serves the routes that store metrics to this process alone. */
+    public InProcessServer servePushesInProcess() throws GeneralSecurityException {
+        return new InProcessServer(this::registerPushes, web, webConfig, limits);
+    }
+
     /** Registers the API with Javalin. */
     public void register(JavalinConfig config) {
-        Cors cors = new Cors(web.corsOrigins(), config.router, webConfig::state);
-        aroundEachRequest(config, cors);
-        errors(config, cors);
-        pushes(config.routes);
-        otlp(config.routes);
+        registerPushes(config);
         apiV1(config.routes);
         apiV2(config.routes);
         quit(config.routes);
         scrapes(config.routes);
         health(config.routes);
         pages(config.routes);
+    }
+
+    private void registerPushes(JavalinConfig config) {
+        Cors cors = new Cors(web.corsOrigins(), config.router, webConfig::state);
+        aroundEachRequest(config, cors);
+        errors(config, cors);
+        pushes(config.routes);
+        otlp(config.routes);
     }
 
     private void aroundEachRequest(JavalinConfig config, Cors cors) {

@@ -32,4 +32,21 @@ public record NodeServices(
         ClusterInfo cluster,
         Duration maxStaleness,
         ReadMemory readMemory,
-        Runnable quit) {}
+        Runnable quit) {
+    /** The same node, with another destination for pushes and their metrics. */
+    public NodeServices withPushes(PushService service, GroupsReader views, NodeMetrics counts) {
+        return new NodeServices(
+                nodeName,
+                service,
+                deletions,
+                views,
+                confirmsLeadership,
+                readiness,
+                counts,
+                info,
+                cluster,
+                maxStaleness,
+                readMemory,
+                quit);
+    }
+}

@@ -94,7 +94,7 @@ public final class TestServer implements AutoCloseable {
     /** How often the node was asked to stop. */
     final AtomicInteger quits = new AtomicInteger();
 
-    private final NodeServices services;
+    public final NodeServices services;
     private final NodeApi api;
     private final HttpServer server;
     private final WebConfigFile webConfig;

@@ -56,7 +56,7 @@ public final class HttpServer implements Closeable {
     private final Optional<TlsServer> tls;
 
     /** @param passed the socket to use instead of the configured addresses */
-    private HttpServer(
+    HttpServer(
             Consumer<JavalinConfig> api,
             NodeConfig.Web web,
             WebConfigFile webConfig,
@@ -133,6 +133,10 @@ public final class HttpServer implements Closeable {
                 .map(connector -> new ListenAddress(
                         connector.getHost() == null ? "" : connector.getHost(), connector.getLocalPort()))
                 .toList();
+    }
+
+    Javalin javalin() {
+        return javalin;
     }
 
     /** {@code http} or {@code https}. */

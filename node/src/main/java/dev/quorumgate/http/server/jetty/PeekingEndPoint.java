@@ -84,7 +84,7 @@ public final class PeekingEndPoint extends SocketChannelEndPoint {
         EndPoint socket = client instanceof SslConnection.SslEndPoint tls
                 ? tls.getSslConnection().getEndPoint()
                 : client;
-        return ((PeekingEndPoint) socket)::isEndedByClient;
+        return socket instanceof PeekingEndPoint peeking ? peeking::isEndedByClient : () -> !socket.isOpen();
     }
 
     private boolean isBetweenRequests() {

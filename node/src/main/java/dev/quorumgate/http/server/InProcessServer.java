@@ -1,0 +1,49 @@
+package dev.quorumgate.http.server;
+
+import dev.quorumgate.common.concurrent.PacedExecutor;
+import dev.quorumgate.config.NodeConfig;
+import dev.quorumgate.http.server.jetty.LongHeaders;
+import dev.quorumgate.http.webconfig.WebConfigFile;
+import io.javalin.Javalin;
+import io.javalin.config.JavalinConfig;
+import java.security.GeneralSecurityException;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.eclipse.jetty.server.LocalConnector;
+import org.eclipse.jetty.server.Server;
+
+/** The web server without a port and without a log. Only this process can send it requests. */
+public final class InProcessServer implements AutoCloseable {
+    private final Javalin javalin;
+    private final LocalConnector connector;
+
+    /** @param web must have no addresses */
+    public InProcessServer(
+            Consumer<JavalinConfig> api, NodeConfig.Web web, WebConfigFile webConfig, ServerLimits limits)
+            throws GeneralSecurityException {
+        Consumer<JavalinConfig> withConnector =
+                api.andThen(config -> config.jetty.addConnector((server, http) -> new LocalConnector(
+                        server,
+                        PacedExecutor.of(server.getThreadPool()),
+                        null,
+                        null,
+                        1,
+                        new LongHeaders(http, limits.headers()))));
+        javalin = new HttpServer(withConnector, web, webConfig, limits, Optional.empty())
+                .javalin()
+                .start();
+        Server server = javalin.jettyServer().server();
+        server.setRequestLog(null);
+        connector = (LocalConnector) server.getConnectors()[0];
+    }
+
+    /** Sends a request over a new connection, and waits for the response. */
+    public void send(String request) throws Exception {
+        connector.getResponse(request);
+    }
+
+    @Override
+    public void close() {
+        javalin.stop();
+    }
+}
