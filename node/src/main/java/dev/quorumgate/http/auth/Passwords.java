@@ -3,6 +3,7 @@ package dev.quorumgate.http.auth;
 import at.favre.lib.crypto.bcrypt.BCrypt;
 import at.favre.lib.crypto.bcrypt.LongPasswordStrategies;
 import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.http.webconfig.SaltedSha256;
 import dev.quorumgate.http.webconfig.Secret;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -117,12 +118,7 @@ final class Passwords implements AutoCloseable {
     }
 
     Passwords() {
-        this(
-                (password, hash) -> BCrypt.verifyer(
-                                BCrypt.Version.VERSION_2A, LongPasswordStrategies.truncate(BCrypt.Version.VERSION_2A))
-                        .verify(password, hash.getBytes(StandardCharsets.ISO_8859_1))
-                        .verified,
-                Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
+        this(Passwords::matches, Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
     }
 
     Passwords(Comparing comparing, int atOnce) {
@@ -136,6 +132,17 @@ final class Passwords implements AutoCloseable {
             return thread;
         });
         threads.allowCoreThreadTimeOut(true);
+    }
+
+    private static boolean matches(byte[] password, String hash) {
+        boolean isSha256 = SaltedSha256.isOne(hash);
+        // That form takes the time of bcrypt as well, so that guessing is no faster, and does not reveal the users.
+        String slow = isSha256 ? unknownUserHash(Map.of()) : hash;
+        boolean isVerified = BCrypt.verifyer(
+                        BCrypt.Version.VERSION_2A, LongPasswordStrategies.truncate(BCrypt.Version.VERSION_2A))
+                .verify(password, slow.getBytes(StandardCharsets.ISO_8859_1))
+                .verified;
+        return isSha256 ? SaltedSha256.matches(password, hash) : isVerified;
     }
 
     /**
@@ -240,9 +247,11 @@ final class Passwords implements AutoCloseable {
     private static String unknownUserHash(Map<String, Secret> hashes) {
         return "$2y$"
                 + hashes.values().stream()
+                        .filter(hash -> !SaltedSha256.isOne(hash.text()))
                         .map(hash -> hash.text().substring(4, 6))
                         .max(String::compareTo)
-                        .orElse("10") + "$" + UNKNOWN_USER_DIGEST;
+                        .orElse("10")
+                + "$" + UNKNOWN_USER_DIGEST;
     }
 
     private static Map<Question, Verdict> kept() {

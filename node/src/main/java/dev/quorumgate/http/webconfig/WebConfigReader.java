@@ -121,6 +121,8 @@ record WebConfigReader(Problems<Place> problems) {
             int cost = matcher.matches() ? Integer.parseInt(matcher.group(2)) : 0;
             if (name.isEmpty() || name.contains(":")) {
                 problems.add(users.placeOf(name), "a user's name must not be empty or have a colon in it");
+            } else if (SaltedSha256.isOne(hash.value())) {
+                passwords.put(name, new Secret(hash.value()));
             } else if (cost < BCRYPT_COST_MIN) {
                 problems.add(
                         hash.place(),

@@ -1,0 +1,32 @@
+package dev.quorumgate.http.webconfig;
+
+import dev.quorumgate.common.text.Sha256;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.util.HexFormat;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A password as {@code $sha256$SALT$DIGEST}, where the digest is that of the salt followed by the password. The Helm chart writes this form,
+ * because Helm's bcrypt gives another text each time.
+ */
+public final class SaltedSha256 {
+    private static final Pattern FORM = Pattern.compile("\\$sha256\\$([0-9a-f]{16,64})\\$([0-9a-f]{64})");
+
+    private SaltedSha256() {}
+
+    public static boolean isOne(String hash) {
+        return FORM.matcher(hash).matches();
+    }
+
+    public static boolean matches(byte[] password, String hash) {
+        Matcher parts = FORM.matcher(hash);
+        if (!parts.matches()) {
+            return false;
+        }
+        MessageDigest digest = Sha256.newDigest();
+        digest.update(parts.group(1).getBytes(StandardCharsets.US_ASCII));
+        return MessageDigest.isEqual(digest.digest(password), HexFormat.of().parseHex(parts.group(2)));
+    }
+}
