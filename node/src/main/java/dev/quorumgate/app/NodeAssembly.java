@@ -4,6 +4,7 @@ import dev.quorumgate.admin.service.AdminEndpoint;
 import dev.quorumgate.app.bootstrap.ClusterBootstrap;
 import dev.quorumgate.app.bootstrap.DataFolderCheck;
 import dev.quorumgate.app.bootstrap.FirstRead;
+import dev.quorumgate.app.bootstrap.FirstRestore;
 import dev.quorumgate.app.bootstrap.OwnClusterReader;
 import dev.quorumgate.app.bootstrap.Takeover;
 import dev.quorumgate.app.bootstrap.TakeoverGate;
@@ -153,6 +154,7 @@ final class NodeAssembly implements Closeable {
                 parts.opened("data folder", DataFolder.openAfterStop(config.storage(), PREDECESSOR_MAX, logger::info));
         data = folder;
         DiskWatch.requireRoom(config.storage(), config.storageReserveBytes());
+        FirstRestore.runIfAlone(config, folder);
         Optional<Takeover> takeover = Takeover.due(config);
         if (takeover.isPresent()) {
             takeover.get().begin();
@@ -220,6 +222,7 @@ final class NodeAssembly implements Closeable {
         webUrl = webUrl(http, bootstrap.self());
         parts.opened("leadership", node::transferLeadershipAtStop);
 
+        bootstrap.searchCluster(config.restoreFrom().isPresent(), this::showWaiting);
         bootstrap.awaitForeignMembership(node.foreignMembership(), config.shownFlags(), this::showWaiting);
         bootstrap.begin(
                 node,

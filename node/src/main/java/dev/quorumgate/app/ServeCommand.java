@@ -1,6 +1,8 @@
 package dev.quorumgate.app;
 
+import dev.quorumgate.app.bootstrap.FirstRestore;
 import dev.quorumgate.app.bootstrap.RemovedException;
+import dev.quorumgate.app.bootstrap.StartOverException;
 import dev.quorumgate.app.lifecycle.NodeExitCode;
 import dev.quorumgate.app.lifecycle.ShutdownHook;
 import dev.quorumgate.app.lifecycle.Supervisor;
@@ -10,8 +12,10 @@ import dev.quorumgate.config.InvalidConfigException;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.config.NodeConfigReader;
 import dev.quorumgate.gateway.telemetry.BuildInfo;
+import dev.quorumgate.storage.folder.DataFolder;
 import java.io.IOException;
 import java.security.Security;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -71,16 +75,13 @@ final class ServeCommand {
         System.setProperty("networkaddress.cache.ttl", "2"); // gRPC reads it from there
         Security.setProperty("networkaddress.cache.negative.ttl", "2");
         Logging.configure(config.log());
-        ShutdownHook termination = new ShutdownHook();
-        NodeAssembly node = new NodeAssembly(config, new Supervisor(), termination);
-        termination.stops(node::close, node::closeAtOnce);
         try {
-            node.start();
+            start(config, arguments, new ShutdownHook());
         } catch (RemovedException e) {
             Logging.end();
             complain(e);
             Runtime.getRuntime().halt(NodeExitCode.REMOVED.number());
-        } catch (IOException e) {
+        } catch (IOException | InvalidConfigException e) {
             Logging.end();
             complain(e);
             Runtime.getRuntime().halt(NodeExitCode.CANNOT_START.number());
@@ -92,6 +93,27 @@ final class ServeCommand {
             Logging.end();
             System.err.println("quorumgate serve: the start failed: " + e + "; the log has the details");
             Runtime.getRuntime().halt(NodeExitCode.CANNOT_START.number());
+        }
+    }
+
+    private static void start(NodeConfig config, List<String> arguments, ShutdownHook termination)
+            throws IOException, InterruptedException, InvalidConfigException {
+        NodeAssembly node = new NodeAssembly(config, new Supervisor(), termination);
+        termination.stops(node::close, node::closeAtOnce);
+        try {
+            node.start();
+        } catch (StartOverException e) {
+            logger.info(e.getMessage());
+            node.closeAtOnce();
+            List<String> next = new ArrayList<>(arguments);
+            if (e.join().isPresent()) {
+                next.add("--cluster.join=" + e.join().get());
+            } else {
+                try (DataFolder folder = DataFolder.open(config.storage())) {
+                    FirstRestore.run(config, folder);
+                }
+            }
+            start(NodeConfigReader.read(next, System.getenv()), next, termination);
         }
     }
 

@@ -3,6 +3,7 @@ package dev.quorumgate.config;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.Members;
 import dev.quorumgate.common.text.Problems;
+import dev.quorumgate.storage.folder.DataFolder;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -48,25 +49,44 @@ final class ClusterFlags {
     }
 
     /** @param storage the data folder, which may have the name of this node */
-    NodeConfig.Cluster read(Path storage, Optional<NodeConfig.TlsFiles> tls, Optional<NodeConfig.TlsFiles> adminTls) {
+    NodeConfig.Cluster read(
+            Path storage,
+            boolean autoJoins,
+            Optional<NodeConfig.TlsFiles> tls,
+            Optional<NodeConfig.TlsFiles> adminTls) {
         Optional<Member> listed = members.flatMap(this::selfIn);
         listed.ifPresent(self -> {
             requireListed(Flag.CLUSTER_ADVERTISE_ADDRESS, Member.RAFT_PORT, self, self.raftAddress());
             requireListed(Flag.ADMIN_ADVERTISE_ADDRESS, Member.ADMIN_PORT, self, self.adminAddress());
         });
         Member self = listed.orElseGet(() -> unlisted(storage));
+        if (autoJoins && !isListGiven) {
+            problems.add(Flag.CLUSTER_AUTO_JOIN, "needs " + Flag.CLUSTER_INITIAL_MEMBERS);
+        }
+        List<String> joined = members.filter(all -> autoJoins && join.isEmpty() && hasOutgrown(all, storage))
+                .map(all -> all.all().stream().map(Member::adminAddress).toList())
+                .orElseGet(() -> join.stream().map(ListenAddress::toString).toList());
         return new NodeConfig.Cluster(
                 self,
                 // a returning member joins as well; then the list only provides the address of this node
-                members.filter(all -> join.isEmpty()).orElseGet(() -> new Members(List.of(self))),
+                members.filter(all -> joined.isEmpty()).orElseGet(() -> new Members(List.of(self))),
                 !isListGiven && join.isEmpty(),
-                join.stream().map(ListenAddress::toString).toList(),
+                joined,
+                autoJoins,
                 derivedListenAddress(Flag.CLUSTER_LISTEN_ADDRESS, self, self.raftPort(), listed.isPresent())
                         .orElse(listen),
                 derivedListenAddress(Flag.ADMIN_LISTEN_ADDRESS, self, self.adminPort(), listed.isPresent())
                         .orElse(adminListen),
                 tls,
                 adminTls);
+    }
+
+    /** Whether the data folder belongs to a cluster that did not begin with this list and this node. */
+    private static boolean hasOutgrown(Members list, Path storage) {
+        return DataFolder.identityIn(storage)
+                .filter(own -> own.isJoining()
+                        || (own.founded() && !own.initialMembers().equals(list.canonical())))
+                .isPresent();
     }
 
     /** Settings that are valid, but probably not meant. */

@@ -14,6 +14,7 @@ final class Environment {
     private static final Set<String> NOT_FLAGS = Set.of(
             "QUORUMGATE_JAVA_OPTS",
             "QUORUMGATE_CLASS_ARCHIVE",
+            "QUORUMGATE_MAINTENANCE",
             DefaultStorage.VARIABLE,
             "QUORUMGATE_CLUSTER",
             "QUORUMGATE_ENDPOINTS",

@@ -68,6 +68,10 @@ enum Flag {
             "Folder for scheduled backups. It must exist, and nodes may share it. Without this flag, the node takes none."),
     BACKUP_INTERVAL("--backup.interval=6h", "Time between scheduled backups, such as 1h or 1d."),
     BACKUP_KEEP("--backup.keep=28", "Number of scheduled backups of this node to keep in --backup.path."),
+    BACKUP_RESTORE_FROM(
+            "--backup.restore-from=",
+            "Backup file with which a new cluster begins, the same on all members. It has no effect on a node that has data,"
+                    + " or that joins a cluster."),
     CLUSTER_NODE_ID(
             "--cluster.node-id=n1",
             "Name of this node. With --cluster.initial-members, the default is the member on this machine. With"
@@ -83,6 +87,10 @@ enum Flag {
             "Wait to be added to a running cluster: some of its members, HOST[:ADMINPORT],... If"
                     + " --cluster.initial-members is also given, it only provides the address of this node. Keep the"
                     + " flag when the node has become a member."),
+    CLUSTER_AUTO_JOIN(
+            "--cluster.auto-join=false",
+            "Act as with --cluster.join if one of --cluster.initial-members belongs to a cluster that began without this"
+                    + " data folder. The same flags then serve the first start, a lost disk and further members."),
     CLUSTER_LISTEN_ADDRESS(
             "--cluster.listen-address=127.0.0.1:9191",
             "Address for Raft traffic. In a cluster, the default is the address by which the other members know"

@@ -75,6 +75,7 @@ public final class NodeConfigReader {
                 bytes(Flag.STORAGE_RESERVE, 16 << 20, 1L << 50),
                 bytes(Flag.STORAGE_TRASH_SIZE, 0, 1L << 40),
                 backups(),
+                optionalPath(Flag.BACKUP_RESTORE_FROM),
                 duration(Flag.SHUTDOWN_DELAY, Duration.ZERO, Duration.ofMinutes(1)),
                 cluster,
                 new NodeConfig.Push(
@@ -264,7 +265,7 @@ public final class NodeConfigReader {
                     Flag.ADMIN_TLS_CERT_FILE,
                     "the other members use this port, too, so it needs --cluster.tls-cert-file, -key-file and -ca-file");
         }
-        return clusterFlags.read(storage, tls, adminTls.or(() -> tls));
+        return clusterFlags.read(storage, bool(Flag.CLUSTER_AUTO_JOIN), tls, adminTls.or(() -> tls));
     }
 
     private Optional<NodeConfig.TlsFiles> memberTls() {

@@ -33,7 +33,9 @@ public record ShownFlags(SortedMap<String, String> all, List<String> given) {
     private static final Set<String> OF_ONE_NODE = Set.of(
             "--admin.advertise-address",
             "--admin.listen-address",
+            "--backup.restore-from",
             "--cluster.advertise-address",
+            "--cluster.auto-join",
             "--cluster.initial-members",
             "--cluster.join",
             "--cluster.listen-address",

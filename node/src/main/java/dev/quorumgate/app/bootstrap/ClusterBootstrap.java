@@ -5,6 +5,7 @@ import dev.quorumgate.cluster.model.ForeignMembership;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.Members;
 import dev.quorumgate.cluster.peer.BootstrapHandshake;
+import dev.quorumgate.cluster.peer.ClusterSearch;
 import dev.quorumgate.cluster.peer.FirstStart;
 import dev.quorumgate.cluster.peer.JoinLoop;
 import dev.quorumgate.cluster.peer.PeerClient;
@@ -21,6 +22,7 @@ import dev.quorumgate.storage.folder.NodeId;
 import dev.quorumgate.storage.folder.NodeIdentity;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -99,6 +101,29 @@ public final class ClusterBootstrap {
         }
     }
 
+    /**
+     * Lets a node without a cluster ask the other members whether it has to join them, or to restore its backup.
+     *
+     * @throws StartOverException in both cases
+     */
+    public void searchCluster(boolean hasBackup, Consumer<String> progress)
+            throws StartOverException, InterruptedException {
+        if (own.get().founded() || founders().isEmpty() || !(flags.autoJoins() || hasBackup)) {
+            return;
+        }
+        boolean isEmpty = !own.get().hasCluster();
+        boolean mustRestore = isEmpty && hasBackup;
+        boolean exists =
+                new ClusterSearch(flags.initialMembers(), handshake, client).findsCluster(!mustRestore, progress);
+        if (exists && isEmpty && flags.autoJoins()) {
+            throw new StartOverException(
+                    flags.initialMembers().except(flags.self().name()));
+        }
+        if (!exists && mustRestore) {
+            throw new StartOverException(List.of());
+        }
+    }
+
     /** Marks the data folder when this node was removed, and passes all faults on. */
     public NodeFaults markingRemoval(NodeFaults faults) {
         return (fault, detail) -> {
@@ -129,7 +154,9 @@ public final class ClusterBootstrap {
             return;
         }
         if (!flags.join().isEmpty()) {
-            logger.info("--cluster.join is without effect: the data folder belongs to cluster {}", own.clusterId());
+            if (!flags.autoJoins()) {
+                logger.info("--cluster.join is without effect: the data folder belongs to cluster {}", own.clusterId());
+            }
             if (beganAlone()) {
                 // It may have created its own cluster although it was meant to join another one.
                 joining.refuseIfForeign();

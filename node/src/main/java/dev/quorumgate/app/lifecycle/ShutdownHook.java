@@ -12,16 +12,22 @@ public final class ShutdownHook {
 
     private final AtomicReference<@Nullable Request> asked = new AtomicReference<>();
 
+    private @Nullable Thread hook;
+
     private record Request(NodeExitCode code, String reason) {}
 
     /**
-     * Stops the node before the process ends, for whatever reason.
+     * Stops the node before the process ends, for whatever reason. A second call replaces the first.
      *
      * @param close the usual stop
      * @param closeAtOnce the stop for a disk that is nearly full
      */
     public void stops(Runnable close, Runnable closeAtOnce) {
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(close, closeAtOnce), "stop"));
+        if (hook != null) {
+            Runtime.getRuntime().removeShutdownHook(hook);
+        }
+        hook = new Thread(() -> stop(close, closeAtOnce), "stop");
+        Runtime.getRuntime().addShutdownHook(hook);
     }
 
     /** Starts to stop the process and returns at once. Further calls do nothing. */

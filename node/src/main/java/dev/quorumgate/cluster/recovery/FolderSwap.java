@@ -1,7 +1,9 @@
 package dev.quorumgate.cluster.recovery;
 
 import dev.quorumgate.common.text.FileFailure;
+import dev.quorumgate.storage.folder.DataLayout;
 import dev.quorumgate.storage.folder.DurableFile;
+import dev.quorumgate.storage.rocks.WorkingCopy;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -13,22 +15,30 @@ import java.time.format.DateTimeFormatter;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Replaces a data folder by a new one, and keeps the old one next to it, unchanged. */
+/**
+ * Replaces a data folder by a new one, and keeps the old one next to it, unchanged. A folder that cannot be moved, such as the root of a
+ * volume, gets new content instead, and keeps the old one inside.
+ */
 final class FolderSwap {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
     private static final String COPY = ".before-recovery-";
 
     private final Path folder;
+
+    /** Where the old and the new folder are kept. */
     private final Path parent;
+
     private final Instant now;
 
     /** Prepares the exchange of an existing folder. If it is a link, its target is exchanged. */
     FolderSwap(Path folder, Instant now) throws IOException {
         this.folder = folder.toRealPath();
         Path above = this.folder.getParent();
-        this.parent = above == null ? this.folder : above;
+        boolean isMovable = above != null && deviceOf(this.folder).equals(deviceOf(above)) && Files.isWritable(above);
+        this.parent = above != null && isMovable ? above : this.folder;
         this.now = now;
     }
 
@@ -47,12 +57,15 @@ final class FolderSwap {
     }
 
     Path beside(String suffix) {
-        return folder.resolveSibling(folder.getFileName() + suffix);
+        return parent.resolve(folder.getFileName() + suffix);
     }
 
     /** Returns the old folder that was moved aside when {@code folder} was last exchanged, if there is one. */
     static Optional<Path> copyOf(Path folder) throws IOException {
-        Path parent = folder.toAbsolutePath().normalize().getParent();
+        return copyIn(folder.toAbsolutePath().normalize().getParent(), folder);
+    }
+
+    private static Optional<Path> copyIn(@Nullable Path parent, Path folder) throws IOException {
         if (parent == null || !Files.isDirectory(parent)) {
             return Optional.empty();
         }
@@ -64,29 +77,19 @@ final class FolderSwap {
 
     /** Refuses an exchange that was done before. */
     void requireFirst() throws IOException {
-        Optional<Path> before = copyOf(folder);
+        Optional<Path> before = copyIn(parent, folder);
         if (before.isPresent()) {
             throw new RefusedForSafetyException("'" + folder + "' was recovered before: there is '" + before.get()
-                    + "'. To repeat the recovery, replace the folder by that copy");
-        }
-    }
-
-    /**
-     * Checks in advance whether the exchange is possible.
-     *
-     * @throws RefusedForSafetyException if the folder cannot be moved
-     */
-    void requirePossible() throws IOException {
-        if (folder.equals(parent) || !deviceOf(folder).equals(deviceOf(parent))) {
-            throw cannotBeMoved("it is the root of a disk");
-        }
-        if (!Files.isWritable(parent)) {
-            throw cannotBeMoved("user '" + System.getProperty("user.name") + "' cannot write to '" + parent + "'");
+                    + "'. To repeat the recovery, replace the folder by that copy. For a new one, move that copy away");
         }
     }
 
     /** Exchanges the folders, or leaves the old one in its place. */
     void run() throws IOException {
+        if (parent.equals(folder)) {
+            exchangeContent();
+            return;
+        }
         try {
             Files.move(folder, copy(), StandardCopyOption.ATOMIC_MOVE);
         } catch (FileSystemException e) {
@@ -97,6 +100,25 @@ final class FolderSwap {
         } catch (IOException | RuntimeException | Error e) {
             Files.move(copy(), folder, StandardCopyOption.ATOMIC_MOVE);
             throw e;
+        }
+    }
+
+    /** In this order, the folder never looks empty or complete before the end. So a node refuses to start after an interruption. */
+    private void exchangeContent() throws IOException {
+        Files.createDirectory(copy());
+        Files.copy(DataLayout.identity(folder), DataLayout.identity(copy()), StandardCopyOption.COPY_ATTRIBUTES);
+        moveContent(folder, copy());
+        DurableFile.sync(copy());
+        moveContent(prepared(), folder);
+        Files.move(DataLayout.identity(prepared()), DataLayout.identity(folder), StandardCopyOption.ATOMIC_MOVE);
+        WorkingCopy.delete(prepared());
+    }
+
+    private static void moveContent(Path from, Path to) throws IOException {
+        for (Path each : DataLayout.content(from)) {
+            if (Files.exists(each)) {
+                Files.move(each, to.resolve(from.relativize(each)), StandardCopyOption.ATOMIC_MOVE);
+            }
         }
     }
 

@@ -67,7 +67,7 @@ public final class Recovery {
     }
 
     /**
-     * Checks that there is data to recover, that this was not done before, and that the folder can be exchanged.
+     * Checks that there is data to recover, and that this was not done before.
      *
      * @throws RefusedForSafetyException otherwise
      */
@@ -79,7 +79,6 @@ public final class Recovery {
         if (plan.best().faults().isEmpty()) { // otherwise a client may have repeated its request after a recovery
             exchange.requireFirst();
         }
-        exchange.requirePossible();
     }
 
     /**

@@ -184,6 +184,19 @@ public final class Restore {
         owner.take(storage);
     }
 
+    /** Fills the open folder of a node that has no cluster yet. Other files may be in it, and an interrupted run can be repeated. */
+    public void runIn(DataFolder folder) throws IOException {
+        Path prepared = folder.path().resolve("restoring");
+        WorkingCopy.delete(prepared);
+        try {
+            makeIn(prepared);
+            WorkingCopy.delete(DataLayout.group(folder.path(), clusterId.toString()));
+            folder.adopt(prepared, clusterId.toString());
+        } finally {
+            WorkingCopy.delete(prepared);
+        }
+    }
+
     /** Creates the same folder at another path, from which it will be renamed to {@link #storage}. */
     void makeIn(Path target) throws IOException {
         requireFree(target);

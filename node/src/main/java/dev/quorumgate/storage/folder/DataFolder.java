@@ -151,8 +151,7 @@ public final class DataFolder implements Closeable {
     public static Optional<Identity> identityIn(Path path) {
         Path file = DataLayout.identity(path);
         try {
-            return Optional.of(NodeIdentityFile.parse(readLines(file), file))
-                    .filter(identity -> identity.founded() || identity.isUsed());
+            return Optional.of(NodeIdentityFile.parse(readLines(file), file)).filter(Identity::hasCluster);
         } catch (IOException | UncheckedIOException e) {
             return Optional.empty(); // a start reports a damaged file when it opens the folder
         }
@@ -213,6 +212,16 @@ public final class DataFolder implements Closeable {
                 DataLayout.identity(path),
                 "Whom this data folder belongs to. Do not edit or copy it, and keep it with the folder.",
                 NodeIdentityFile.of(identity));
+    }
+
+    /** Takes the log and the identity of a folder on the same disk, in place of the marks of a first start that has not ended. */
+    public void adopt(Path other, String clusterId) throws IOException {
+        Files.deleteIfExists(DataLayout.members(path));
+        new TakeoverMark(path).cancel();
+        Files.createDirectories(DataLayout.raft(path));
+        Files.move(DataLayout.group(other, clusterId), DataLayout.group(path, clusterId));
+        DurableFile.sync(DataLayout.raft(path));
+        DurableFile.replace(DataLayout.identity(path), Files.readAllBytes(DataLayout.identity(other)));
     }
 
     /** Ignores an empty folder, because a crash may have left it before the identity file was written. */
@@ -469,6 +478,11 @@ public final class DataFolder implements Closeable {
         /** Whether the cluster was created with only this node. It may have more members now. */
         public boolean beganAlone() {
             return origin != Origin.JOINED && !initialMembers.contains(",");
+        }
+
+        /** Whether the folder is bound to a cluster. Until then, a start with other flags may use it. */
+        public boolean hasCluster() {
+            return founded || isUsed || (isJoining() && !clusterId.isEmpty());
         }
 
         public boolean isJoining() {

@@ -2,7 +2,9 @@ package dev.quorumgate.storage.folder;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** The layout of the data folder, which the methods call {@code storage}. The files inside a folder belong to its users. */
 public final class DataLayout {
@@ -36,6 +38,13 @@ public final class DataLayout {
 
     private DataLayout() {}
 
+    /** The files and folders with the data of a node, except its identity. The log is the first. */
+    public static List<Path> content(Path storage) {
+        return Stream.of(RAFT, MEMBERS, FLAGS, TAKEOVER, LAST_BACKUP, LIVE, PINS, REMOVED)
+                .map(storage::resolve)
+                .toList();
+    }
+
     /** Whether a node has used the folder. A log counts too, so that a lost identity file is reported and not overlooked. */
     public static boolean belongsToANode(Path storage) {
         return Files.exists(identity(storage)) || Files.exists(raft(storage));
@@ -57,7 +66,7 @@ public final class DataLayout {
     }
 
     /** The file that says which node and cluster the folder belongs to. */
-    static Path identity(Path storage) {
+    public static Path identity(Path storage) {
         return storage.resolve(IDENTITY);
     }
 

@@ -171,15 +171,13 @@ class RecoveryTest {
         assertThat(link.resolve("identity")).exists();
     }
 
-    /** Found before anything is written, not when the folder is to be moved. */
+    /** {@code BadDayTest} recovers such a folder. */
     @Test
-    void refusesTheRootOfADisk() throws Exception {
+    void keepsTheOldContentOfAVolumeInsideIt() throws Exception {
         Path root = Path.of("/dev/shm");
         assumeTrue(Files.isDirectory(root));
 
-        assertThatThrownBy(() -> new FolderSwap(root, NOW).requirePossible())
-                .isInstanceOf(RefusedForSafetyException.class)
-                .hasMessageStartingWith("'/dev/shm' cannot be moved aside: it is the root of a disk. Copy it");
+        assertThat(new FolderSwap(root, NOW).copy()).isEqualTo(root.resolve("shm.before-recovery-20260102T030405Z"));
     }
 
     @Test

@@ -1,0 +1,53 @@
+package dev.quorumgate.app.bootstrap;
+
+import dev.quorumgate.cluster.recovery.Restore;
+import dev.quorumgate.common.text.FileFailure;
+import dev.quorumgate.config.NodeConfig;
+import dev.quorumgate.storage.folder.DataFolder;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Restores {@code --backup.restore-from} to the data folder of a node that begins a new cluster. */
+public final class FirstRestore {
+    private static final Logger logger = LoggerFactory.getLogger(FirstRestore.class);
+
+    private FirstRestore() {}
+
+    /** Restores at once if the node has no other members that could have a cluster already. */
+    public static void runIfAlone(NodeConfig config, DataFolder folder) throws IOException {
+        if (config.cluster().join().isEmpty()
+                && config.cluster().initialMembers().all().size() == 1) {
+            run(config, folder);
+        }
+    }
+
+    /** Does nothing without the flag, or if the folder has data. */
+    public static void run(NodeConfig config, DataFolder folder) throws IOException {
+        if (config.restoreFrom().isEmpty()
+                || folder.identity().filter(DataFolder.Identity::hasCluster).isPresent()) {
+            return;
+        }
+        Path file = config.restoreFrom().get();
+        NodeConfig.Cluster cluster = config.cluster();
+        if (!Files.isRegularFile(file)) {
+            throw new IOException("--backup.restore-from: there is no file '" + file
+                    + "'; name a backup, or remove the flag to begin without data");
+        }
+        try {
+            Restore restore = cluster.isAlone()
+                    ? Restore.alone(file, folder.path(), cluster.self())
+                    : Restore.among(file, folder.path(), cluster.self().name(), cluster.initialMembers());
+            restore.runIn(folder);
+            logger.atInfo()
+                    .addKeyValue("file", file)
+                    .addKeyValue("taken", restore.facts().manifest().taken())
+                    .log("restored a backup");
+        } catch (IOException e) {
+            throw new IOException(
+                    "--backup.restore-from: cannot restore '" + file + "': " + FileFailure.describe(e), e);
+        }
+    }
+}
