@@ -13,7 +13,7 @@ FROM $BASE AS build
 # The package of the JDK needs this folder for its man pages, and a slim image does not have it.
 RUN mkdir -p /usr/share/man/man1 \
  && apt-get update \
- && apt-get install -y --no-install-recommends openjdk-17-jdk-headless maven unzip ca-certificates \
+ && apt-get install -y --no-install-recommends openjdk-17-jdk-headless maven unzip busybox ca-certificates \
  && rm -rf /var/lib/apt/lists/*
 WORKDIR /src
 COPY . .
@@ -33,11 +33,15 @@ LABEL org.opencontainers.image.title="Quorumgate" \
       org.opencontainers.image.description="A replicated, durable, drop-in replacement for the Prometheus Pushgateway" \
       org.opencontainers.image.licenses="Apache-2.0"
 COPY --from=build /opt/quorumgate /opt/quorumgate
+# Health checks that were written for prom/pushgateway use its wget and nc.
+COPY --from=build /bin/busybox /bin/busybox
 COPY docker/entrypoint docker/healthy /usr/local/bin/
 # Created here, because the archive of classes depends on the times of the files, and the user below cannot write there.
+# A new volume gets the mode of its folder, and the container may run as any user. The files in it are private.
 RUN /opt/quorumgate/bin/quorumgate prepare \
  && ln -s /opt/quorumgate/bin/quorumgate /usr/local/bin/quorumgate \
- && mkdir /data && chown 65534:65534 /data
+ && ln -s busybox /bin/wget && ln -s busybox /bin/nc \
+ && install -d -m 1777 -o 65534 -g 65534 /data /pushgateway
 USER 65534:65534
 # Only a default: with --persistence.file, a new data folder goes beside that file, onto the volume of the Pushgateway.
 ENV QUORUMGATE_DEFAULT_STORAGE_PATH=/data
