@@ -1,13 +1,17 @@
 package dev.quorumgate.clustertests.harness.shipped;
 
+import com.google.gson.Gson;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.quorumgate.clustertests.harness.Build;
+import dev.quorumgate.clustertests.harness.Shell;
+import dev.quorumgate.clustertests.harness.programs.ClientTools;
 import dev.quorumgate.clustertests.harness.programs.Prometheus;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -16,10 +20,10 @@ import java.util.stream.Stream;
 
 /** The panels of {@code docker/monitoring/dashboard.json}, for a user who has selected the job "quorumgate" and all nodes. */
 public record Dashboard(JsonObject json) {
+    private static final Path FILE = Build.root().resolve("docker/monitoring/dashboard.json");
+
     public static Dashboard shipped() throws IOException {
-        return new Dashboard(
-                JsonParser.parseString(Files.readString(Build.root().resolve("docker/monitoring/dashboard.json")))
-                        .getAsJsonObject());
+        return new Dashboard(JsonParser.parseString(Files.readString(FILE)).getAsJsonObject());
     }
 
     /** All panels, including the rows. */
@@ -54,6 +58,27 @@ public record Dashboard(JsonObject json) {
                                 prometheus.query(query).stream().noneMatch(series -> Double.isFinite(last(series)))))
                 .map(Map.Entry::getKey)
                 .toList();
+    }
+
+    /** Returns a line for each stat with its colour, and for each row of a table, as Grafana's library formats them. */
+    public String shown(Prometheus prometheus) throws IOException, InterruptedException {
+        Map<String, List<Prometheus.Series>> answers = new TreeMap<>();
+        queries()
+                .forEach((title, all) -> answers.put(
+                        title,
+                        prometheus.query(all.get(0)).stream()
+                                .filter(series -> Double.isFinite(last(series)))
+                                .toList()));
+        return Shell.run(
+                        List.of(
+                                "node",
+                                Build.root()
+                                        .resolve("cluster-tests/src/test/clients/node/panels.js")
+                                        .toString(),
+                                FILE.toString()),
+                        Map.of("NODE_PATH", ClientTools.library("grafana").toString()),
+                        new Gson().toJson(answers))
+                .output();
     }
 
     /** The number in a panel that has one. */

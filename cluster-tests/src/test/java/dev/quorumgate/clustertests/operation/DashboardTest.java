@@ -1,0 +1,41 @@
+package dev.quorumgate.clustertests.operation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.clustertests.harness.ClusterNode;
+import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.FreePorts;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.programs.Prometheus;
+import dev.quorumgate.clustertests.harness.shipped.Dashboard;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Goal: people can read the dashboard. Method: Grafana's library formats what a Prometheus has scraped from a single node. */
+@ClusterTest
+@Tag("long")
+class DashboardTest {
+    private static final String RED = "#F2495C";
+
+    @Test
+    void aHealthyNodeHasNoRedPanelAndTablesBeginWithTheName(TestRun run) throws Exception {
+        ClusterNode node = run.cluster().nodes(1).start().node("n1");
+        node.gateway().push("/job/etl/shard/120", "rows 1\n");
+        node.gateway().get("/ping/job/backup/1");
+        Path configuration = Files.writeString(
+                run.folder("prometheus").resolve("prometheus.yml"),
+                "scrape_configs: [{job_name: quorumgate, honor_labels: true, scrape_interval: 1s, static_configs: [{targets: ['%s']}]}]"
+                        .formatted(node.address().http()));
+        Prometheus prometheus = Prometheus.start(
+                run, "prometheus", List.of(), configuration, "127.0.0.1:" + FreePorts.take(), List.of());
+        prometheus.awaitScrapes(3);
+
+        assertThat(Dashboard.shipped().shown(prometheus))
+                .contains("Losses tolerated: single node", "Failing jobs: Job=backup, Cause=exit_code")
+                .containsPattern("longest: Job=etl, Age=[\\d.]+ (s|mins?), .*shard=120\n")
+                .doesNotContain(RED, "Time=");
+    }
+}
