@@ -10,7 +10,7 @@
 #   sed 's|image: quorumgate:latest|image: registry.example.org/quorumgate:0.1.0|' docker/kubernetes/quorumgate.yaml | kubectl apply -f -
 #
 # Clients and Prometheus go to the service "quorumgate", port 9091; nobody but the nodes can reach 9191 and 9192, if the network of
-# your Kubernetes heeds policies. Any namespace will do. There must be three machines to run on.
+# your Kubernetes heeds policies. Any namespace will do.
 ---
 # Operators run commands in a pod (kubectl exec), so they need no other access.
 apiVersion: networking.k8s.io/v1
@@ -276,9 +276,29 @@ data:
       server n5 "${QUORUMGATE_GRPC_5}" proto h2 no-check track alive/n5
     .endif
     .endif
+  start: |
+    #!/bin/sh
+    # Starts HAProxy in its pod.
+    set -eu
+
+    # This address accepts IPv4 too, but HAProxy cannot start with it on a kernel without IPv6.
+    if [ -e /proc/net/if_inet6 ]; then
+      export BALANCER=:::9091 BALANCER_METRICS=:::8405
+    fi
+
+    # Kubernetes replaces the files of a renewed secret. A reload makes HAProxy read them, and closes no connection.
+    if [ -n "${BALANCER_CERTIFICATE:-}" ]; then
+      loaded=$(cksum <"$BALANCER_CERTIFICATE")
+      while sleep 5; do
+        found=$(cksum <"$BALANCER_CERTIFICATE") || continue
+        [ "$found" = "$loaded" ] || kill -USR2 $$
+        loaded=$found
+      done &
+    fi
+
+    exec haproxy -W -db -f /usr/local/etc/haproxy/haproxy.cfg
 ---
-# The members. They are not part of the pods, so that a change restarts none of them. A node that cannot start reads them at its
-# next attempt.
+# These settings are not part of the pods, so that a change restarts none of them. A node reads them at its next start.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -287,6 +307,8 @@ metadata:
     app.kubernetes.io/name: quorumgate
 data:
   QUORUMGATE_CLUSTER_INITIAL_MEMBERS: quorumgate-0=quorumgate-0.quorumgate-nodes:9191:9192,quorumgate-1=quorumgate-1.quorumgate-nodes:9191:9192,quorumgate-2=quorumgate-2.quorumgate-nodes:9191:9192
+  # If the cluster exists, a node with an empty volume waits to be added: quorumgate member add, or replace.
+  QUORUMGATE_CLUSTER_AUTO_JOIN: "true"
   # For commands: kubectl exec quorumgate-0 -- quorumgate status
   QUORUMGATE_ENDPOINTS: quorumgate-0.quorumgate-nodes:9192,quorumgate-1.quorumgate-nodes:9192,quorumgate-2.quorumgate-nodes:9192
 ---
@@ -300,9 +322,7 @@ metadata:
     app.kubernetes.io/component: gateway
 spec:
   type: ClusterIP
-  # Each client uses the HAProxy on its own machine. Otherwise it could be sent to one on a lost machine, until Kubernetes detects
-  # the loss after 40 seconds.
-  internalTrafficPolicy: Local
+  internalTrafficPolicy: Cluster
   selector:
     app.kubernetes.io/name: quorumgate-balancer
   ports:
@@ -396,8 +416,8 @@ spec:
       labels:
         app.kubernetes.io/name: quorumgate-balancer
       annotations:
-        # HAProxy reads this file only when it starts.
-        checksum/config: 13a5016f55571b0cc9bbfe31fdc8c680a22f0160149d1ceacc56fd0b6974d950
+        # HAProxy reads these files only when it starts.
+        checksum/config: 676f79f8bd54038b452d55bc30739793f1c12ac41f4b085a984f486c35ad32b8
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
@@ -415,6 +435,7 @@ spec:
         - name: haproxy
           image: haproxy:3.2
           imagePullPolicy: IfNotPresent
+          command: [sh, /usr/local/etc/haproxy/start]
           env:
             - name: NAMESPACE
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
@@ -484,6 +505,8 @@ spec:
   podManagementPolicy: Parallel
   updateStrategy:
     type: RollingUpdate
+    # Without a partition, a pod that is deleted during an update would come back with the old values.
+    rollingUpdate: {partition: 0}
   # A change of the number of nodes never deletes data.
   persistentVolumeClaimRetentionPolicy: {whenDeleted: Retain, whenScaled: Retain}
   selector:
@@ -508,14 +531,13 @@ spec:
         runAsUser: 65534
         seccompProfile:
           type: RuntimeDefault
-      # Two nodes on the same machine would fail together.
-      affinity:
-        podAntiAffinity:
-          requiredDuringSchedulingIgnoredDuringExecution:
-          - labelSelector:
-              matchLabels:
-                app.kubernetes.io/name: quorumgate
-            topologyKey: kubernetes.io/hostname
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: DoNotSchedule
+          labelSelector:
+            matchLabels:
+              app.kubernetes.io/name: quorumgate
       containers:
         - name: quorumgate
           image: quorumgate:latest
@@ -546,11 +568,11 @@ spec:
             requests:
               cpu: 250m
               memory: 256Mi
-          # Replaying a long log takes time.
+          # Restoring a backup takes time, and a pod in maintenance never passes this probe. So it has a day.
           startupProbe:
             httpGet: {path: "/-/healthy?scope=process", port: http}
             periodSeconds: 2
-            failureThreshold: 150
+            failureThreshold: 43200
             terminationGracePeriodSeconds: 30
           # Whether the process works. Having no leader does not count, or Kubernetes would restart the remaining nodes.
           # A failed probe runs the preStop hook, too. With the grace period of the pod, a hung node might be left for a day.
@@ -574,13 +596,16 @@ spec:
             preStop:
               # Moves leadership away before this node stops. If another node is down, the rest may be no majority without this
               # one. It then serves and votes until that node is back. It does not wait if all nodes are being stopped.
+              # The command needs the name in the certificate of the node, and must not depend on the DNS.
               exec:
                 command:
                   - sh
                   - -c
-                  - >-
-                    quorumgate drain "$QUORUMGATE_CLUSTER_NODE_ID" --wait 86340s
-                    --endpoints "$QUORUMGATE_CLUSTER_NODE_ID.quorumgate-nodes:9192" || true
+                  - |
+                    case " $QUORUMGATE_MAINTENANCE " in *" $QUORUMGATE_CLUSTER_NODE_ID "*) exit ;; esac
+                    host=$QUORUMGATE_CLUSTER_NODE_ID.quorumgate-nodes
+                    echo "127.0.0.1 $host" >/tmp/own-host && export QUORUMGATE_JAVA_OPTS=-Djdk.net.hosts.file=/tmp/own-host
+                    quorumgate drain "$QUORUMGATE_CLUSTER_NODE_ID" --endpoints "$host:9192" --wait 86340s || true
           securityContext:
             allowPrivilegeEscalation: false
             capabilities:

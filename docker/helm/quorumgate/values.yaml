@@ -2,9 +2,10 @@
 
 # Number of nodes: 1, 3 or 5.
 replicaCount: 3
-# Set this once the cluster exists: a node with an empty volume then waits to be added. README.md explains how to add nodes and
-# how to replace one that has lost its volume.
+# Has no effect. The nodes find out by themselves whether their cluster exists.
 founded: false
+# Pods that stay up without their node from their next start on, such as [quorumgate-0]. See "The majority is lost" in README.md.
+maintenance: []
 
 nameOverride: ""
 fullnameOverride: ""
@@ -35,15 +36,17 @@ balancer:
     repository: haproxy
     tag: "3.2"
     pullPolicy: IfNotPresent
-  # A secret with tls.crt and tls.key, for TLS with clients.
+  # A secret with tls.crt and tls.key, for TLS with clients. HAProxy follows its changes.
   tls:
     secretName: ""
   # Like the same values for the nodes below.
   resources:
     requests: {cpu: 50m, memory: 64Mi}
     limits: {memory: 512Mi}
-  # Replaces the default, which runs HAProxy as user 99. For OpenShift, write {runAsNonRoot: true}.
+  # Replaces the default, which runs HAProxy as user 99. For OpenShift, see examples/openshift.yaml.
   securityContext: {}
+  # Gives HAProxy room on a full machine. The default is the class of the nodes.
+  priorityClassName: ""
   podLabels: {}
   podAnnotations: {}
   nodeSelector: {}
@@ -58,6 +61,8 @@ service:
   # nodePort: 32100
   appProtocol: ""
   clusterIP: ""
+  # See "When a machine is lost" in README.md before you set this to Local.
+  internalTrafficPolicy: Cluster
   ipDualStack:
     enabled: false
     ipFamilies: [IPv6, IPv4]
@@ -103,6 +108,15 @@ persistentVolume:
   claimTemplateName: ""
 persistentVolumeLabels: {}
 
+# See "Backups" in README.md.
+backup:
+  # A claim with the mode ReadWriteMany. With it, each node writes a backup there at each interval, and keeps so many.
+  existingClaim: ""
+  interval: 6h
+  keep: 28
+  # A file on that claim, or an absolute path. A new cluster begins with its data. It has no effect while any node has data.
+  restoreFrom: ""
+
 # How long a stopping node may wait until the others are a majority without it. See "Updates" in README.md.
 terminationGracePeriodSeconds: 86400
 
@@ -111,9 +125,10 @@ strategy:
 podDisruptionBudget:
   maxUnavailable: 1
 
-# hard: never two nodes on one machine. soft: only if necessary. "": no rule. With affinity, the rule is soft, and a podAntiAffinity in
-# affinity replaces it.
-podAntiAffinity: hard
+# spread: evenly over the machines, so it also works on a single one. hard: never two nodes on one machine. soft: apart if possible.
+# "": no rule. With topologySpreadConstraints, spread means hard. With affinity, the rule is soft, and a podAntiAffinity in affinity
+# replaces it.
+podAntiAffinity: spread
 podAntiAffinityTopologyKey: kubernetes.io/hostname
 affinity: {}
 topologySpreadConstraints: []
@@ -193,10 +208,12 @@ route: {}
 # Accept values with which Prometheus scrapes the pushed metrics from each pod, such as the annotation prometheus.io/scrape.
 allowDuplicateScrapes: false
 
-# For the Prometheus Operator: creates the jobs "pushed" and "quorumgate", which the alerts in docker/monitoring need.
+# For the Prometheus Operator: creates one job "pushed" and one for the nodes, which the alerts need.
 serviceMonitor:
   enabled: false
   namespace: ""
+  # The label "job" of the nodes' metrics; by default quorumgate/NAMESPACE/NAME. It must begin with "quorumgate", and differ between releases.
+  nodesJob: ""
   # With this default, the chart takes the path from the flags.
   telemetryPath: /metrics
   interval: ""
@@ -214,3 +231,16 @@ serviceMonitor:
   metricRelabelings: []
   # Only for the job "pushed".
   relabelings: []
+
+# The alerts, for the Prometheus Operator. The namespace and the labels are by default those of serviceMonitor.
+prometheusRule:
+  enabled: false
+  namespace: ""
+  additionalLabels: {}
+
+# The dashboard, as a ConfigMap for Grafana's sidecar. Its default label is grafana_dashboard: "1".
+grafanaDashboard:
+  enabled: false
+  namespace: ""
+  labels: {}
+  annotations: {}

@@ -1,7 +1,7 @@
 {{/* Refuses values that cannot work, all in one message. Each check below prints one line for each problem. */}}
 {{- define "quorumgate.check" -}}
 {{- $problems := list -}}
-{{- range list "misplaced" "image" "memory" "flags" "volumes" "takeover" "updates" "pods" "network" "scrapes" "installed" -}}
+{{- range list "misplaced" "image" "memory" "flags" "volumes" "takeover" "badDay" "updates" "pods" "network" "scrapes" "installed" -}}
   {{- range include (print "quorumgate.check." .) $ | splitList "\n" -}}
     {{- with trim . }}{{ $problems = append $problems . }}{{ end -}}
   {{- end -}}
@@ -127,6 +127,26 @@ networkPolicy.enabled: 'write networkPolicy.allowAll or networkPolicy.customSele
 {{- end }}
 {{- end }}
 
+{{- define "quorumgate.check.badDay" }}
+{{- $name := include "quorumgate.name" . }}
+{{- $backup := .Values.backup | default dict }}
+{{- if and $backup.restoreFrom (not (or $backup.existingClaim (isAbs $backup.restoreFrom))) }}
+  backup.restoreFrom names a file on backup.existingClaim; set that too, or write an absolute path
+{{- end }}
+{{- if and $backup.existingClaim (gt (int .Values.replicaCount) 1) }}
+  {{- with ((lookup "v1" "PersistentVolumeClaim" (include "quorumgate.namespace" .) $backup.existingClaim).spec).accessModes }}
+    {{- if not (has "ReadWriteMany" .) }}
+      backup.existingClaim needs the mode ReadWriteMany, because all nodes mount it; "Backups" in the README of this chart has another way
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- range .Values.maintenance }}
+  {{- if not (regexMatch (printf "^%s-[0-%d]$" (regexQuoteMeta $name) (sub (int $.Values.replicaCount) 1)) .) }}
+    maintenance: '{{ . }}' is no pod of this release; write a name such as {{ $name }}-0
+  {{- end }}
+{{- end }}
+{{- end }}
+
 {{- define "quorumgate.check.updates" }}
 {{- if eq (toString (.Values.strategy).type) "Recreate" }}
   strategy.type Recreate would stop all nodes at once; use RollingUpdate or OnDelete
@@ -232,8 +252,17 @@ networkPolicy.enabled: 'write networkPolicy.allowAll or networkPolicy.customSele
   {{- include "quorumgate.check.firstInstallation" . }}
 {{- else if ne $set.spec.serviceName (print $name "-nodes") }}
   the StatefulSet {{ $name }} belongs to another chart, and Kubernetes cannot convert it; uninstall that release first, which keeps the claims of a StatefulSet
-{{- else if and $set.spec.replicas (not .Values.founded) (ne (int $set.spec.replicas) (int .Values.replicaCount)) }}
-  replicaCount was {{ $set.spec.replicas }}: a cluster changes its members by commands; see "More or fewer nodes" in the README of this chart
+{{- else }}
+  {{- /* A node that was removed from its cluster stops, so a ready one is a member. */}}
+  {{- range untilStep (int .Values.replicaCount) (int $set.spec.replicas) 1 }}
+    {{- if eq "ready" (include "quorumgate.podState" (list $ .)) }}
+      replicaCount was {{ $set.spec.replicas }}, and {{ $name }}-{{ . }} is still a member; first run: kubectl exec -n {{ $namespace }} {{ $name }}-0 -- quorumgate member remove {{ $name }}-{{ . }}
+    {{- end }}
+  {{- end }}
+  {{- $size := (first $set.spec.volumeClaimTemplates).spec.resources.requests.storage }}
+  {{- if ne (include "quorumgate.number" (list "" $size) | float64) (include "quorumgate.number" (list "persistentVolume.size" .Values.persistentVolume.size) | float64) }}
+    persistentVolume.size was {{ $size }}, and Kubernetes cannot change it in a StatefulSet; see "Grow the disks" in the README of this chart
+  {{- end }}
 {{- end }}
 {{- end }}
 

@@ -61,7 +61,7 @@ imagePullSecrets:
 
 {{- define "quorumgate.webSecret" -}}
 {{- with .Values.webConfiguration }}
-{{- if (.existingSecret).name }}{{ .existingSecret.name }}{{ else if .basicAuthUsers }}{{ include "quorumgate.name" $ }}-web{{ end }}
+{{- if (.existingSecret).name }}{{ .existingSecret.name }}{{ else if .basicAuthUsers }}{{ include "quorumgate.name" $ }}-users{{ end }}
 {{- end }}
 {{- end -}}
 
@@ -121,13 +121,47 @@ imagePullSecrets:
 {{- define "quorumgate.affinity" -}}
 {{- $affinity := deepCopy (.Values.affinity | default dict) -}}
 {{- $apart := dict "topologyKey" .Values.podAntiAffinityTopologyKey "labelSelector" (dict "matchLabels" (include "quorumgate.labels" . | fromYaml)) -}}
-{{- if $affinity.podAntiAffinity -}}
-{{- else if and (eq (toString .Values.podAntiAffinity) "hard") (not $affinity) -}}
+{{- $rule := toString .Values.podAntiAffinity | replace "spread" "hard" -}}
+{{- if or $affinity.podAntiAffinity (include "quorumgate.spreads" .) -}}
+{{- else if and (eq $rule "hard") (not $affinity) -}}
   {{- $_ := set $affinity "podAntiAffinity" (dict "requiredDuringSchedulingIgnoredDuringExecution" (list $apart)) -}}
-{{- else if has (toString .Values.podAntiAffinity) (list "hard" "soft") -}}
+{{- else if has $rule (list "hard" "soft") -}}
   {{- $_ := set $affinity "podAntiAffinity" (dict "preferredDuringSchedulingIgnoredDuringExecution" (list (dict "weight" 100 "podAffinityTerm" $apart))) -}}
 {{- end -}}
 {{- with $affinity }}{{ toYaml . }}{{ end -}}
+{{- end -}}
+
+{{/* Not empty if the chart spreads the nodes evenly. Unlike a hard affinity, that also works on a single machine. */}}
+{{- define "quorumgate.spreads" -}}
+{{- if and (eq (toString .Values.podAntiAffinity) "spread") (not (or .Values.affinity .Values.topologySpreadConstraints)) }}yes{{ end -}}
+{{- end -}}
+
+{{- define "quorumgate.spread" -}}
+{{- if include "quorumgate.spreads" . -}}
+- maxSkew: 1
+  topologyKey: {{ .Values.podAntiAffinityTopologyKey }}
+  whenUnsatisfiable: DoNotSchedule
+  labelSelector:
+    matchLabels:
+      {{- include "quorumgate.labels" . | nindent 6 }}
+{{- else -}}
+{{- with .Values.topologySpreadConstraints }}{{ toYaml . }}{{ end -}}
+{{- end -}}
+{{- end -}}
+
+{{/* The label "job" of the nodes' own metrics. The alerts take each such job for one cluster. */}}
+{{- define "quorumgate.job" -}}
+{{- .Values.serviceMonitor.nodesJob | default (printf "quorumgate/%s/%s" (include "quorumgate.namespace" .) (include "quorumgate.name" .)) -}}
+{{- end -}}
+
+{{/* Takes the root and the number of a pod. Returns "ready", "unready", or nothing if Helm sees no such pod. */}}
+{{- define "quorumgate.podState" -}}
+{{- $root := index . 0 -}}
+{{- with lookup "v1" "Pod" (include "quorumgate.namespace" $root) (printf "%s-%d" (include "quorumgate.name" $root) (index . 1)) -}}
+  {{- $state := "unready" -}}
+  {{- range .status.conditions }}{{ if and (eq .type "Ready") (eq .status "True") }}{{ $state = "ready" }}{{ end }}{{ end -}}
+  {{- $state -}}
+{{- end -}}
 {{- end -}}
 
 {{/* The name of the volume with the data, and the beginning of the names of its claims. */}}

@@ -1,6 +1,7 @@
 {{- $name := include "quorumgate.name" . }}
 {{- $balancer := .Values.balancer }}
 {{- $configuration := .Files.Get "haproxy.cfg" }}
+{{- $start := .Files.Get "start-haproxy" }}
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -10,6 +11,8 @@ metadata:
 data:
   haproxy.cfg: |
     {{- $configuration | trim | nindent 4 | replace "\n    \n" "\n\n" }}
+  start: |
+    {{- $start | trim | nindent 4 | replace "\n    \n" "\n\n" }}
 ---
 # Sends a request to another node if its node fails, and detects within two seconds that a node is down.
 apiVersion: apps/v1
@@ -38,8 +41,8 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
       annotations:
-        # HAProxy reads this file only when it starts.
-        checksum/config: {{ sha256sum $configuration }}
+        # HAProxy reads these files only when it starts.
+        checksum/config: {{ print $configuration $start | sha256sum }}
         {{- with $balancer.podAnnotations }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
@@ -61,6 +64,9 @@ spec:
         fsGroup: 99
         seccompProfile: {type: RuntimeDefault}
         {{- end }}
+      {{- with $balancer.priorityClassName | default .Values.priorityClassName }}
+      priorityClassName: {{ . }}
+      {{- end }}
       {{- with $balancer.nodeSelector }}
       nodeSelector:
         {{- toYaml . | nindent 8 }}
@@ -87,6 +93,7 @@ spec:
         - name: haproxy
           image: {{ include "quorumgate.image" (list . $balancer.image) }}
           imagePullPolicy: {{ $balancer.image.pullPolicy }}
+          command: [sh, /usr/local/etc/haproxy/start]
           env:
             - name: NAMESPACE
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}

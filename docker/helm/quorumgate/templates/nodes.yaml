@@ -3,13 +3,13 @@
 {{- $web := include "quorumgate.webSecret" . }}
 {{- $data := include "quorumgate.dataVolume" . }}
 {{- $takeover := include "quorumgate.takeover" . | fromJson }}
+{{- $backup := .Values.backup | default dict }}
 {{- /* The values may have their own volume for /tmp, or one with that name. */}}
 {{- $tmp := "tmp" }}
 {{- range .Values.extraVolumes }}{{ if eq .name "tmp" }}{{ $tmp = "quorumgate-tmp" }}{{ end }}{{ end }}
 {{- range .Values.extraVolumeMounts }}{{ if eq (clean .mountPath) "/tmp" }}{{ $tmp = "" }}{{ end }}{{ end }}
 {{- if eq (clean .Values.persistentVolume.mountPath) "/tmp" }}{{ $tmp = "" }}{{ end }}
-# The members. They are not part of the pods, so that a change restarts none of them. A node that cannot start reads them at its
-# next attempt.
+# These settings are not part of the pods, so that a change restarts none of them. A node reads them at its next start.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -17,11 +17,14 @@ metadata:
   labels:
     {{- include "quorumgate.labels" . | nindent 4 }}
 data:
-  {{- if .Values.founded }}
-  # Without effect on a node that has its data. Other nodes wait to be added: quorumgate member add, or replace.
-  QUORUMGATE_CLUSTER_JOIN: {{ include "quorumgate.endpoints" . }}
-  {{- else }}
   QUORUMGATE_CLUSTER_INITIAL_MEMBERS: {{ include "quorumgate.initialMembers" . }}
+  # If the cluster exists, a node with an empty volume waits to be added: quorumgate member add, or replace.
+  QUORUMGATE_CLUSTER_AUTO_JOIN: "true"
+  {{- with $backup.restoreFrom }}
+  QUORUMGATE_BACKUP_RESTORE_FROM: {{ ternary . (print "/backups/" .) (isAbs .) | quote }}
+  {{- end }}
+  {{- with .Values.maintenance }}
+  QUORUMGATE_MAINTENANCE: {{ join " " . | quote }}
   {{- end }}
   # For commands: kubectl exec {{ $name }}-0 -- quorumgate status
   QUORUMGATE_ENDPOINTS: {{ include "quorumgate.endpoints" . }}
@@ -45,8 +48,9 @@ spec:
   updateStrategy:
     type: {{ (.Values.strategy).type | default "RollingUpdate" }}
     {{- /* Nodes are always updated one by one, so maxSurge and maxUnavailable have no effect. */}}
-    {{- with pick ((.Values.strategy).rollingUpdate | default dict) "partition" }}
-    rollingUpdate: {{ toJson . }}
+    {{- if ne (toString (.Values.strategy).type) "OnDelete" }}
+    # Without a partition, a pod that is deleted during an update would come back with the old values.
+    rollingUpdate: {partition: {{ ((.Values.strategy).rollingUpdate).partition | default 0 }}}
     {{- end }}
   # A change of the number of nodes never deletes data.
   persistentVolumeClaimRetentionPolicy: {whenDeleted: Retain, whenScaled: Retain}
@@ -90,9 +94,9 @@ spec:
       tolerations:
         {{- toYaml . | nindent 8 }}
       {{- end }}
-      {{- with .Values.topologySpreadConstraints }}
+      {{- with include "quorumgate.spread" . }}
       topologySpreadConstraints:
-        {{- toYaml . | nindent 8 }}
+        {{- . | nindent 8 }}
       {{- end }}
       {{- with .Values.hostAliases }}
       hostAliases:
@@ -131,6 +135,11 @@ spec:
             {{- if $web }}
             - {name: QUORUMGATE_WEB_CONFIG_FILE, value: /etc/quorumgate/web/web-config.yaml}
             {{- end }}
+            {{- if $backup.existingClaim }}
+            - {name: QUORUMGATE_BACKUP_PATH, value: /backups}
+            - {name: QUORUMGATE_BACKUP_INTERVAL, value: {{ $backup.interval | default "6h" | quote }}}
+            - {name: QUORUMGATE_BACKUP_KEEP, value: {{ $backup.keep | default 28 | quote }}}
+            {{- end }}
             {{- with .Values.trustedProxies }}
             - {name: QUORUMGATE_WEB_TRUSTED_PROXIES, value: {{ join "," . | quote }}}
             {{- end }}
@@ -154,11 +163,11 @@ spec:
           resources:
             {{- include "quorumgate.nodeResources" . | nindent 12 }}
           {{- if .Values.liveness.enabled }}
-          # Replaying a long log takes time.
+          # Restoring a backup takes time, and a pod in maintenance never passes this probe. So it has a day.
           startupProbe:
             httpGet: {path: "{{ include "quorumgate.routePrefix" . }}/-/healthy?scope=process", port: http}
             periodSeconds: 2
-            failureThreshold: 150
+            failureThreshold: 43200
             terminationGracePeriodSeconds: 30
           # Whether the process works. Having no leader does not count, or Kubernetes would restart the remaining nodes.
           # A failed probe runs the preStop hook, too. With the grace period of the pod, a hung node might be left for a day.
@@ -179,19 +188,25 @@ spec:
             preStop:
               # Moves leadership away before this node stops. If another node is down, the rest may be no majority without this
               # one. It then serves and votes until that node is back. It does not wait if all nodes are being stopped.
+              # The command needs the name in the certificate of the node, and must not depend on the DNS.
               exec:
                 command:
                   - sh
                   - -c
-                  - >-
-                    quorumgate drain "$QUORUMGATE_CLUSTER_NODE_ID" --wait {{ max 0 (sub (int .Values.terminationGracePeriodSeconds) 60) }}s
-                    --endpoints "$QUORUMGATE_CLUSTER_NODE_ID.{{ $nodes }}:9192" || true
+                  - |
+                    case " $QUORUMGATE_MAINTENANCE " in *" $QUORUMGATE_CLUSTER_NODE_ID "*) exit ;; esac
+                    host=$QUORUMGATE_CLUSTER_NODE_ID.{{ $nodes }}
+                    echo "127.0.0.1 $host" >/tmp/own-host && export QUORUMGATE_JAVA_OPTS=-Djdk.net.hosts.file=/tmp/own-host
+                    quorumgate drain "$QUORUMGATE_CLUSTER_NODE_ID" --endpoints "$host:9192" --wait {{ max 0 (sub (int .Values.terminationGracePeriodSeconds) 60) }}s || true
           securityContext:
             {{- toYaml .Values.containerSecurityContext | nindent 12 }}
           volumeMounts:
             - {name: {{ $data }}, mountPath: {{ .Values.persistentVolume.mountPath }}{{ with .Values.persistentVolume.subPath }}, subPath: {{ quote . }}{{ end }}}
             {{- with $takeover.mount }}
             - {name: pushgateway-claim, mountPath: {{ . }}, readOnly: true{{ with $.Values.persistentVolume.subPath }}, subPath: {{ quote . }}{{ end }}}
+            {{- end }}
+            {{- if $backup.existingClaim }}
+            - {name: quorumgate-backups, mountPath: /backups}
             {{- end }}
             {{- with $tmp }}
             # The JVM unpacks native libraries there.
@@ -211,6 +226,9 @@ spec:
         {{- end }}
       volumes:
         - {name: {{ $tmp | default "quorumgate-tmp" }}, emptyDir: {}}
+        {{- with $backup.existingClaim }}
+        - {name: quorumgate-backups, persistentVolumeClaim: {claimName: {{ quote . }}}}
+        {{- end }}
         {{- if $takeover.mount }}
         - {name: pushgateway-claim, persistentVolumeClaim: {claimName: {{ quote $takeover.claim }}, readOnly: true}}
         {{- end }}

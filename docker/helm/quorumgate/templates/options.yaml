@@ -21,14 +21,16 @@ automountServiceAccountToken: {{ .Values.automountServiceAccountToken | default 
 apiVersion: v1
 kind: Secret
 metadata:
-  {{- include "quorumgate.metadata" (list $ "-web") | nindent 2 }}
+  {{- include "quorumgate.metadata" (list $ "-users") | nindent 2 }}
   labels:
     {{- include "quorumgate.labels" $ | nindent 4 }}
 stringData:
   web-config.yaml: |
     basic_auth_users:
       {{- range $user, $password := .basicAuthUsers }}
-      {{ $user | quote }}: {{ htpasswd $user $password | trimPrefix (printf "%s:" $user) | quote }}
+      {{- /* htpasswd has a random salt, so tools such as Argo CD would see a change each time. */}}
+      {{- $salt := printf "%s/%s/%s" (include "quorumgate.namespace" $) $name $user | sha256sum | trunc 32 }}
+      {{ $user | quote }}: {{ printf "$sha256$%s$%s" $salt (print $salt $password | sha256sum) | quote }}
       {{- end }}
 {{- end }}
 {{- end }}

@@ -99,7 +99,7 @@ spec:
       {{- end }}
       {{- end }}
       relabelings:
-        - {targetLabel: job, replacement: quorumgate}
+        - {targetLabel: job, replacement: {{ include "quorumgate.job" . | quote }}}
 {{- end }}
 
 {{- define "quorumgate.scrape" -}}

@@ -33,13 +33,16 @@ spec:
   loadBalancerSourceRanges: {{ toJson . }}
   {{- end }}
   {{- $balancer := $.Values.balancer }}
-  {{- if and (eq $balancer.kind "DaemonSet") (not (or $balancer.nodeSelector $balancer.affinity $balancer.tolerations)) }}
-  # Each client uses the HAProxy on its own machine. Otherwise it could be sent to one on a lost machine, until Kubernetes detects
-  # the loss after 40 seconds.
-  internalTrafficPolicy: Local
-  {{- if ne .type "ClusterIP" }}
-  externalTrafficPolicy: Local
+  internalTrafficPolicy: {{ .internalTrafficPolicy | default "Cluster" }}
+  {{- if semverCompare ">=1.34.0-0" $.Capabilities.KubeVersion.Version }}
+  # A client uses the HAProxy on its own machine, if that is ready. Otherwise it could be sent to one on a lost machine, until
+  # Kubernetes detects the loss after 40 seconds.
+  trafficDistribution: PreferSameNode
   {{- end }}
+  {{- if ne .type "ClusterIP" }}
+  {{- /* Only a load balancer checks which machines have a ready HAProxy. */}}
+  {{- $isEverywhere := and (eq $balancer.kind "DaemonSet") (not (or $balancer.nodeSelector $balancer.affinity $balancer.tolerations)) }}
+  externalTrafficPolicy: {{ ternary "Local" "Cluster" (and $isEverywhere (eq .type "LoadBalancer")) }}
   {{- end }}
   selector:
     {{- include "quorumgate.balancerLabels" $ | nindent 4 }}

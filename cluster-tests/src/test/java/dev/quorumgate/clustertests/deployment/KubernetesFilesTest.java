@@ -19,6 +19,7 @@ import dev.quorumgate.clustertests.harness.Certificates;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.programs.ClientTools;
 import dev.quorumgate.clustertests.harness.shipped.Chart;
+import dev.quorumgate.clustertests.harness.shipped.Dashboard;
 import dev.quorumgate.clustertests.harness.shipped.Manifest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -94,6 +95,50 @@ class KubernetesFilesTest {
         assertThat(MANIFEST).content().doesNotContain(variable);
     }
 
+    @ParameterizedTest
+    @CsvSource({"1.27.0, false", "1.33.5, false", "1.34.0-gke.1, true"})
+    void trafficFallsBackToAnotherMachineInEachVersion(String version, boolean prefersOwn) throws Exception {
+        String rendered = Chart.template(List.of("--kube-version=" + version, "--set=service.type=NodePort"))
+                .output();
+
+        assertThat(rendered).contains("internalTrafficPolicy: Cluster", "externalTrafficPolicy: Cluster");
+        assertThat(rendered.contains("trafficDistribution: PreferSameNode")).isEqualTo(prefersOwn);
+    }
+
+    @Test
+    void passwordsRenderAlikeEachTime() throws Exception {
+        assertThat(example("password"))
+                .contains("basic_auth_users")
+                .doesNotContain("change-me")
+                .isEqualTo(example("password"));
+    }
+
+    @Test
+    void openShiftChoosesAllUsers() throws Exception {
+        assertThat(example("openshift")).contains("runAsNonRoot").doesNotContain("runAsUser", "runAsGroup", "fsGroup:");
+    }
+
+    @Test
+    void aReleaseHasItsOwnJobTheAlertsAndTheDashboard(@TempDir Path folder) throws Exception {
+        Manifest manifest = Manifest.parse(example("scrape"));
+        JsonObject rule = manifest.of("PrometheusRule").get(0);
+        Path rules =
+                Files.writeString(folder.resolve("rules.yml"), at(rule, "spec").toString());
+
+        assertThat(manifest.of("ServiceMonitor").toString()).contains("quorumgate/staging/quorumgate");
+        assertThat(at(rule, "metadata", "labels").keySet()).contains("release");
+        assertThat(rules).content().contains("QuorumgateNoLeader", "quorumgate/staging/quorumgate");
+        Shell.require(List.of(ClientTools.peer("promtool").toString(), "check", "rules", rules.toString()));
+        assertThat(json(configuration(manifest, "quorumgate-dashboard").getOrDefault("quorumgate.json", "")))
+                .isEqualTo(Dashboard.shipped().json());
+    }
+
+    private static String example(String name) throws Exception {
+        return Chart.template(List.of(
+                        "--namespace=staging", "--values=" + Chart.FOLDER.resolve("examples/" + name + ".yaml")))
+                .output();
+    }
+
     static Stream<List<String>> charts() throws IOException {
         List<List<String>> charts = new ArrayList<>(List.of(
                 List.of("--set=replicaCount=1,liveness.probe.terminationGracePeriodSeconds=null"),
@@ -124,6 +169,8 @@ class KubernetesFilesTest {
                 "replicaCount=2              | value must be one of 1, 3, 5",
                 "persistentVolume.enabled=no | persistentVolume.enabled must be true",
                 "strategy.type=Recreate      | would stop all nodes at once",
+                "maintenance={quorumgate-3}  | is no pod of this release",
+                "backup.restoreFrom=a.qgb    | names a file on backup.existingClaim",
                 "lifecycle.preStop=x         | lifecycle cannot be changed",
                 "extraArgs={--otlp.grpc-listen-address=:4317} | the chart sets --otlp.grpc-listen-address",
             })
@@ -206,9 +253,8 @@ class KubernetesFilesTest {
         String endpoints = eachNode(replicas, "quorumgate-%d." + service + ":9192");
         assertThat(configuration(manifest, "quorumgate"))
                 .containsEntry("QUORUMGATE_ENDPOINTS", endpoints)
-                .containsAnyOf(
-                        Map.entry("QUORUMGATE_CLUSTER_INITIAL_MEMBERS", members),
-                        Map.entry("QUORUMGATE_CLUSTER_JOIN", endpoints));
+                .containsEntry("QUORUMGATE_CLUSTER_INITIAL_MEMBERS", members)
+                .containsEntry("QUORUMGATE_CLUSTER_AUTO_JOIN", "true");
     }
 
     private static Map<String, String> configuration(Manifest manifest, String name) {

@@ -180,7 +180,7 @@ class PushgatewayValuesTest {
         assertIs(at(node(manifest), "livenessProbe", "httpGet"), "{path: '/-/healthy?scope=process', port: http}");
         assertIs(at(node(manifest), "readinessProbe", "tcpSocket"), "{port: http}");
         assertThat(at(node(manifest), "readinessProbe").keySet()).doesNotContain("httpGet");
-        assertIs(set.get("updateStrategy"), "{type: RollingUpdate}");
+        assertIs(set.get("updateStrategy"), "{type: RollingUpdate, rollingUpdate: {partition: 0}}");
         assertThat(at(pod, "affinity").keySet()).containsExactly("nodeAffinity", "podAntiAffinity");
         assertThat(at(pod, "affinity").toString()).doesNotContain("required");
         assertIs(

@@ -70,7 +70,9 @@ public record Manifest(List<JsonObject> objects) {
                 case "Secret" -> V1Secret.validateJsonElement(object);
                 case "Service" -> V1Service.validateJsonElement(object);
                 case "ServiceAccount" -> V1ServiceAccount.validateJsonElement(object);
-                case "ServiceMonitor", "HTTPRoute" -> {} // custom resources, whose models are not here
+                case "ServiceMonitor",
+                        "PrometheusRule",
+                        "HTTPRoute" -> {} // custom resources, whose models are not here
                 case "StatefulSet" -> V1StatefulSet.validateJsonElement(object);
                 default -> throw new IllegalArgumentException("no schema for " + kind(object));
             }
