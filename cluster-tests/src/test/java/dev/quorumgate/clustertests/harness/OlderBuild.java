@@ -57,6 +57,11 @@ public final class OlderBuild implements Program {
         return Shell.run(List.of("bash", "-c", line, "build", root, revision, folder.toString()), BUILDING_MAX);
     }
 
+    /** The folder with the files of that revision. */
+    public Path checkout() {
+        return checkout;
+    }
+
     @Override
     public List<String> command(Path temporary) {
         List<String> command = new ArrayList<>(

@@ -1,0 +1,78 @@
+package dev.quorumgate.clustertests.harness.kubernetes;
+
+import static dev.quorumgate.clustertests.harness.kubernetes.ApiServer.text;
+import static dev.quorumgate.clustertests.harness.shipped.Manifest.at;
+import static dev.quorumgate.clustertests.harness.shipped.Manifest.list;
+import static dev.quorumgate.clustertests.harness.shipped.Manifest.name;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/** Stands in for the kubelets of all machines, and for a provisioner of volumes. It runs in the folder and the network of the cluster. */
+public final class Kubelet {
+    static final String READY = "the kubelets are running";
+
+    private final Map<String, Pod> pods = new HashMap<>();
+
+    private Kubelet() {}
+
+    public static void main(String[] arguments) throws IOException, InterruptedException {
+        Kubelet kubelet = new Kubelet();
+        System.out.println(READY);
+        while (true) {
+            provideVolumes();
+            kubelet.followPods();
+            TimeUnit.MILLISECONDS.sleep(500);
+        }
+    }
+
+    static Path folderOf(JsonObject claim) {
+        return Path.of("volumes", text(at(claim, "metadata"), "uid")).toAbsolutePath();
+    }
+
+    private static void provideVolumes() throws IOException, InterruptedException {
+        for (JsonObject claim : list(ApiServer.get("persistentvolumeclaims"), "items")) {
+            Path folder = folderOf(claim);
+            if (Files.notExists(folder)) {
+                Files.createDirectories(folder.resolve("lost+found"));
+                ApiServer.send("POST", "persistentvolumes", """
+    {metadata: {name: '%1$s'}, spec: {storageClassName: folders, capacity: %2$s, accessModes: %3$s, hostPath: {path: '%4$s'},
+     claimRef: {namespace: '%5$s', name: '%6$s', uid: '%1$s'}}}
+    """.formatted(
+                                folder.getFileName(),
+                                at(claim, "spec", "resources", "requests"),
+                                at(claim, "spec").get("accessModes"),
+                                folder,
+                                text(at(claim, "metadata"), "namespace"),
+                                name(claim)));
+            }
+        }
+    }
+
+    private void followPods() throws IOException, InterruptedException {
+        Set<String> wanted = new HashSet<>();
+        for (JsonObject pod : list(ApiServer.get("pods"), "items")) {
+            String uid = text(at(pod, "metadata"), "uid");
+            if (at(pod, "spec").has("nodeName") && !pods.containsKey(uid)) {
+                Pod started = new Pod(pod, pods.size() + 2);
+                pods.put(uid, started);
+                new Thread(started, name(pod)).start();
+            }
+            if (!at(pod, "metadata").has("deletionTimestamp")) {
+                wanted.add(uid);
+            }
+        }
+        pods.forEach((uid, pod) -> {
+            if (!wanted.contains(uid)) {
+                pod.delete();
+            }
+        });
+    }
+}

@@ -1,0 +1,126 @@
+package dev.quorumgate.clustertests.harness.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.quorumgate.clustertests.harness.Build;
+import dev.quorumgate.clustertests.harness.JavaCommand;
+import dev.quorumgate.clustertests.harness.NodeProcess;
+import dev.quorumgate.clustertests.harness.Shell;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.programs.ClientTools;
+import dev.quorumgate.clustertests.harness.shipped.Chart;
+import dev.quorumgate.clustertests.harness.shipped.Guide;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** A Kubernetes with the machines m1, m2 and so on. The logs of its programs and pods are in the data folder of the test. */
+public final class Kubernetes {
+    private final TestRun run;
+    private final Path folder;
+    private final int machines;
+    private final List<String> inside;
+
+    private Kubernetes(TestRun run, Path folder, int machines, List<String> inside) {
+        this.run = run;
+        this.folder = folder;
+        this.machines = machines;
+        this.inside = inside;
+    }
+
+    /** Starts it, or skips the test. */
+    public static Kubernetes start(TestRun run, int machines) throws IOException, InterruptedException {
+        assumeTrue(
+                Shell.has("nft")
+                        && Shell.has("haproxy")
+                        && Shell.run(List.of("unshare", "--net", "true")).succeeded(),
+                "skipped: Kubernetes needs root, nftables and HAProxy");
+        Path folder = run.folder("kubernetes");
+        Files.createDirectory(folder.resolve("registry"));
+        Path programs = ClientTools.library("kubernetes");
+        List<String> environment = List.of(
+                "env",
+                "-i",
+                "--chdir=" + Build.root(),
+                "PATH=" + Build.root().resolve("cluster-tests/src/test/kubernetes") + ":" + programs + ":"
+                        + ClientTools.library("helm") + ":/usr/sbin:/usr/bin",
+                "HOME=" + folder,
+                "LAB=" + folder,
+                "KUBECONFIG=" + folder.resolve("kubeconfig"),
+                "KUBERNETES=" + programs,
+                "ETCD=" + ClientTools.peer("etcd"),
+                "JAVA_HOME=" + System.getProperty("java.home"));
+        List<String> command = new ArrayList<>(environment);
+        command.addAll(List.of(
+                "unshare", "--net", "--mount-proc", "--pid", "--kill-child", "cluster", Integer.toString(machines)));
+        command.addAll(JavaCommand.of(run.temporary("kubelet"), List.of(), System.getProperty("java.class.path")));
+        command.add(Kubelet.class.getName());
+        NodeProcess process = run.process("kubernetes", command);
+        process.start();
+        await().atMost(Duration.ofMinutes(3))
+                .failFast(() -> !process.isRunning())
+                .until(() -> process.log().says(Kubelet.READY));
+        long first = ProcessHandle.of(process.pid())
+                .orElseThrow()
+                .children()
+                .findFirst()
+                .orElseThrow()
+                .pid();
+        List<String> inside = new ArrayList<>(List.of("nsenter", "--target=" + first, "--net", "--mount", "--pid"));
+        inside.addAll(environment);
+        return new Kubernetes(run, folder, machines, inside);
+    }
+
+    int machines() {
+        return machines;
+    }
+
+    /** Runs a line of bash in the checkout, as an operator of this cluster. */
+    public Shell.Result attempt(String line) throws IOException, InterruptedException {
+        return Shell.run(Stream.concat(inside.stream(), Stream.of("bash", "-e", "-o", "pipefail", "-c", line))
+                .toList());
+    }
+
+    /** Runs a line that must succeed, and returns its output. */
+    public String run(String line) throws IOException, InterruptedException {
+        long begun = System.nanoTime();
+        Shell.Result result = attempt(line);
+        run.note(TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begun) + " s: " + line.strip());
+        assertThat(result.exitCode()).as("%s%n%s", line, result.output()).isZero();
+        return result.output().strip();
+    }
+
+    /** Returns the commands of a section of the chart's README. */
+    public static List<String> commands(String section) {
+        return Guide.read(Chart.FOLDER.resolve("README.md")).commands(section);
+    }
+
+    /** Runs all commands of such a section. */
+    public void follow(String section) throws IOException, InterruptedException {
+        for (String line : commands(section)) {
+            run(line);
+        }
+    }
+
+    /** Changes values of the release, and returns what Helm says. */
+    public String upgrade(String options) throws IOException, InterruptedException {
+        return run("helm upgrade quorumgate docker/helm/quorumgate --reuse-values " + options);
+    }
+
+    /** Waits until all pods have their newest values and are ready. */
+    public void awaitRollout() throws IOException, InterruptedException {
+        run("kubectl rollout status statefulset/quorumgate && kubectl rollout status daemonset/quorumgate-balancer");
+    }
+
+    /** Returns all that the pods of this name and their hooks have printed. */
+    public String log(String pod) throws IOException {
+        return Files.readString(folder.resolve("pods").resolve(pod).resolve("log"));
+    }
+}

@@ -1,0 +1,62 @@
+package dev.quorumgate.clustertests.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.kubernetes.Jobs;
+import dev.quorumgate.clustertests.harness.kubernetes.Kubernetes;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Goal: the README of the chart brings all pushes back after the loss of one, two and all three volumes. */
+@ClusterTest
+@Tag("long")
+@Timeout(value = 20, unit = TimeUnit.MINUTES)
+class BadDayTest {
+    @Test
+    void allPushesComeBack(TestRun run) throws Exception {
+        Kubernetes cluster = Kubernetes.start(run, 3);
+        cluster.follow("Install");
+        assertThat(cluster.run(
+                        "kubectl get pod -l app.kubernetes.io/name=quorumgate -o 'jsonpath={.items[*].spec.nodeName}'"))
+                .contains("m1", "m2", "m3");
+        Jobs jobs = new Jobs(cluster);
+        jobs.pushDuring(() -> cluster.follow("A volume is lost"));
+
+        cluster.run("kubectl exec quorumgate-0 -- quorumgate verify");
+        loseVolumes(cluster, "{1,2}");
+        cluster.follow("The majority is lost");
+        jobs.assertAllAreStored();
+
+        cluster.run("""
+    kubectl create -f - <<END
+    apiVersion: v1
+    kind: PersistentVolumeClaim
+    metadata: {name: backups}
+    spec: {accessModes: [ReadWriteMany], resources: {requests: {storage: 1Gi}}}
+    END
+    """);
+        cluster.follow("Backups");
+        String file = cluster.run("kubectl exec quorumgate-0 -- ls /backups | grep 'qgb$' | tail -n 1");
+        loseVolumes(cluster, "{0,1,2}");
+        cluster.awaitRollout();
+        for (String line : Kubernetes.commands("All volumes are lost")) {
+            cluster.run(line.replaceFirst("[^=]+\\.qgb", file));
+        }
+        jobs.assertAllAreStored();
+
+        // The value for the restore is still set.
+        jobs.pushDuring(() -> cluster.follow("A volume is lost"));
+        run.note(jobs.toString());
+    }
+
+    /** The nodes get no time for their preStop hooks. */
+    private static void loseVolumes(Kubernetes cluster, String numbers) throws Exception {
+        cluster.run(
+                "for i in %1$s; do container stop $LAB/pods/quorumgate-$i KILL; done; kubectl delete {pvc/data-,pod/}quorumgate-%1$s"
+                        .formatted(numbers));
+    }
+}

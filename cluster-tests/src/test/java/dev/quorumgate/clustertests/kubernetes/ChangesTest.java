@@ -1,0 +1,90 @@
+package dev.quorumgate.clustertests.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.quorumgate.clustertests.harness.Build;
+import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.OlderBuild;
+import dev.quorumgate.clustertests.harness.Program;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.kubernetes.Jobs;
+import dev.quorumgate.clustertests.harness.kubernetes.Kubernetes;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Goal: no push fails while a release on three machines is upgraded, restarted, grown and shrunk. */
+@ClusterTest
+@Tag("long")
+@Timeout(value = 20, unit = TimeUnit.MINUTES)
+class ChangesTest {
+    @Test
+    void noPushFails(TestRun run) throws Exception {
+        Program older = OlderBuild.orThisOne(run, "c7911ca1");
+        Kubernetes cluster = Kubernetes.start(run, 3);
+        cluster.run("""
+    cd %s
+    docker build -t registry.example.org/quorumgate:old && docker push registry.example.org/quorumgate:old
+    helm install quorumgate docker/helm/quorumgate --set image.registry=registry.example.org,image.tag=old \
+    --values=docker/helm/quorumgate/examples/password.yaml
+    """.formatted(older instanceof OlderBuild build ? build.checkout() : Build.root()));
+        cluster.run(String.join(" && ", Kubernetes.commands("Install").subList(0, 2)));
+        cluster.awaitRollout();
+        Jobs jobs = new Jobs(cluster);
+
+        jobs.pushDuring(() -> cluster.follow("Updates"));
+        jobs.pushDuring(() -> {
+            cluster.run("kubectl delete pod quorumgate-0 quorumgate-1");
+            cluster.awaitRollout();
+        });
+        jobs.pushDuring(() -> cluster.follow("Grow the disks"));
+        jobs.pushDuring(() -> cluster.follow("More nodes"));
+        assertThat(cluster.attempt(
+                                "helm upgrade quorumgate docker/helm/quorumgate --reuse-values --set founded=true,replicaCount=1")
+                        .output())
+                .contains("quorumgate-1 is still a member");
+        jobs.pushDuring(() -> {
+            cluster.awaitRollout();
+            cluster.follow("Fewer nodes");
+            cluster.awaitRollout();
+        });
+        jobs.pushDuring(() -> fillAMachine(cluster));
+        jobs.pushDuring(() -> {
+            cluster.follow("When a machine is lost");
+            cluster.awaitRollout();
+        });
+        jobs.pushDuring(() -> shrinkWithoutHelmsCheck(cluster));
+        run.note(jobs.toString());
+    }
+
+    /** A batch job takes the processor time that HAProxy has requested on m2. Its image is missing, so it stays. */
+    private static void fillAMachine(Kubernetes cluster) throws Exception {
+        cluster.run("""
+    kubectl create namespace batch && kubectl wait -n batch --for=create serviceaccount/default
+    kubectl create -n batch -f - <<END
+    apiVersion: v1
+    kind: Pod
+    metadata: {name: large}
+    spec:
+      nodeName: m2
+      automountServiceAccountToken: false
+      containers: [{name: job, image: missing, resources: {requests: {cpu: 1750m}}}]
+    END
+    kubectl delete pod -l app.kubernetes.io/name=quorumgate-balancer --field-selector spec.nodeName=m2
+    kubectl wait --for=jsonpath={.status.numberReady}=2 daemonset/quorumgate-balancer
+    """);
+    }
+
+    private static void shrinkWithoutHelmsCheck(Kubernetes cluster) throws Exception {
+        cluster.run("truncate -s 0 $LAB/pods/quorumgate-[12]/log && kubectl scale statefulset quorumgate --replicas=1");
+        cluster.run("kubectl wait --for=jsonpath={.status.replicas}=2 statefulset/quorumgate --timeout=2m");
+        await().during(Duration.ofSeconds(40))
+                .atMost(Duration.ofMinutes(2))
+                .until(() -> cluster.log("quorumgate-1").contains("may be stopped now")
+                        != cluster.log("quorumgate-2").contains("may be stopped now"));
+        cluster.run("kubectl scale statefulset quorumgate --replicas=3");
+    }
+}

@@ -1,0 +1,75 @@
+package dev.quorumgate.clustertests.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.quorumgate.clustertests.harness.Certificates;
+import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.kubernetes.Kubernetes;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Goal: the chart installs on one machine, a wrong value can be corrected, and its examples work. */
+@ClusterTest
+@Tag("long")
+@Timeout(value = 20, unit = TimeUnit.MINUTES)
+class InstallationTest {
+    @Test
+    void onOneMachineAfterAWrongImage(TestRun run) throws Exception {
+        Kubernetes cluster = Kubernetes.start(run, 1);
+        Path tls = run.folder("tls");
+        Certificates.make(
+                tls,
+                "old=quorumgate",
+                "new=renewed",
+                "node=quorumgate-0.quorumgate-nodes,quorumgate-1.quorumgate-nodes,quorumgate-2.quorumgate-nodes");
+        String secret =
+                "kubectl create secret generic %2$s --dry-run=client -o yaml --from-file={tls.crt=%1$s/%3$s.crt,tls.key=%1$s/%3$s.key,%1$s/ca.crt} | kubectl apply -f -";
+        cluster.run(secret.formatted(tls, "quorumgate-tls", "old"));
+        cluster.run(secret.formatted(tls, "quorumgate-cluster-tls", "node"));
+
+        assertThat(cluster.run(
+                        "helm install quorumgate docker/helm/quorumgate --set founded=true,service.ipDualStack.enabled=true"
+                                + " --values=docker/helm/quorumgate/examples/{tls,node-tls,password}.yaml"))
+                .contains("no registry has the image");
+        cluster.run("kubectl wait --for=jsonpath={.status.replicas}=3 statefulset/quorumgate");
+        cluster.run(String.join(" && ", Kubernetes.commands("Install").subList(0, 2)));
+        String notes = cluster.upgrade("--set image.registry=registry.example.org,image.tag="
+                + Kubernetes.commands("Install").get(1).replaceFirst(".*:", ""));
+        cluster.run(notes.lines()
+                .filter(line -> line.contains("kubectl delete pod"))
+                .findFirst()
+                .orElseThrow());
+        cluster.awaitRollout();
+
+        List<String> addresses =
+                List.of(cluster.run("kubectl get service quorumgate -o 'jsonpath={.spec.clusterIPs[*]}'")
+                        .split(" "));
+        assertThat(addresses).hasSize(2);
+        String push = "echo 'a 1' | nsenter --net=/run/netns/m1 curl -sS -m 20 -w '%%{http_code}' --cacert " + tls
+                + "/ca.crt -u batch:%3$s --resolve %1$s:9091:%2$s --data-binary @- https://%1$s:9091/metrics/job/a";
+        for (String address : addresses) {
+            awaitOutput(cluster, push.formatted("quorumgate", address, "change-me"), "200");
+        }
+        awaitOutput(cluster, push.formatted("quorumgate", addresses.get(0), "wrong"), "401");
+        cluster.run(secret.formatted(tls, "quorumgate-tls", "new"));
+        awaitOutput(cluster, push.formatted("renewed", addresses.get(0), "change-me"), "200");
+
+        cluster.run("pkill coredns && kubectl delete pod quorumgate-1");
+        assertThat(cluster.log("quorumgate-1"))
+                .as("the preStop hook, without DNS")
+                .contains("quorumgate-1 may be stopped now");
+    }
+
+    private static void awaitOutput(Kubernetes cluster, String line, String end) {
+        await().atMost(Duration.ofMinutes(1))
+                .pollInterval(Duration.ofSeconds(1))
+                .untilAsserted(() -> assertThat(cluster.attempt(line).output()).endsWith(end));
+    }
+}
