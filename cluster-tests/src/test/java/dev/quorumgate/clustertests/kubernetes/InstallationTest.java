@@ -61,7 +61,9 @@ class InstallationTest {
         cluster.run(secret.formatted(tls, "quorumgate-tls", "new"));
         awaitOutput(cluster, push.formatted("renewed", addresses.get(0), "change-me"), "200");
 
-        cluster.run("pkill coredns && kubectl delete pod quorumgate-1");
+        // A new leader would need the DNS to reach the others, so the pod is that of a follower.
+        cluster.run("kubectl exec quorumgate-0 -- quorumgate leader transfer quorumgate-0");
+        cluster.run("pkill coredns && kubectl delete pod quorumgate-1 --timeout=90s");
         assertThat(cluster.log("quorumgate-1"))
                 .as("the preStop hook, without DNS")
                 .contains("quorumgate-1 may be stopped now");

@@ -29,6 +29,9 @@ final class NewNodes {
     private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(500);
     private static final int RANDOM = 4;
 
+    /** Longer than Kubernetes answers with the previous address of a pod, or with none. */
+    private static final Duration DNS_CACHE = Duration.ofSeconds(45);
+
     private final Membership membership;
     private final StartCommand start;
 
@@ -112,20 +115,32 @@ final class NewNodes {
     WaitingNode await(MemberAddress wanted, long waitMillis, CallDeadline deadline, List<Member> members)
             throws InterruptedException {
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMillis);
+        long missed = System.nanoTime();
         while (true) {
             if (Context.current().isCancelled()) {
                 // After Ctrl-C, an operator does not expect a membership change.
                 throw new CancellationException("the caller has gone, nothing was changed");
             }
             Optional<WaitingNode> found = find(wanted);
-            if (found.isPresent()) {
+            if (found.isEmpty()) {
+                missed = System.nanoTime();
+            } else if (end - System.nanoTime() <= 0
+                    || System.nanoTime() - missed > DNS_CACHE.toNanos()
+                    || !mayHaveAnOldAddress(found.get().node())) {
                 return found.get();
             }
-            if (end - System.nanoTime() <= 0 || deadline.isOver()) {
+            if (found.isEmpty() && (end - System.nanoTime() <= 0 || deadline.isOver())) {
                 throw Errors.notFound(notFound(wanted, members));
             }
             TimeUnit.MILLISECONDS.sleep(CHECK_MILLIS);
         }
+    }
+
+    /** A new node reaches the leader before its own name leads to it. */
+    private static boolean mayHaveAnOldAddress(Member node) {
+        boolean isName = !Member.isLoopback(node.host()) && !node.host().matches("[\\d.]+|.*:.*");
+        return isName
+                && PortCheck.problem(node.raftAddress(), CONNECT_TIMEOUT).join().isPresent();
     }
 
     private String notFound(MemberAddress wanted, List<Member> members) {
