@@ -90,7 +90,7 @@ enum Flag {
     CLUSTER_AUTO_JOIN(
             "--cluster.auto-join=false",
             "Act as with --cluster.join if one of --cluster.initial-members belongs to a cluster that began without this"
-                    + " data folder. The same flags then serve the first start, a lost disk and further members."),
+                    + " data folder. The list must then name all current members, on each node."),
     CLUSTER_LISTEN_ADDRESS(
             "--cluster.listen-address=127.0.0.1:9191",
             "Address for Raft traffic. In a cluster, the default is the address by which the other members know"

@@ -78,9 +78,11 @@ final class FolderSwap {
     /** Refuses an exchange that was done before. */
     void requireFirst() throws IOException {
         Optional<Path> before = copyIn(parent, folder);
-        if (before.isPresent()) {
+        if (before.isPresent() && Files.exists(DataLayout.raft(before.get()))) {
             throw new RefusedForSafetyException("'" + folder + "' was recovered before: there is '" + before.get()
-                    + "'. To repeat the recovery, replace the folder by that copy. For a new one, move that copy away");
+                    + "'. To repeat the recovery, "
+                    + (parent.equals(folder) ? "put the content of that copy back" : "replace the folder by that copy")
+                    + ". For a new one, move that copy away");
         }
     }
 
@@ -106,11 +108,23 @@ final class FolderSwap {
     /** In this order, the folder never looks empty or complete before the end. So a node refuses to start after an interruption. */
     private void exchangeContent() throws IOException {
         Files.createDirectory(copy());
-        Files.copy(DataLayout.identity(folder), DataLayout.identity(copy()), StandardCopyOption.COPY_ATTRIBUTES);
-        moveContent(folder, copy());
-        DurableFile.sync(copy());
-        moveContent(prepared(), folder);
-        Files.move(DataLayout.identity(prepared()), DataLayout.identity(folder), StandardCopyOption.ATOMIC_MOVE);
+        boolean isEmptied = false;
+        try {
+            Files.copy(DataLayout.identity(folder), DataLayout.identity(copy()), StandardCopyOption.COPY_ATTRIBUTES);
+            moveContent(folder, copy());
+            isEmptied = true;
+            DurableFile.sync(copy());
+            moveContent(prepared(), folder);
+            Files.move(DataLayout.identity(prepared()), DataLayout.identity(folder), StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException e) {
+            if (isEmptied) {
+                moveContent(folder, prepared());
+            }
+            moveContent(copy(), folder);
+            Files.deleteIfExists(DataLayout.identity(copy()));
+            Files.delete(copy());
+            throw cannotBeMoved(FileFailure.describe(e));
+        }
         WorkingCopy.delete(prepared());
     }
 
