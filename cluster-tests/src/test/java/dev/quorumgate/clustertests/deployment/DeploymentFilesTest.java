@@ -56,6 +56,7 @@ class DeploymentFilesTest {
                 List.of(DOCKER.resolveSibling("scripts/quorumgate").toString(), "serve", "--help"));
         // These are no flags. They are for commands, for HAProxy or for the JVM.
         Set<String> others = Set.of(
+                "QUORUMGATE_MAINTENANCE",
                 "QUORUMGATE_ENDPOINTS",
                 "QUORUMGATE_GRPC_",
                 "QUORUMGATE_TLS_CA_FILE",

@@ -172,7 +172,15 @@ class MonitoringTest {
         }
         assertThat(rows(dashboard))
                 .containsExactly(
-                        "Is it all right?", "Pushes", "Jobs and rules", "Scrapes", "Raft", "Storage", "Nodes", "JVM");
+                        "Is it all right?",
+                        "Pushes",
+                        "Jobs and rules",
+                        "OTLP and totals",
+                        "Scrapes",
+                        "Raft",
+                        "Storage",
+                        "Nodes",
+                        "JVM");
     }
 
     @Tag("long")
