@@ -44,7 +44,7 @@ class BadDayTest {
         loseVolumes(cluster, "{0,1,2}");
         cluster.awaitRollout();
         for (String line : Kubernetes.commands("All volumes are lost")) {
-            cluster.run(line.replaceFirst("[^=]+\\.qgb", file));
+            cluster.run(line.replaceFirst("[^=/]+\\.qgb", file));
         }
         jobs.assertAllAreStored();
 
