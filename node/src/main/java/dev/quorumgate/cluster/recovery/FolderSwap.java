@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Comparator;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,9 +37,9 @@ final class FolderSwap {
     /** Prepares the exchange of an existing folder. If it is a link, its target is exchanged. */
     FolderSwap(Path folder, Instant now) throws IOException {
         this.folder = folder.toRealPath();
-        Path above = this.folder.getParent();
-        boolean isMovable = above != null && deviceOf(this.folder).equals(deviceOf(above)) && Files.isWritable(above);
-        this.parent = above != null && isMovable ? above : this.folder;
+        Path above = Objects.requireNonNullElse(this.folder.getParent(), this.folder);
+        boolean isMovable = deviceOf(this.folder).equals(deviceOf(above)) && Files.isWritable(above);
+        this.parent = isMovable ? above : this.folder;
         this.now = now;
     }
 

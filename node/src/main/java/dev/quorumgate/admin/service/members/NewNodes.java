@@ -8,6 +8,7 @@ import dev.quorumgate.cluster.model.Membership;
 import dev.quorumgate.cluster.model.QuorumChange;
 import dev.quorumgate.cluster.model.WaitingNode;
 import dev.quorumgate.common.grpc.PortCheck;
+import dev.quorumgate.config.AddressRange;
 import dev.quorumgate.proto.admin.MemberAddress;
 import dev.quorumgate.proto.admin.MemberProgress;
 import dev.quorumgate.storage.folder.NodeId;
@@ -138,7 +139,8 @@ final class NewNodes {
 
     /** A new node reaches the leader before its own name leads to it. */
     private static boolean mayHaveAnOldAddress(Member node) {
-        boolean isName = !Member.isLoopback(node.host()) && !node.host().matches("[\\d.]+|.*:.*");
+        boolean isName = !Member.isLoopback(node.host())
+                && AddressRange.literal(node.host()).isEmpty();
         return isName
                 && PortCheck.problem(node.raftAddress(), CONNECT_TIMEOUT).join().isPresent();
     }
