@@ -133,6 +133,20 @@ networkPolicy.enabled: 'write networkPolicy.allowAll or networkPolicy.customSele
 {{- if and $backup.restoreFrom (not (or $backup.existingClaim (isAbs $backup.restoreFrom))) }}
   backup.restoreFrom names a file on backup.existingClaim; set that too, or write an absolute path
 {{- end }}
+{{- if contains "://" ($backup.restoreFrom | default "") }}
+  backup.restoreFrom is a file and no URL; "Backups" in the README of this chart shows how to download one
+{{- else if isAbs ($backup.restoreFrom | default "") }}
+  {{- $isMounted := and $backup.existingClaim (hasPrefix "/backups/" $backup.restoreFrom) }}
+  {{- range append (.Values.extraVolumeMounts | default list) .Values.persistentVolume }}
+    {{- $isMounted = or $isMounted (hasPrefix (clean .mountPath) $backup.restoreFrom) }}
+  {{- end }}
+  {{- if not $isMounted }}
+    backup.restoreFrom is on no volume of the nodes; add its folder to extraVolumeMounts
+  {{- end }}
+{{- end }}
+{{- if and (not $backup.existingClaim) (or (ne "6h" ($backup.interval | default "6h")) (ne 28 (int ($backup.keep | default 28)))) }}
+  backup.interval and backup.keep need backup.existingClaim; without it the nodes take no backups
+{{- end }}
 {{- if and $backup.existingClaim (gt (int .Values.replicaCount) 1) }}
   {{- with ((lookup "v1" "PersistentVolumeClaim" (include "quorumgate.namespace" .) $backup.existingClaim).spec).accessModes }}
     {{- if not (has "ReadWriteMany" .) }}
@@ -140,7 +154,7 @@ networkPolicy.enabled: 'write networkPolicy.allowAll or networkPolicy.customSele
     {{- end }}
   {{- end }}
 {{- end }}
-{{- range .Values.maintenance }}
+{{- range compact (.Values.maintenance | default list) }}
   {{- if not (regexMatch (printf "^%s-[0-%d]$" (regexQuoteMeta $name) (sub (int $.Values.replicaCount) 1)) .) }}
     maintenance: '{{ . }}' is no pod of this release; write a name such as {{ $name }}-0
   {{- end }}

@@ -23,7 +23,7 @@ data:
   {{- with $backup.restoreFrom }}
   QUORUMGATE_BACKUP_RESTORE_FROM: {{ ternary . (print "/backups/" .) (isAbs .) | quote }}
   {{- end }}
-  {{- with .Values.maintenance }}
+  {{- with compact (.Values.maintenance | default list) }}
   QUORUMGATE_MAINTENANCE: {{ join " " . | quote }}
   {{- end }}
   # For commands: kubectl exec {{ $name }}-0 -- quorumgate status

@@ -166,7 +166,8 @@ final class NodeAssembly implements Closeable {
 
         RpcChannels channels = parts.opened("channels", new RpcChannels(tls.map(NodeTls::rpc)));
         PeerClient client = new PeerClient(own::clusterId, channels);
-        BootstrapHandshake handshake = new BootstrapHandshake(own);
+        BootstrapHandshake handshake =
+                new BootstrapHandshake(own, config.restoreFrom().isPresent());
         ClusterBootstrap bootstrap = new ClusterBootstrap(
                 cluster,
                 own,

@@ -1,6 +1,7 @@
 package dev.quorumgate.app;
 
 import dev.quorumgate.app.bootstrap.DataFolderCheck;
+import dev.quorumgate.app.bootstrap.FirstRestore;
 import dev.quorumgate.app.bootstrap.Takeover;
 import dev.quorumgate.app.wiring.FreeAddress;
 import dev.quorumgate.app.wiring.HeapFlags;
@@ -75,6 +76,12 @@ final class Preflight {
         Path disk = DataFolder.requireWritable(config.storage());
         run(() -> DiskWatch.requireRoom(disk, config.storageReserveBytes()));
         Optional<DataFolder> used = DataFolder.openIfUsedBefore(config.storage(), NodeAssembly.PREDECESSOR_MAX);
+        if (used.isEmpty()
+                && config.restoreFrom().isPresent()
+                && config.cluster().join().isEmpty()
+                && !config.cluster().autoJoins()) {
+            FirstRestore.requireBackup(config.restoreFrom().get());
+        }
         if (used.isPresent()) {
             try (DataFolder folder = used.get()) {
                 if (withContent) {

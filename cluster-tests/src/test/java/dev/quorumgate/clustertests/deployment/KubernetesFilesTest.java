@@ -171,6 +171,9 @@ class KubernetesFilesTest {
                 "strategy.type=Recreate      | would stop all nodes at once",
                 "maintenance={quorumgate-3}  | is no pod of this release",
                 "backup.restoreFrom=a.qgb    | names a file on backup.existingClaim",
+                "backup.restoreFrom=/x/a.qgb | is on no volume of the nodes",
+                "backup.restoreFrom=s3://a   | is a file and no URL",
+                "backup.interval=1w          | need backup.existingClaim",
                 "lifecycle.preStop=x         | lifecycle cannot be changed",
                 "extraArgs={--otlp.grpc-listen-address=:4317} | the chart sets --otlp.grpc-listen-address",
             })

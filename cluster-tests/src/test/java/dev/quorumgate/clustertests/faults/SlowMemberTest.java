@@ -13,7 +13,6 @@ import dev.quorumgate.clustertests.history.PushLoad;
 import dev.quorumgate.clustertests.history.Scenario;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,10 +28,8 @@ class SlowMemberTest {
     /** A healthy follower does the same work in the same time. */
     @Test
     void aFollowerWithASlowDiskStaysReadyAndDelaysNobody(TestRun run) throws Exception {
-        TestCluster cluster = run.cluster()
-                .flags(TestCluster.NO_ELECTION)
-                .prefixOf("n3", SlowDisk.prefix(Duration.ofMillis(300)))
-                .start();
+        TestCluster cluster = run.cluster().flags(TestCluster.NO_ELECTION).start();
+
         ClusterNode slow = cluster.node("n3");
         if (cluster.leader().equals(slow)) {
             cluster.cli().require("leader", "transfer", "n1");
@@ -42,6 +39,8 @@ class SlowMemberTest {
                 .filter(each -> !each.equals(slow))
                 .findFirst()
                 .orElseThrow();
+        // Tracing the whole process would double its CPU time.
+        SlowDisk.attach(run, slow.process().pid(), Duration.ofMillis(300));
         // The first entries of a term cost the slow node several further syncs.
         push(leader, 1);
         TestCluster.awaitReady(slow);
@@ -91,11 +90,8 @@ class SlowMemberTest {
 
     /** Of the node, which may be a child of the process that was started. */
     private static Duration cpu(ClusterNode node) {
-        ProcessHandle started = ProcessHandle.of(node.process().pid()).orElseThrow();
-        return started.descendants()
-                .map(each -> each.info().totalCpuDuration().orElse(Duration.ZERO))
-                .max(Comparator.naturalOrder())
-                .or(() -> started.info().totalCpuDuration())
+        return ProcessHandle.of(node.process().pid())
+                .flatMap(process -> process.info().totalCpuDuration())
                 .orElseThrow();
     }
 }

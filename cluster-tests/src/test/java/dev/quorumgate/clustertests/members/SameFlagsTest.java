@@ -10,6 +10,7 @@ import dev.quorumgate.clustertests.harness.TestRun;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -66,5 +67,16 @@ class SameFlagsTest {
         assertThat(node.log().lines())
                 .anyMatch(line -> line.contains("--backup.restore-from: ") && line.contains(name));
         assertThat(node.storage().resolve("identity")).doesNotExist();
+    }
+
+    @Test
+    void membersWithoutTheBackupBeginNoEmptyCluster(TestRun run) throws Exception {
+        TestCluster cluster =
+                run.cluster().flagsOf("n1", "--backup.restore-from=saved.qgb").build();
+        cluster.node("n1").start();
+        cluster.node("n2").start();
+
+        assertThat(cluster.node("n2").process().awaitExit()).isNotZero();
+        cluster.node("n2").log().awaitSaying("give --backup.restore-from to all");
     }
 }

@@ -112,7 +112,7 @@ public final class ClusterBootstrap {
             return;
         }
         boolean isEmpty = !own.get().hasCluster();
-        boolean mustRestore = isEmpty && hasBackup;
+        boolean mustRestore = handshake.mustRestore();
         boolean exists =
                 new ClusterSearch(flags.initialMembers(), handshake, client).findsCluster(!mustRestore, progress);
         if (exists && isEmpty && flags.autoJoins()) {

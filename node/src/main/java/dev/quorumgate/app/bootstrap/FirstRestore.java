@@ -3,6 +3,7 @@ package dev.quorumgate.app.bootstrap;
 import dev.quorumgate.cluster.recovery.Restore;
 import dev.quorumgate.common.text.FileFailure;
 import dev.quorumgate.config.NodeConfig;
+import dev.quorumgate.storage.backup.BackupReader;
 import dev.quorumgate.storage.folder.DataFolder;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,6 +25,16 @@ public final class FirstRestore {
         }
     }
 
+    /** @throws IOException if this is no backup file */
+    public static void requireBackup(Path file) throws IOException {
+        if (!Files.isRegularFile(file) || !BackupReader.isBackup(file)) {
+            String fault =
+                    Files.isDirectory(file) ? "is a folder" : Files.exists(file) ? "is no backup" : "does not exist";
+            throw new IOException("--backup.restore-from: '" + file + "' " + fault
+                    + "; name one backup file, or remove the flag to begin without data");
+        }
+    }
+
     /** Does nothing without the flag, or if the folder has data. */
     public static void run(NodeConfig config, DataFolder folder) throws IOException {
         if (config.restoreFrom().isEmpty()
@@ -32,10 +43,7 @@ public final class FirstRestore {
         }
         Path file = config.restoreFrom().get();
         NodeConfig.Cluster cluster = config.cluster();
-        if (!Files.isRegularFile(file)) {
-            throw new IOException("--backup.restore-from: there is no file '" + file
-                    + "'; name a backup, or remove the flag to begin without data");
-        }
+        requireBackup(file);
         try {
             Restore restore = cluster.isAlone()
                     ? Restore.alone(file, folder.path(), cluster.self())

@@ -9,9 +9,12 @@ import java.io.IOException;
 /** Answers greetings of starting members, and remembers the data folder of each. Thread-safe. @see FirstStart */
 public final class BootstrapHandshake {
     private final NodeIdentity own;
+    private final boolean hasBackup;
     private volatile boolean isConfirmed;
 
-    public BootstrapHandshake(NodeIdentity own) {
+    /** @param hasBackup whether a new cluster has to begin with a backup */
+    public BootstrapHandshake(NodeIdentity own, boolean hasBackup) {
+        this.hasBackup = hasBackup;
         this.own = own;
     }
 
@@ -23,6 +26,11 @@ public final class BootstrapHandshake {
     /** Records that a majority has confirmed that this node is current. */
     public void confirmed() {
         isConfirmed = true;
+    }
+
+    /** Such a node welcomes no member, because the others would begin an empty cluster. */
+    public boolean mustRestore() {
+        return hasBackup && !own.get().hasCluster();
     }
 
     DataFolder.Identity identity() {
@@ -40,7 +48,7 @@ public final class BootstrapHandshake {
         // Later members have not met the first ones, and none of these starts a new cluster.
         boolean cameLater = identity.id().suffix().isPresent();
         boolean hasJoined = identity.origin() == DataFolder.Identity.Origin.JOINED && identity.founded();
-        if (!isOfTheSame(caller.getClusterId(), identity) && !hasJoined) {
+        if (mustRestore() || (!isOfTheSame(caller.getClusterId(), identity) && !hasJoined)) {
             return reply.setVerdict(GreetReply.Verdict.OTHER_MEMBERS).build();
         }
         if (caller.getNodeId().equals(identity.node())) {

@@ -75,7 +75,9 @@ public final class ClusterSearch {
             default ->
                 answer.getInitialMembers().isEmpty()
                         ? "it waits to join a cluster"
-                        : "it begins with another backup, or another list of members: " + answer.getInitialMembers();
+                        : "it has another --backup.restore-from, or another list of members: "
+                                + answer.getInitialMembers()
+                                + "; a node that has restored a wrong file needs an empty data folder";
         };
     }
 }

@@ -212,7 +212,7 @@ public final class FirstStart {
             return there
                     + " belongs to another cluster of the same members: the data folder of one of the two nodes was made"
                     + " from a backup, or by 'recover apply', and that of the other one was not, or from another file. Restore"
-                    + " the same file for all members";
+                    + " the same file for all members, or give --backup.restore-from to all";
         }
         return "member lists differ: this node has '" + members.canonical() + "', " + there + " has '"
                 + answer.getInitialMembers()

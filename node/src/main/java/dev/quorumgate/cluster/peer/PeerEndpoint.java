@@ -250,8 +250,11 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase impl
             return false;
         }
         observer.onError(Status.FAILED_PRECONDITION
-                .withDescription("this node belongs to cluster " + clusterId.get() + ", not " + callersCluster
-                        + ", or still waits at its first start")
+                .withDescription(
+                        clusterId.get().isEmpty()
+                                ? "this node still waits at its first start"
+                                : "this node belongs to cluster " + clusterId.get() + ", not " + callersCluster
+                                        + ", or still waits at its first start")
                 .asRuntimeException());
         return true;
     }

@@ -1,12 +1,16 @@
 package dev.quorumgate.common.grpc;
 
 import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.common.text.Utf16;
 import io.grpc.Status;
 import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
 
 /** Describes why a call to another node failed, for operators. */
 public final class CallFailure {
+
+    /** Two nodes that wait for each other quote each other's reasons, which would grow without end. */
+    private static final int REASON_LENGTH_MAX = 300;
 
     private CallFailure() {}
 
@@ -40,6 +44,6 @@ public final class CallFailure {
                 "(?i).*(not an SSL/TLS record|WRONG_VERSION_NUMBER|network closed|connection reset|was not SETTINGS).*")) {
             return "it ends the connection; check that all nodes use TLS with the same authority, or none does";
         }
-        return text;
+        return Utf16.cut(text, REASON_LENGTH_MAX);
     }
 }

@@ -75,7 +75,7 @@ class FirstStartTest {
                             "folder-" + System.nanoTime(),
                             initialMembers.canonical()));
             folder.mark(identity);
-            handshake = new BootstrapHandshake(new NodeIdentity(folder, identity));
+            handshake = new BootstrapHandshake(new NodeIdentity(folder, identity), false);
             InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
             PeerEndpoint endpoint = new PeerEndpoint(
                     identity::clusterId,
