@@ -30,6 +30,9 @@
 @if(job.runningSince().isPresent())
 <p class="note">Running; it started @template.time(frame = frame, time = job.runningSince().get()).</p>
 @endif
+@for(var warned : job.warnings())
+<p class="note"><strong>Warning,</strong> @template.time(frame = frame, time = Format.instant(warned.timeNanos())): ${warned.warning().text()}.</p>
+@endfor
 @if(job.lastOutput().isPresent())
 <details class="more" data-key="output"><summary>Output of the last failure, @template.time(frame = frame, time = Format.instant(job.lastOutput().get().timeNanos()))</summary><pre class="reason">${job.lastOutput().get().output()}</pre></details>
 @endif

@@ -9,12 +9,12 @@
     <dependency>
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-sdk-extension-autoconfigure</artifactId>
-      <version>${otel.version}</version>
+      <version>1.68.0</version>
     </dependency>
     <dependency>
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-exporter-otlp</artifactId>
-      <version>${otel.version}</version>
+      <version>1.68.0</version>
     </dependency>
   </dependencies>
 </project>

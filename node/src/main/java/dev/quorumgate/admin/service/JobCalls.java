@@ -103,6 +103,7 @@ final class JobCalls {
                     .setTimeNanos(ChronoUnit.NANOS.between(Instant.EPOCH, run.time()));
             run.duration().map(Duration::toNanos).ifPresent(added::setDurationNanos);
         }
+        job.warnings().forEach(each -> summary.addWarnings(each.warning().text()));
         job.suggestedRule().ifPresent(summary::setSuggestedRule);
         return summary.build();
     }

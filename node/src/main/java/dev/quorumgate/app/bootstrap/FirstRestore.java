@@ -25,7 +25,7 @@ public final class FirstRestore {
         }
     }
 
-    /** @throws IOException if this is no backup file */
+    /** Fails with a message for the operator if this is no backup file. */
     public static void requireBackup(Path file) throws IOException {
         if (!Files.isRegularFile(file) || !BackupReader.isBackup(file)) {
             String fault =

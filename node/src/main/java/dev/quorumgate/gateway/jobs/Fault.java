@@ -41,7 +41,7 @@ public record Fault(Cause cause, GroupingKey key, long timeNanos, String reason,
     static Fault of(GroupingKey key, Run failed, String output) {
         Cause cause = failed.isPing()
                 ? Cause.EXIT_CODE
-                : failed.kind() == Run.Kind.CONDITION_MET ? Cause.CONDITION : Cause.REFUSED;
+                : failed.kind() == Run.Kind.CONDITION_MET || failed.isOfProcess() ? Cause.CONDITION : Cause.REFUSED;
         return new Fault(cause, key, failed.timeNanos(), reasonOf(failed), failed.source(), output);
     }
 
@@ -80,7 +80,9 @@ public record Fault(Cause cause, GroupingKey key, long timeNanos, String reason,
                         + (failed.detail().isEmpty() ? "" : ": " + failed.detail()) + ")";
             case REFUSED -> failed.detail().isEmpty() ? "the push was refused" : failed.detail();
             case PING_REFUSED -> "a ping could not create its group; the list of refused pushes has the reason";
-            case RECOVERED -> "";
+            case EXPORTED_FAILURE, EXPORTED_TOO_LITTLE ->
+                "the process has reported " + number(failed.value()) + " (failed_when: " + failed.detail() + ")";
+            case RECOVERED, EXPORTED -> "";
         };
     }
 

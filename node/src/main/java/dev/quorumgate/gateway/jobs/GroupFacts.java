@@ -6,11 +6,13 @@ import dev.quorumgate.state.rules.FailureCondition;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.runs.Pings;
+import dev.quorumgate.state.runs.Processes;
 import dev.quorumgate.state.runs.Run;
 import dev.quorumgate.state.select.Matching;
 import dev.quorumgate.state.view.Group;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -30,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * @param ownDue when it is due, if it is judged by itself and its schedule is known
  * @param running the start of a run that has not ended
  * @param runLimit the time that a run may take
+ * @param exportsUntil when its last process counts as ended, in Unix seconds; 0 if it has none
+ * @param ofProcesses the conditions, if one of its processes has met any
  */
 record GroupFacts(
         @Nullable Fault fault,
@@ -37,9 +41,11 @@ record GroupFacts(
         boolean isAlone,
         @Nullable Due ownDue,
         Pings.@Nullable Start running,
-        Duration runLimit) {
+        Duration runLimit,
+        long exportsUntil,
+        List<FailureCondition> ofProcesses) {
     /** The facts of nearly all groups. */
-    private static final GroupFacts PLAIN = new GroupFacts(null, -1, false, null, null, Duration.ZERO);
+    private static final GroupFacts PLAIN = new GroupFacts(null, -1, false, null, null, Duration.ZERO, 0, List.of());
 
     private static final Duration RUN_LIMIT_MIN = Duration.ofHours(1);
     private static final Duration FIRST_RUN_LIMIT = Duration.ofHours(12);
@@ -83,13 +89,22 @@ record GroupFacts(
                         .flatMap(schedule -> rules.due(schedule, rule, group))
                         .orElse(null)
                 : null;
+        List<Run> processes = group.runs().processes().runs();
         GroupFacts facts = new GroupFacts(
                 fault(group, document),
                 rule,
                 isAlone,
                 due,
                 running,
-                running == null ? Duration.ZERO : runLimit(group, document));
+                running == null ? Duration.ZERO : runLimit(group, document),
+                TimeUnit.NANOSECONDS.toSeconds(processes.stream()
+                        .filter(run -> run.startNanos() != 0)
+                        .mapToLong(Processes::silentAt)
+                        .max()
+                        .orElse(0)),
+                processes.stream().anyMatch(Run::isFailure)
+                        ? document.conditionsOf(group.key(), Matching.DIRECT)
+                        : List.of());
         return facts.equals(PLAIN) ? PLAIN : facts;
     }
 
@@ -152,7 +167,9 @@ record GroupFacts(
 
     /** Returns the time by which the open run has to end, in Unix seconds; 0 if there is none. */
     long runEndsBy() {
-        return running == null ? 0 : TimeUnit.NANOSECONDS.toSeconds(running.timeNanos()) + runLimit.toSeconds();
+        return running == null
+                ? exportsUntil
+                : TimeUnit.NANOSECONDS.toSeconds(running.timeNanos()) + runLimit.toSeconds();
     }
 
     /** Returns why the group is failing at this time; null if it is not. */
@@ -161,6 +178,14 @@ record GroupFacts(
         return running != null && now.getEpochSecond() > runEndsBy()
                 ? Fault.unfinished(
                         group.key(), running, runLimit, group.runs().pings().log())
-                : fault;
+                : ofProcesses.isEmpty()
+                        ? fault
+                        : group.runs()
+                                .processes()
+                                .last(ChronoUnit.NANOS.between(Instant.EPOCH, now))
+                                .filter(run -> ofProcesses.stream()
+                                        .anyMatch(condition -> condition.text().equals(run.detail())))
+                                .map(run -> Fault.later(fault, Fault.of(group.key(), run, "")))
+                                .orElse(fault);
     }
 }

@@ -1,6 +1,7 @@
 package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.runs.Runs;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -32,7 +33,8 @@ public record Job(
         Optional<Fault> failure,
         Optional<Fault> lastOutput,
         Optional<Instant> runningSince,
-        List<PastRun> runs) {
+        List<PastRun> runs,
+        List<Runs.Warned> warnings) {
     /** The first of these that applies. */
     public enum State {
         FAILING(0),

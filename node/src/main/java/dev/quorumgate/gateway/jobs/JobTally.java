@@ -256,7 +256,8 @@ final class JobTally {
                 failure(),
                 failure().filter(fault -> !fault.output().isEmpty()).or(strip::lastOutput),
                 strip.runningSince(),
-                strip.runs(expectation, alone != null));
+                strip.runs(expectation, alone != null),
+                strip.warnings());
     }
 
     private Job.SilentGroups silent() {

@@ -1,6 +1,8 @@
 package dev.quorumgate.gateway.jobs;
 
+import dev.quorumgate.metrics.model.Warning;
 import dev.quorumgate.state.runs.Pings;
+import dev.quorumgate.state.runs.Processes;
 import dev.quorumgate.state.runs.PushHistory;
 import dev.quorumgate.state.runs.PushHistory.Pause;
 import dev.quorumgate.state.runs.RefusedGroups;
@@ -9,16 +11,19 @@ import dev.quorumgate.state.runs.Runs;
 import dev.quorumgate.state.view.Group;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BinaryOperator;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -100,7 +105,7 @@ final class RunStrip {
 
     void add(Group group, GroupFacts facts) {
         lastPush = Math.max(lastPush, seconds(group.pushTimeNanos()));
-        if (!group.runs().pings().equals(Pings.NONE) || !group.runs().pushes().isEmpty()) {
+        if (!group.runs().isEmpty()) {
             groups.add(group);
         }
         Fault fault = facts.fault();
@@ -131,6 +136,18 @@ final class RunStrip {
                         .map(run ->
                                 Fault.of(group.key(), run, group.runs().pings().output())))
                 .reduce(Fault::later);
+    }
+
+    /** Returns the latest warning of each kind. */
+    List<Runs.Warned> warnings() {
+        Map<Warning.Kind, Runs.Warned> latest = new EnumMap<>(Warning.Kind.class);
+        groups.stream()
+                .flatMap(group -> group.runs().warnings().stream().filter(each -> !each.isOver(group.pushTimeNanos())))
+                .forEach(each -> latest.merge(
+                        each.warning().kind(),
+                        each,
+                        BinaryOperator.maxBy(Comparator.comparingLong(Runs.Warned::timeNanos))));
+        return List.copyOf(latest.values());
     }
 
     Optional<Instant> runningSince() {
@@ -237,6 +254,7 @@ final class RunStrip {
         Runs runs = group.runs();
         addRuns(runs.pings().ended());
         addRuns(runs.pushes());
+        addRuns(runs.processes().runs());
         for (Pings.Start start : runs.pings().open()) {
             if (isUnfinished(start, group)) {
                 cell(burstAt(seconds(start.timeNanos())), 0, start.timeNanos())
@@ -248,13 +266,18 @@ final class RunStrip {
     /** Adds the pings or the pushes of one group. */
     private void addRuns(List<Run> runs) {
         if (runs.size() == Runs.KEPT) {
-            horizon = Math.max(horizon, seconds(runs.get(0).timeNanos()));
+            horizon = Math.max(
+                    horizon,
+                    seconds(
+                            runs.get(0).isOfProcess()
+                                    ? runs.get(0).beginNanos()
+                                    : runs.get(0).timeNanos()));
         }
         long previous = -1;
         boolean hasFailed = false;
         int position = 0;
         for (Run run : runs) {
-            Burst burst = burstAt(seconds(run.timeNanos()));
+            Burst burst = burstOf(run);
             // One run can have many pushes, but only one end.
             position = burst.first != previous
                     ? 0
@@ -265,10 +288,19 @@ final class RunStrip {
             if (run.startNanos() != 0) {
                 cell.durationNanos = Math.max(cell.durationNanos, run.timeNanos() - run.startNanos());
             }
-            if (run.isFailure()) {
+            if (run.isFailure() && !Processes.isOpen(run, ChronoUnit.NANOS.between(Instant.EPOCH, now))) {
                 cell.fail(run.timeNanos(), () -> Fault.reasonOf(run));
             }
         }
+    }
+
+    /** The history has the first export of a process. */
+    private Burst burstOf(Run run) {
+        long end = seconds(run.timeNanos());
+        Map.Entry<Long, Burst> before = bursts.floorEntry(end);
+        return run.isOfProcess() && before != null && before.getValue().last >= seconds(run.beginNanos())
+                ? before.getValue()
+                : burstAt(end);
     }
 
     private Burst burstAt(long time) {

@@ -2,6 +2,7 @@ package dev.quorumgate.gateway.push;
 
 import dev.quorumgate.gateway.request.Reason;
 import dev.quorumgate.metrics.model.RefusedPoints;
+import dev.quorumgate.metrics.model.Warning;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -11,11 +12,11 @@ import java.util.stream.Stream;
  * @param points the number of all its points
  * @param forgotten the number of refused points whose sender may have been forgotten
  * @param refusals one for each of the first resources with refused points
- * @param isAmbiguous whether another process could have sent the same sums
+ *
  */
 public record ExportResult(
-        long points, RefusedPoints refused, long forgotten, List<PushResult.Refused> refusals, boolean isAmbiguous) {
-    static final ExportResult EMPTY = new ExportResult(0, RefusedPoints.NONE, 0, List.of(), false);
+        long points, RefusedPoints refused, long forgotten, List<PushResult.Refused> refusals, List<Warning> warnings) {
+    static final ExportResult EMPTY = new ExportResult(0, RefusedPoints.NONE, 0, List.of(), List.of());
 
     private static final int REFUSALS_MAX = 20;
 
@@ -27,7 +28,7 @@ public record ExportResult(
                 Stream.concat(refusals.stream(), other.refusals.stream())
                         .limit(REFUSALS_MAX)
                         .toList(),
-                isAmbiguous || other.isAmbiguous);
+                Warning.distinct(warnings, other.warnings));
     }
 
     /** Returns whether the client had no right for any of its points. */

@@ -96,7 +96,7 @@ final class RefusalRecorder {
 
     /** The state machine records the refusal of some points. If all were refused, it may not have seen them, or have no group for them. */
     CompletableFuture<ExportResult> recordResource(Client client, ExportResult result) {
-        return result.refused().count() < result.points()
+        return result.refusals().isEmpty() || result.refused().count() - result.forgotten() < result.points()
                 ? CompletableFuture.completedFuture(result)
                 : replicate(client, result.refusals().get(0).refusal(), result);
     }

@@ -4,9 +4,11 @@ import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.Reason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.metrics.model.ExportedFamily.Temporality;
+import dev.quorumgate.metrics.model.ExportingProcess;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.RefusedPoints;
+import dev.quorumgate.metrics.model.Warning;
 import dev.quorumgate.metrics.parse.otlp.ExportedResource;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.ExportCommands;
@@ -15,6 +17,7 @@ import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.select.Matching;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
@@ -26,7 +29,7 @@ final class ResourceExport {
     private final List<Command.Export> commands;
     private final long points;
     private final RefusedPoints refused;
-    private final boolean isAmbiguous;
+    private final ExportingProcess process;
 
     /**
      * @param position that of the resource in its request
@@ -43,12 +46,13 @@ final class ResourceExport {
         List<String> labels = isTooLong ? List.of() : rules.resourceLabelsOf(resource.job(), Matching.DIRECT);
         this.key = resource.key(labels);
         this.points = resource.points();
-        this.isAmbiguous = !resource.isDistinct()
-                && resource.families().stream().anyMatch(family -> family.temporality() != Temporality.CURRENT);
+
         usage.addMetrics(
                 key, resource.families().size(), points - resource.refused().count());
-        ExportCommands.Parts parts = ExportCommands.parts(key, resource.families(), settings.rules());
+        ExportCommands.Parts parts =
+                ExportCommands.parts(key, resource.process(), resource.families(), settings.rules());
         this.refused = resource.refused().plus(parts.refused());
+        this.process = resource.process().with(parts.warnings());
         this.commands = new ArrayList<>();
         long id = idOf(resource, position, client);
         for (List<Command.Points> part : parts.each()) {
@@ -56,6 +60,7 @@ final class ResourceExport {
             commands.add(new Command.Export(
                     key,
                     labels,
+                    Optional.of(process),
                     part,
                     hasDeltas ? Hash64.mix(id, commands.size()) : 0,
                     !commands.isEmpty(),
@@ -112,7 +117,8 @@ final class ResourceExport {
                     Reason.UNAVAILABLE, "not stored, because the rules have just changed; send it again");
         }
         if (outcome instanceof Outcome.Exported exported) {
-            return refusing(Reason.of(exported.cause()), exported.refused(), exported.forgotten());
+            return refusing(Reason.of(exported.cause()), exported.refused(), exported.forgotten())
+                    .plus(new ExportResult(0, RefusedPoints.NONE, 0, List.of(), exported.warnings()));
         }
         return outcome instanceof Outcome.Rejected rejected
                 ? refusing(Reason.of(rejected.cause()), RefusedPoints.NONE.plus(size, rejected.reason()), 0)
@@ -130,7 +136,7 @@ final class ResourceExport {
     private ExportResult refusing(Reason reason, RefusedPoints lost, long forgotten) {
         return lost.isEmpty()
                 ? ExportResult.EMPTY
-                : new ExportResult(0, lost, forgotten, List.of(refusal(reason, lost)), false);
+                : new ExportResult(0, lost, forgotten, List.of(refusal(reason, lost)), List.of());
     }
 
     /** Gives the whole resource one refusal, with the reason of its first one. */
@@ -143,7 +149,7 @@ final class ResourceExport {
                         .limit(1)
                         .map(first -> refusal(first.reason(), parts.refused()))
                         .toList(),
-                isAmbiguous);
+                Warning.distinct(process.warnings(), parts.warnings()));
     }
 
     private PushResult.Refused refusal(Reason reason, RefusedPoints lost) {

@@ -25,7 +25,8 @@ public enum RuleKey {
     EACH_GROUP(Rule::eachGroup),
     FAILED_WHEN(Rule::failedWhen),
     AGGREGATION(Rule::aggregation),
-    RESOURCE_LABELS(Rule::resourceLabels);
+    RESOURCE_LABELS(Rule::resourceLabels),
+    LEVELS(Rule::levels);
 
     @SuppressWarnings("ImmutableEnumChecker") // an accessor has no state
     private final Function<Rule, Optional<?>> setting;
@@ -73,6 +74,7 @@ public enum RuleKey {
                                 .toList());
             case RESOURCE_LABELS ->
                 List.of("resource_labels: " + rule.resourceLabels().orElseThrow());
+            case LEVELS -> List.of("levels: " + rule.levels().orElseThrow());
             case AGGREGATION -> describe(rule.aggregation().orElseThrow());
         };
     }

@@ -115,6 +115,14 @@ final class RuleValues {
                 "the name of one label, other than job, le and quantile; write several as [a, b]; patterns are not possible");
     }
 
+    static Optional<String> metricPattern(Section.Text text) {
+        return text.parsed(
+                value -> Optional.of(value)
+                        .filter(name ->
+                                name.matches("[\\w:*]{1,200}") && (name.endsWith("_total") || name.endsWith("*"))),
+                "the name of a counter as a scrape shows it, such as seen_total, or a pattern such as 'system_*'; write several as a list");
+    }
+
     static Optional<Long> count(Section.Text text) {
         return text.parsed(
                 value -> Optional.of(value.replace("_", ""))

@@ -7,7 +7,6 @@ import dev.quorumgate.common.yaml.Section;
 import dev.quorumgate.common.yaml.YamlFile;
 import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.metrics.sum.GaugeMode;
-import dev.quorumgate.state.rules.FailureCondition;
 import dev.quorumgate.state.rules.Grant;
 import dev.quorumgate.state.rules.Right;
 import dev.quorumgate.state.rules.Rule;
@@ -30,8 +29,7 @@ public final class RulesParser {
     private static final int BYTES_MAX = 64 << 10;
     private static final int ENTRIES_MAX = 200;
     private static final int PROGRAM_SIZE_MAX = 5000;
-    private static final int CONDITIONS_MAX = 20;
-    private static final int RESOURCE_LABELS_MAX = 20;
+    private static final int LIST_LENGTH_MAX = 20;
     private static final int MISTAKES_MAX = 50;
 
     private static final String RULES = "rules";
@@ -52,6 +50,7 @@ public final class RulesParser {
     private static final String GAUGES = "gauges";
     private static final String DROP_LABELS = "drop_labels";
     private static final String RESOURCE_LABELS = "resource_labels";
+    private static final String LEVELS = "levels";
     private static final String USER = "user";
     private static final String MAY = "may";
 
@@ -71,7 +70,8 @@ public final class RulesParser {
             AGGREGATE,
             GAUGES,
             DROP_LABELS,
-            RESOURCE_LABELS);
+            RESOURCE_LABELS,
+            LEVELS);
 
     /** Alerts on old pushes need time to fire and to be seen. */
     static final Duration KEEP_PUSH_TIME_DEFAULT_MIN = Duration.ofDays(1);
@@ -133,10 +133,11 @@ public final class RulesParser {
                 timing(entry),
                 entry.text(GRACE).flatMap(RuleValues::interval),
                 entry.has(EACH_GROUP) ? Optional.of(entry.bool(EACH_GROUP, false)) : Optional.empty(),
-                conditions(entry),
+                list(entry, FAILED_WHEN, "comparisons", RuleValues::condition),
                 new StoreLimits(limit(entry, MAX_GROUPS), limit(entry, MAX_SERIES)),
                 aggregation(entry),
-                resourceLabels(entry));
+                resourceLabels(entry),
+                list(entry, LEVELS, "metrics", RuleValues::metricPattern));
     }
 
     private static GroupSelector selector(Section entry) {
@@ -174,15 +175,16 @@ public final class RulesParser {
                         .map(Timing::every));
     }
 
-    private static Optional<List<FailureCondition>> conditions(Section entry) {
-        List<Section.Text> texts = oneOrMore(entry, FAILED_WHEN);
-        if (texts.size() > CONDITIONS_MAX) {
-            entry.refuse(FAILED_WHEN, "expected at most " + CONDITIONS_MAX + " comparisons, got " + texts.size());
+    private static <T> Optional<List<T>> list(
+            Section entry, String key, String items, Function<Section.Text, Optional<T>> reader) {
+        List<Section.Text> texts = oneOrMore(entry, key);
+        if (texts.size() > LIST_LENGTH_MAX) {
+            entry.refuse(key, "expected at most " + LIST_LENGTH_MAX + " " + items + ", got " + texts.size());
         }
         return Optional.of(texts.stream()
-                        .flatMap(text -> RuleValues.condition(text).stream())
+                        .flatMap(text -> reader.apply(text).stream())
                         .toList())
-                .filter(any -> entry.has(FAILED_WHEN));
+                .filter(any -> entry.has(key));
     }
 
     private static long limit(Section entry, String key) {
@@ -211,17 +213,8 @@ public final class RulesParser {
     }
 
     private static Optional<List<String>> resourceLabels(Section entry) {
-        List<Section.Text> texts = oneOrMore(entry, RESOURCE_LABELS);
-        if (texts.size() > RESOURCE_LABELS_MAX) {
-            entry.refuse(
-                    RESOURCE_LABELS, "expected at most " + RESOURCE_LABELS_MAX + " attributes, got " + texts.size());
-        }
-        return Optional.of(texts.stream()
-                        .flatMap(text -> RuleValues.resourceLabel(text).stream())
-                        .distinct()
-                        .sorted()
-                        .toList())
-                .filter(any -> entry.has(RESOURCE_LABELS));
+        return list(entry, RESOURCE_LABELS, "attributes", RuleValues::resourceLabel)
+                .map(names -> names.stream().distinct().sorted().toList());
     }
 
     private static List<Section.Text> oneOrMore(Section entry, String key) {

@@ -5,6 +5,7 @@ import dev.quorumgate.gateway.request.Reason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.http.server.Answer;
 import dev.quorumgate.http.server.Requests;
+import dev.quorumgate.http.webconfig.WebConfig;
 import dev.quorumgate.http.webconfig.WebConfigFile;
 import io.javalin.config.RouterConfig;
 import io.javalin.event.HandlerMetaInfo;
@@ -137,7 +138,11 @@ public final class Cors {
         ctx.header(Header.VARY, Header.ORIGIN);
         Optional<String> origin = allowedOrigin(ctx);
         origin.ifPresent(allowed -> ctx.header(Header.ACCESS_CONTROL_ALLOW_ORIGIN, allowed));
-        if (origin.filter(origins.orElseThrow()::names).isPresent()) {
+        // A beacon always asks for credentials. They are harmless if the node reads none.
+        WebConfig config = webConfig.get().config();
+        boolean isOpen = config.passwords().isEmpty() && !config.verifiesClients();
+        if (origin.filter(allowed -> isOpen || origins.orElseThrow().names(allowed))
+                .isPresent()) {
             ctx.header(Header.ACCESS_CONTROL_ALLOW_CREDENTIALS, "true");
         }
         return origin.isPresent();

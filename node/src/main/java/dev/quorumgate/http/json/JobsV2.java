@@ -63,6 +63,13 @@ public final class JobsV2 {
         json.writeName("runs").writeStartArray();
         job.runs().forEach(run -> write(json, run, times));
         json.writeEndArray();
+        json.writeName("warnings").writeStartArray();
+        job.warnings()
+                .forEach(each -> json.writeStartObject()
+                        .writeStringProperty("time", times.format(each.timeNanos()))
+                        .writeStringProperty("text", each.warning().text())
+                        .writeEndObject());
+        json.writeEndArray();
         json.writeStringProperty("suggested_rule", job.suggestedRule().orElse(null));
         json.writeEndObject();
     }

@@ -131,8 +131,8 @@ public final class OtlpGrpcServer implements Closeable {
         BodyLimit limit = BodyLimit.of(bodyBytesMax, plan);
         // A message is held as it was sent, and then once more decompressed.
         MemoryBudget arriving = new MemoryBudget(plan.bytesOf(HeapPlan.Part.BODIES), 3L * limit.bytes() + WINDOW_BYTES);
-        builder.maxInboundMessageSize(
-                        2 * bodyBytesMax) // ArrivingMessage has the real limit, with a status that is not retried
+        // ArrivingMessage has the real limit. That of gRPC would close the whole connection.
+        builder.maxInboundMessageSize(Integer.MAX_VALUE)
                 .addStreamTracerFactory(new ServerStreamTracer.Factory() {
                     @Override
                     public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {

@@ -8,14 +8,13 @@ import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.metrics.parse.otlp.OtlpEncoding;
 import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceResponse;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 
 /** Passes an export to the {@link PushService}, and turns its result into the response of OTLP, over HTTP and over gRPC. Thread-safe. */
 public record OtlpReceiver(PushService service) {
-    private static final String AMBIGUOUS =
-            "warning: this process cannot be distinguished from others, so its sums may be wrong after a retry or a simultaneous"
-                    + " start; give each process its own service.instance.id";
 
     /** The future fails with {@link RequestException} if the export is refused as a whole. */
     CompletableFuture<ExportMetricsServiceResponse> export(Client client, OtlpEncoding encoding, RawBody body) {
@@ -24,12 +23,15 @@ public record OtlpReceiver(PushService service) {
 
     private static ExportMetricsServiceResponse response(ExportResult result) {
         ExportMetricsServiceResponse.Builder response = ExportMetricsServiceResponse.newBuilder();
+        List<String> lines = new ArrayList<>();
         if (!result.refused().isEmpty()) {
+            lines.add(result.refused().text());
+        }
+        result.warnings().forEach(warning -> lines.add("warning: " + warning.text()));
+        if (!lines.isEmpty()) {
             response.getPartialSuccessBuilder()
                     .setRejectedDataPoints(result.refused().count())
-                    .setErrorMessage(ControlCharacters.escape(result.refused().text()));
-        } else if (result.isAmbiguous()) {
-            response.getPartialSuccessBuilder().setErrorMessage(AMBIGUOUS);
+                    .setErrorMessage(ControlCharacters.escape(String.join("\n", lines)));
         }
         return response.build();
     }

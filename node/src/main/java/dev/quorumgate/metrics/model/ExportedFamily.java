@@ -1,5 +1,6 @@
 package dev.quorumgate.metrics.model;
 
+import java.util.HexFormat;
 import java.util.List;
 
 /** A metric of an OTLP export, with the name and the values that it has in Prometheus. Several points can have the same labels. */
@@ -15,5 +16,10 @@ public record ExportedFamily(FamilyMetadata metadata, Temporality temporality, L
     }
 
     /** One value. */
-    public record Point(PushedMetric metric, PointStream stream) {}
+    public record Point(PushedMetric metric, PointPlace place) {}
+
+    /** Returns the value of a level that has ended. It is a gauge with the NaN by which Prometheus marks a stale series. */
+    public static byte[] noValue() {
+        return HexFormat.of().parseHex("120909020000000000f07f");
+    }
 }

@@ -1,11 +1,22 @@
 package dev.quorumgate.metrics.model;
 
 /**
- * The place of a point among all that were ever exported. Times are Unix nanoseconds by the clock of the sender.
+ * The ids under which a cumulative point is remembered. Times are Unix nanoseconds by the clock of the sender.
  *
  * @param sender a hash of the resource and of {@code startNanos}; the streams of a sender are remembered and forgotten together
  * @param id a hash that is the same for the points of one series from one process
  * @param startNanos the start of the stream, or a little earlier
  * @param timeNanos the time of the point
  */
-public record PointStream(long sender, long id, long startNanos, long timeNanos) {}
+public record PointStream(long sender, long id, long startNanos, long timeNanos) {
+    /** The streams of a named process that start within about a second have one sender, which saves memory. */
+    private static final int SAME_START_BITS = 30;
+
+    /** Returns the stream of a point, for the hash of all attributes of its resource. */
+    public static PointStream of(long resource, boolean isNamed, PointPlace place) {
+        long exact = place.startNanos();
+        long start = Math.max(1, isNamed ? exact >> SAME_START_BITS << SAME_START_BITS : exact);
+        return new PointStream(
+                Hash64.mix(resource, start), Hash64.mix(place.series(), exact), start, place.timeNanos());
+    }
+}

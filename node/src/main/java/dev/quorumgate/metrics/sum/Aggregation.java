@@ -73,7 +73,7 @@ public record Aggregation(boolean isOn, Map<String, GaugeMode> gauges, Set<Strin
     }
 
     /** Returns the labels of the total for a pushed series. Prometheus takes an empty label for an absent one. */
-    List<Label> labelsOfTotal(List<Label> pushed) {
+    public List<Label> labelsOfTotal(List<Label> pushed) {
         List<Label> kept = new ArrayList<>(pushed.size());
         for (Label label : pushed) {
             if (keeps(label)) {

@@ -1,5 +1,6 @@
 package dev.quorumgate.metrics.sum;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import dev.quorumgate.proto.client.Bucket;
 import dev.quorumgate.proto.client.Counter;
 import dev.quorumgate.proto.client.Histogram;
@@ -20,6 +21,43 @@ public final class Gains {
                 ? value.getCounter().getValue()
                 : (double) (value.getHistogram().getSampleCount()
                         + value.getSummary().getSampleCount());
+    }
+
+    /** Returns a histogram or a summary with the sum of an earlier one, if it has none. */
+    public static Metric withSum(Metric value, Metric earlier) {
+        if (value.hasHistogram() && !value.getHistogram().hasSampleSum()) {
+            return value.toBuilder()
+                    .setHistogram(value.getHistogram().toBuilder()
+                            .setSampleSum(earlier.getHistogram().getSampleSum()))
+                    .build();
+        }
+        if (value.hasSummary() && !value.getSummary().hasSampleSum()) {
+            return value.toBuilder()
+                    .setSummary(value.getSummary().toBuilder()
+                            .setSampleSum(earlier.getSummary().getSampleSum()))
+                    .build();
+        }
+        return value;
+    }
+
+    /** Returns the gain of the count and the sum, for histograms whose buckets contradict each other. */
+    public static Metric withoutBuckets(Metric earlier, Metric later) {
+        return Metric.newBuilder()
+                .setHistogram(Histogram.newBuilder()
+                        .setSampleCount(later.getHistogram().getSampleCount()
+                                - earlier.getHistogram().getSampleCount())
+                        .setSampleSum(later.getHistogram().getSampleSum()
+                                - earlier.getHistogram().getSampleSum()))
+                .build();
+    }
+
+    /** Returns the value with these fields, which a node has written. */
+    public static Metric decode(byte[] fields) {
+        try {
+            return Metric.parseFrom(fields);
+        } catch (InvalidProtocolBufferException e) {
+            return Metric.getDefaultInstance();
+        }
     }
 
     /** Returns the part of a value that {@link #between} needs of the earlier one. */

@@ -30,11 +30,15 @@ final class HistogramSum {
         if (stored.isPresent()) {
             requireSameBuckets(stored.get(), pushed);
         }
-        HistogramSum sum =
-                new HistogramSum(stored.map(old -> List.of(old, pushed)).orElse(List.of(pushed)));
+        return ofAlike(stored.map(old -> List.of(old, pushed)).orElse(List.of(pushed)));
+    }
+
+    /** Like {@link #of}, for histograms that are known to have the same buckets. */
+    static Histogram.Builder ofAlike(List<Histogram> parts) throws NotAddableException {
+        HistogramSum sum = new HistogramSum(parts);
         sum.addCountAndSum();
         sum.addClassic();
-        if (isNative(pushed)) {
+        if (isNative(parts.get(0))) {
             sum.addNative();
         }
         return sum.total;
@@ -49,7 +53,7 @@ final class HistogramSum {
                     .setSchema(coarser.getSchema() - 1)
                     .setZeroThreshold(coarser.getZeroThreshold())
                     .build();
-            coarser = of(Optional.of(coarser.build()), empty);
+            coarser = ofAlike(List.of(coarser.build(), empty));
         }
         return coarser;
     }
@@ -90,7 +94,7 @@ final class HistogramSum {
             for (Bucket bucket : part.getBucketList()) {
                 Bucket.Builder sum = buckets.computeIfAbsent(
                         bound(bucket), bound -> Bucket.newBuilder().setUpperBound(bound));
-                add(sum, Amounts.count(bucket.getCumulativeCountFloat(), bucket.getCumulativeCount()));
+                add(sum, count(bucket));
                 if (bucket.hasExemplar()) {
                     sum.setExemplar(bucket.getExemplar());
                 }
@@ -124,28 +128,24 @@ final class HistogramSum {
         NativeBucketSum positive = new NativeBucketSum(schema);
         double zeros = 0;
         for (Histogram part : parts) {
-            boolean hasCounts = hasFractionalCounts(part);
-            negative.add(
-                    part.getSchema(),
-                    part.getNegativeSpanList(),
-                    hasCounts
-                            ? NativeBucketSum.ofCounts(part.getNegativeCountCount(), part::getNegativeCount)
-                            : NativeBucketSum.ofDeltas(part.getNegativeDeltaCount(), part::getNegativeDelta));
-            positive.add(
-                    part.getSchema(),
-                    part.getPositiveSpanList(),
-                    hasCounts
-                            ? NativeBucketSum.ofCounts(part.getPositiveCountCount(), part::getPositiveCount)
-                            : NativeBucketSum.ofDeltas(part.getPositiveDeltaCount(), part::getPositiveDelta));
+            negative.addNegative(part);
+            positive.addPositive(part);
             zeros = Amounts.addCounts(zeros, Amounts.count(part.getZeroCountFloat(), part.getZeroCount()));
             if (part.getExemplarsCount() > 0) {
                 total.clearExemplars().addAllExemplars(part.getExemplarsList());
             }
         }
-        total.setSchema(schema)
-                .setZeroThreshold(parts.get(0).getZeroThreshold())
-                .addAllNegativeSpan(negative.spans())
-                .addAllPositiveSpan(positive.spans());
+        total.setSchema(schema).setZeroThreshold(parts.get(0).getZeroThreshold());
+        writeNative(total, negative, zeros, positive, isFractional);
+    }
+
+    static void writeNative(
+            Histogram.Builder total,
+            NativeBucketSum negative,
+            double zeros,
+            NativeBucketSum positive,
+            boolean isFractional) {
+        total.addAllNegativeSpan(negative.spans()).addAllPositiveSpan(positive.spans());
         if (isFractional) {
             total.setZeroCountFloat(zeros);
             negative.forEachCount(total::addNegativeCount);
@@ -160,28 +160,32 @@ final class HistogramSum {
         }
     }
 
-    private static boolean isNative(Histogram histogram) {
+    static boolean isNative(Histogram histogram) {
         return histogram.getPositiveSpanCount() + histogram.getNegativeSpanCount() > 0
                 || histogram.getZeroThreshold() > 0
                 || histogram.getZeroCount() != 0
                 || histogram.getZeroCountFloat() > 0;
     }
 
-    private static boolean hasFractionalCounts(Histogram histogram) {
+    static boolean hasFractionalCounts(Histogram histogram) {
         return histogram.getSampleCountFloat() > 0 || histogram.getZeroCountFloat() > 0;
     }
 
-    private static double count(Histogram histogram) {
+    static double count(Bucket bucket) {
+        return Amounts.count(bucket.getCumulativeCountFloat(), bucket.getCumulativeCount());
+    }
+
+    static double count(Histogram histogram) {
         return Amounts.count(histogram.getSampleCountFloat(), histogram.getSampleCount());
     }
 
     /** Returns the same bits for 0 and -0, and for each NaN. */
-    private static double bound(Bucket bucket) {
+    static double bound(Bucket bucket) {
         return Double.isNaN(bucket.getUpperBound()) ? Double.NaN : bucket.getUpperBound() + 0.0;
     }
 
     /** Returns the sorted bounds without +Inf. */
-    private static List<Double> bounds(Histogram histogram) {
+    static List<Double> bounds(Histogram histogram) {
         return histogram.getBucketList().stream()
                 .map(HistogramSum::bound)
                 .filter(bound -> bound != Double.POSITIVE_INFINITY)

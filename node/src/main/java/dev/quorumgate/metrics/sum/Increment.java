@@ -27,6 +27,8 @@ public record Increment(MetricFamily family, GaugeMode mode, boolean isGaugeByRu
         PUSH,
         /** From OTLP. A process with few observations has the highest resolution, so the total of many limits its own. */
         EXPORT,
+        /** A counter from OTLP that is older than its process. It replaces the stored one. */
+        LEVEL,
         /** See {@link LegacySums}. */
         LEGACY_PUSH,
         /** Totals that were stored elsewhere. They keep their creation times, and do not replace the last value of a gauge. */
@@ -49,7 +51,8 @@ public record Increment(MetricFamily family, GaugeMode mode, boolean isGaugeByRu
      * @param timeNanos becomes the creation time of new series
      * @param work is given the size of each piece of work before it is done, in steps of about a tenth of a microsecond; it may throw
      */
-    public MetricFamily addTo(MetricFamily stored, Origin origin, long timeNanos, LongConsumer work)
+    public MetricFamily addTo(
+            MetricFamily stored, Origin origin, long timeNanos, Optional<Leniency> leniency, LongConsumer work)
             throws NotAddableException {
         work.accept(FAMILY_STEPS + stored.metricCount() + stored.byteCount() / COPIED_BYTES_PER_STEP);
         MetricType storedType = isCounter(stored) ? MetricType.COUNTER : stored.type();
@@ -60,10 +63,11 @@ public record Increment(MetricFamily family, GaugeMode mode, boolean isGaugeByRu
         }
         MetricType type = family.type() == MetricType.UNTYPED ? storedType : family.type();
         MetricFamily added = family.as(type);
-        MetricFamily total = type == MetricType.COUNTER ? KnownCounters.add(stored, added, origin) : null;
+        MetricFamily total =
+                type == MetricType.COUNTER && origin != Origin.LEVEL ? KnownCounters.add(stored, added, origin) : null;
         return total != null
                 ? total
-                : merge(stored.as(type), added, new SeriesSum(type, mode, origin, timeNanos), work);
+                : merge(stored.as(type), added, new SeriesSum(type, mode, origin, timeNanos, leniency), work);
     }
 
     /** Without a stated type, the naming convention decides. */

@@ -34,7 +34,7 @@ public final class LegacySums {
                 Optional<String> key = Optional.of(name).filter(aggregation.gauges()::containsKey);
                 MetricFamily before = stored.apply(name).orElseGet(() -> MetricFamily.empty(family.metadata()));
                 MetricFamily total = new Increment(family, aggregation.modeOf(key), key.isPresent())
-                        .addTo(before, Increment.Origin.LEGACY_PUSH, timeNanos, steps -> {});
+                        .addTo(before, Increment.Origin.LEGACY_PUSH, timeNanos, Optional.empty(), steps -> {});
                 requireSize(total, total.metricCount() > before.metricCount() ? BYTES_MAX : 2 * BYTES_MAX);
                 totals.add(total);
             }

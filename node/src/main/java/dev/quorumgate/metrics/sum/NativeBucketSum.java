@@ -5,6 +5,8 @@ import dev.quorumgate.proto.client.Histogram;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.function.BiConsumer;
 import java.util.function.DoubleConsumer;
 import java.util.function.IntToDoubleFunction;
 import java.util.function.IntToLongFunction;
@@ -29,26 +31,46 @@ final class NativeBucketSum {
         this.schema = schema;
     }
 
-    /** Returns the negative buckets of a histogram with whole counts, at a resolution that is not higher than its own. */
+    /** Returns the negative buckets of a histogram, at a resolution that is not higher than its own. */
     static NativeBucketSum ofNegative(Histogram histogram, int schema) throws NotAddableException {
         NativeBucketSum sum = new NativeBucketSum(schema);
-        sum.add(
-                histogram.getSchema(),
-                histogram.getNegativeSpanList(),
-                ofDeltas(histogram.getNegativeDeltaCount(), histogram::getNegativeDelta));
+        sum.addNegative(histogram);
         return sum;
     }
 
     static NativeBucketSum ofPositive(Histogram histogram, int schema) throws NotAddableException {
         NativeBucketSum sum = new NativeBucketSum(schema);
-        sum.add(
-                histogram.getSchema(),
-                histogram.getPositiveSpanList(),
-                ofDeltas(histogram.getPositiveDeltaCount(), histogram::getPositiveDelta));
+        sum.addPositive(histogram);
         return sum;
     }
 
-    static double[] ofDeltas(int size, IntToLongFunction deltas) {
+    static NativeBucketSum of(int schema, SortedMap<Integer, Double> byIndex) {
+        NativeBucketSum sum = new NativeBucketSum(schema);
+        sum.indexes = new int[byIndex.size()];
+        sum.counts = new double[byIndex.size()];
+        byIndex.forEach(sum::append);
+        return sum;
+    }
+
+    void addNegative(Histogram part) throws NotAddableException {
+        add(
+                part.getSchema(),
+                part.getNegativeSpanList(),
+                HistogramSum.hasFractionalCounts(part)
+                        ? ofCounts(part.getNegativeCountCount(), part::getNegativeCount)
+                        : ofDeltas(part.getNegativeDeltaCount(), part::getNegativeDelta));
+    }
+
+    void addPositive(Histogram part) throws NotAddableException {
+        add(
+                part.getSchema(),
+                part.getPositiveSpanList(),
+                HistogramSum.hasFractionalCounts(part)
+                        ? ofCounts(part.getPositiveCountCount(), part::getPositiveCount)
+                        : ofDeltas(part.getPositiveDeltaCount(), part::getPositiveDelta));
+    }
+
+    private static double[] ofDeltas(int size, IntToLongFunction deltas) {
         double[] counts = new double[size];
         long count = 0;
         for (int i = 0; i < size; i++) {
@@ -58,7 +80,7 @@ final class NativeBucketSum {
         return counts;
     }
 
-    static double[] ofCounts(int size, IntToDoubleFunction each) {
+    private static double[] ofCounts(int size, IntToDoubleFunction each) {
         double[] counts = new double[size];
         Arrays.setAll(counts, each);
         return counts;
@@ -139,6 +161,12 @@ final class NativeBucketSum {
             end = indexes[next - 1] + 1;
         }
         return spans;
+    }
+
+    void forEach(BiConsumer<Integer, Double> action) {
+        for (int i = 0; i < size; i++) {
+            action.accept(indexes[i], counts[i]);
+        }
     }
 
     void forEachCount(DoubleConsumer action) {

@@ -27,7 +27,8 @@ public record SavedTotals(MetricFamily changed, boolean hasStored, boolean hasAd
     public static SavedTotals combine(
             MetricFamily saved, MetricFamily present, GaugeMode mode, long savedAtNanos, boolean isPushedSince)
             throws NotAddableException {
-        SeriesSum sum = new SeriesSum(saved.type(), mode, Increment.Origin.PUSH, savedAtNanos);
+        SeriesSum sum = new SeriesSum(
+                saved.type(), mode, Increment.Origin.PUSH, savedAtNanos, Optional.of(Leniency.FOR_TOTALS));
         boolean isExtreme = saved.type().isPlain()
                 && !GaugeMode.isIgnoredFor(saved.type())
                 && (mode == GaugeMode.MAX || mode == GaugeMode.MIN);

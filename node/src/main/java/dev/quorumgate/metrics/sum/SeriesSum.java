@@ -2,6 +2,7 @@ package dev.quorumgate.metrics.sum;
 
 import com.google.protobuf.Timestamp;
 import dev.quorumgate.metrics.model.MetricType;
+import dev.quorumgate.metrics.model.Warning;
 import dev.quorumgate.proto.client.Counter;
 import dev.quorumgate.proto.client.Histogram;
 import dev.quorumgate.proto.client.Metric;
@@ -14,7 +15,8 @@ import java.util.Optional;
  *
  * @param timeNanos the creation time of new totals
  */
-record SeriesSum(MetricType type, GaugeMode mode, Increment.Origin origin, long timeNanos) {
+record SeriesSum(
+        MetricType type, GaugeMode mode, Increment.Origin origin, long timeNanos, Optional<Leniency> leniency) {
     /** Twice the default of the SDKs of OpenTelemetry. This belongs to the format of the log. */
     private static final int EXPORTED_BUCKETS_MAX = 320;
 
@@ -62,6 +64,12 @@ record SeriesSum(MetricType type, GaugeMode mode, Increment.Origin origin, long 
         if (pushed.getValue() < 0) {
             throw new NotAddableException("the value is negative, and a counter cannot go down");
         }
+        if (origin == Increment.Origin.LEVEL) {
+            if (stored.filter(old -> old.getValue() > pushed.getValue()).isPresent()) {
+                leniency.ifPresent(lenient -> lenient.warnings().accept(Warning.Kind.LEVEL_FELL));
+            }
+            return pushed.toBuilder(); // with a creation time, its whole value would look like an increase
+        }
         Counter.Builder total = stored.map(Counter::toBuilder)
                 .orElseGet(() -> Counter.newBuilder()
                         .setCreatedTimestamp(created(pushed.hasCreatedTimestamp(), pushed.getCreatedTimestamp())));
@@ -85,7 +93,8 @@ record SeriesSum(MetricType type, GaugeMode mode, Increment.Origin origin, long 
                 .setSampleSum(sum(total.getSampleSum(), pushed.getSampleSum()));
     }
 
-    private Histogram.Builder histogram(Optional<Histogram> stored, Histogram pushed) throws NotAddableException {
+    private Histogram.Builder histogram(Optional<Histogram> before, Histogram pushed) throws NotAddableException {
+        Optional<Histogram> stored = before.filter(old -> leniency.isEmpty() || !mixed().restarts(old, pushed));
         Histogram.Builder total = buckets(stored, pushed);
         if (stored.isEmpty()) {
             total.setCreatedTimestamp(created(pushed.hasCreatedTimestamp(), pushed.getCreatedTimestamp()));
@@ -101,8 +110,18 @@ record SeriesSum(MetricType type, GaugeMode mode, Increment.Origin origin, long 
         }
         double storedSum = stored.map(Histogram::getSampleSum).orElse(0.0);
         Amounts.requireEffect(storedSum, pushed.getSampleSum());
-        Histogram.Builder total = HistogramSum.of(stored, DistributionCheck.completed(pushed, storedSum));
-        return origin == Increment.Origin.EXPORT ? HistogramSum.within(total, EXPORTED_BUCKETS_MAX) : total;
+        Histogram complete = DistributionCheck.completed(pushed, storedSum);
+        return stored.isPresent() && leniency.isPresent()
+                ? mixed().add(stored.get(), complete)
+                : HistogramSum.within(HistogramSum.of(stored, complete), nativeBucketsMax());
+    }
+
+    private MixedHistogramSum mixed() {
+        return new MixedHistogramSum(leniency.orElseThrow(), timeNanos, nativeBucketsMax());
+    }
+
+    private int nativeBucketsMax() {
+        return origin == Increment.Origin.EXPORT ? EXPORTED_BUCKETS_MAX : Integer.MAX_VALUE;
     }
 
     private double sum(double stored, double pushed) throws NotAddableException {

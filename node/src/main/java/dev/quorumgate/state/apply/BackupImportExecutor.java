@@ -203,6 +203,7 @@ final class BackupImportExecutor {
                         MetricFamily.empty(family.metadata()),
                         Increment.Origin.TOTALS,
                         timeOf(family.name()),
+                        totals.leniency(),
                         totals::spend);
     }
 

@@ -7,6 +7,7 @@ import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.model.RefusedPoints;
+import dev.quorumgate.metrics.model.Warning;
 import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.metrics.sum.GaugeMode;
 import dev.quorumgate.metrics.sum.Increment;
@@ -16,6 +17,7 @@ import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.delta.SendersDelta;
+import dev.quorumgate.state.exports.ProcessPoints;
 import dev.quorumgate.state.series.SeriesTree;
 import dev.quorumgate.state.view.EntryWork;
 import dev.quorumgate.state.view.Group;
@@ -37,7 +39,7 @@ final class ExportExecutor {
     private static final long SEARCH_STEPS_MAX = EntryWork.COMMAND_STEPS / 2;
 
     private static final String FORGOTTEN =
-            "their process started before one that the cluster has forgotten, so they may have counted already."
+            "the cluster may have forgotten their process, so they may have counted already."
                     + " Raise --otlp.sender-memory, send deltas, or check the clock of the sender";
 
     private final EntryContext entry;
@@ -49,6 +51,9 @@ final class ExportExecutor {
     private final Aggregation aggregation;
     private final List<MetricFamily> families;
     private final GroupingKey key;
+
+    /** Null in format 7. */
+    private final @Nullable ProcessExport process;
 
     private RefusedPoints refused = RefusedPoints.NONE;
     private Outcome.Cause cause = Outcome.Cause.INCONSISTENT;
@@ -68,6 +73,11 @@ final class ExportExecutor {
             }
             return new Slice(
                     metric, starts, IntStream.range(0, starts.size()).boxed().toList());
+        }
+
+        ProcessPoints.Placed placed() {
+            return new ProcessPoints.Placed(
+                    family(), positions.stream().map(metric.places()::get).toList());
         }
 
         /** Returns the points with their values as they were sent. */
@@ -97,6 +107,9 @@ final class ExportExecutor {
         this.families = export.metrics().stream().map(Command.Points::family).toList();
         GroupingKey ofTotals = totals.keyFor(export.key(), aggregation);
         this.key = aggregation.droppedLabels().contains("instance") ? ofTotals : totals.fitKey(ofTotals, families);
+        this.process = entry.format().knowsProcesses() && export.process().isPresent()
+                ? new ProcessExport(entry, caller, export, senders, key, aggregation)
+                : null;
     }
 
     static Outcome apply(EntryContext entry, Caller caller, Command.Export export) {
@@ -126,12 +139,17 @@ final class ExportExecutor {
         }
         store(metrics.stream().map(Slice::of).toList());
         cause = refused.isEmpty() ? Outcome.Cause.LIMIT : cause;
-        refused = refused.plus(senders.forgotten(), FORGOTTEN);
-        RefusedPoints all = export.refused().plus(refused);
+        RefusedPoints lost = refused.plus(senders.forgotten(), FORGOTTEN);
+        // Invalid and forgotten points fail the job only in format 7.
+        RefusedPoints all = process == null ? export.refused().plus(lost) : refused;
         if (!all.isEmpty() && delta.group(key) != null) {
             delta.fail(key, new Group.Failure(entry.timeNanos(), all.text(), export.source()), caller.sequence());
         }
-        if (hasStored) {
+        if (hasStored && process != null) {
+            delta.markExported(Objects.requireNonNull(delta.group(key)));
+            process.finish(!all.isEmpty());
+            senders.finish(export);
+        } else if (hasStored) {
             senders.finish(export);
             Group group = Objects.requireNonNull(delta.group(key));
             delta.markExported(group);
@@ -141,7 +159,10 @@ final class ExportExecutor {
                 entry.runs().pushed(asPush(families), key);
             }
         }
-        return refused.isEmpty() ? Outcome.ACCEPTED : new Outcome.Exported(refused, cause, senders.forgotten());
+        List<Warning> warnings = process == null ? List.of() : process.warnings();
+        return lost.isEmpty() && warnings.isEmpty()
+                ? Outcome.ACCEPTED
+                : new Outcome.Exported(lost, cause, senders.forgotten(), warnings);
     }
 
     private void store(List<Slice> slices) {
@@ -195,16 +216,28 @@ final class ExportExecutor {
             for (Slice slice : slices) {
                 String name = slice.metric.family().name();
                 GroupFamily before = written.containsKey(name) ? written.get(name) : delta.family(key, name);
-                written.put(name, totals.add(before, increment(gains(slice), slice), Increment.Origin.EXPORT));
+                written.put(
+                        name,
+                        process != null
+                                ? process.add(before, slice.placed(), slice.metric.temporality())
+                                : totals.add(
+                                        before,
+                                        increment(gains(slice), slice),
+                                        Increment.Origin.EXPORT,
+                                        warning -> {}));
             }
         } catch (NotAddableException e) {
             return Refusal.because(e);
         }
         Command.Push push =
                 asPush(written.values().stream().map(GroupFamily::family).toList());
-        return new PushTransaction(entry, push, caller.sequence()).apply(List.copyOf(written.values()));
+        return new PushTransaction(entry, push, caller.sequence())
+                .apply(written.values().stream()
+                        .filter(family -> family.metricCount() > 0)
+                        .toList());
     }
 
+    /** For format 7. */
     private MetricFamily gains(Slice slice) throws NotAddableException {
         totals.spend(slice.positions.size());
         MetricFamily family = slice.family();
@@ -223,7 +256,7 @@ final class ExportExecutor {
         return gains.build(family.metadata());
     }
 
-    /** A level is sent again with each export, so the rule cannot make it add up. */
+    /** In format 7, the rule cannot make a level add up. */
     private Increment increment(MetricFamily family, Slice slice) {
         GaugeMode byRule = Increments.modeOf(family, aggregation, totals::spend);
         GaugeMode mode = slice.metric.temporality() == Temporality.DELTA

@@ -107,7 +107,11 @@ final class KeyRepair {
         try {
             GroupFamily sum = present == null
                     ? series
-                    : totals.add(present, Increment.of(series.family().joined(), rule), Increment.Origin.TOTALS);
+                    : totals.add(
+                            present,
+                            Increment.of(series.family().joined(), rule),
+                            Increment.Origin.TOTALS,
+                            warning -> {});
             long sequence = entry.advanceSequence(1);
             delta.write(delta.heirOf(source, target, sequence), List.of(sum), List.of(), sequence);
         } catch (NotAddableException e) {

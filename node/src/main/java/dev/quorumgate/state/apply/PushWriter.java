@@ -2,6 +2,7 @@ package dev.quorumgate.state.apply;
 
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.metrics.model.Warning;
 import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.metrics.sum.Increment;
 import dev.quorumgate.metrics.sum.Increments;
@@ -94,12 +95,21 @@ final class PushWriter {
                 ofTotals, increments.all().stream().map(Increment::family).toList());
         Increment.Origin origin = push.imported().isPresent() ? Increment.Origin.TOTALS : Increment.Origin.PUSH;
         List<GroupFamily> written = new ArrayList<>();
+        List<Warning> warnings = new ArrayList<>();
         for (Increment increment : increments.all()) {
-            written.add(totals.add(delta.family(key, increment.family().name()), increment, origin));
+            written.add(totals.add(delta.family(key, increment.family().name()), increment, origin, warnings::add));
         }
-        hint = hint.or(() -> increments.hint().map(Hint.Treatment::new));
-        return ofTotals(push, key, written.stream().map(GroupFamily::family).toList(), sequence)
+        hint = hint.or(() -> increments
+                .hint()
+                .or(() -> warnings.stream().findFirst().map(Warning::text))
+                .map(Hint.Treatment::new));
+        Refusal refusal = ofTotals(
+                        push, key, written.stream().map(GroupFamily::family).toList(), sequence)
                 .apply(written);
+        if (refusal == null) {
+            entry.runs().warned(delta.presentKey(key), warnings);
+        }
+        return refusal;
     }
 
     private @Nullable Refusal addAsInFormat6(Command.Push push, Aggregation aggregation, long sequence)

@@ -3,10 +3,13 @@ package dev.quorumgate.state.apply;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.metrics.model.Warning;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.delta.HistoryDelta;
+import dev.quorumgate.state.exports.ProcessSearch;
 import dev.quorumgate.state.rules.FailureCondition;
+import dev.quorumgate.state.runs.Processes;
 import dev.quorumgate.state.runs.RefusedGroups;
 import dev.quorumgate.state.runs.Run;
 import dev.quorumgate.state.runs.Runs;
@@ -43,12 +46,50 @@ final class RunRecorder {
         Group group = Objects.requireNonNull(delta.group(key));
         if (delta.rules().document().recordsRuns() || !group.runs().isEmpty()) {
             Runs runs = counted(key, group.runs());
+            if (push.scope() == Command.Scope.GROUP && !group.hasExports()) {
+                runs = runs.with(Processes.NONE);
+            }
             delta.setRuns(
                     group, verdict(push, key, runs.problem()).map(runs::with).orElse(runs));
         }
     }
 
-    /** Records an export of which only a part was stored. The failure of the group has the reason, whose text must stay out of the state hash. */
+    /**
+     * Records an export of a process.
+     *
+     * @param push whether it was partly refused, or ends such a problem; empty if it does neither
+     */
+    void exported(GroupingKey key, Run run, ProcessSearch process, Optional<Run.Kind> push) {
+        history.forgetRefusal(key);
+        Group group = Objects.requireNonNull(delta.group(key));
+        Runs runs = group.runs();
+        if (process.beginsRun()) {
+            history.ran(key);
+            runs = counted(key, runs);
+        }
+        // A late export of an old run must not speak for the group.
+        if (process.isLatest()
+                || runs.processes()
+                        .find(run.id())
+                        .filter(known -> known.kind() != run.kind())
+                        .isPresent()) {
+            runs = runs.with(runs.processes().with(run));
+        }
+        if (push.isPresent()
+                && (push.get() == Run.Kind.REFUSED || runs.problem().isPresent())) {
+            runs = runs.with(Run.ofPush(push.get(), timeNanos, 0, "", run.source()));
+        }
+        delta.setRuns(group, runs);
+    }
+
+    void warned(GroupingKey key, List<Warning> warnings) {
+        if (!warnings.isEmpty()) {
+            Group group = Objects.requireNonNull(delta.group(key));
+            delta.setRuns(group, group.runs().warned(warnings, timeNanos));
+        }
+    }
+
+    /** Records an export of format 7 of which only a part was stored. The failure of the group has the reason, whose text must stay out of the state hash. */
     void partlyRefused(GroupingKey key, String source) {
         history.ran(key);
         history.forgetRefusal(key);

@@ -112,7 +112,8 @@ final class SeriesExecutor {
         try {
             Increment increment = Increments.relabelled(Increment.of(moved, aggregation), aggregation, totals::spend);
             GroupingKey target = totals.fitKey(totals.keyFor(key, aggregation), List.of(increment.family()));
-            GroupFamily sum = totals.add(delta.family(target, stored.name()), increment, Increment.Origin.TOTALS);
+            GroupFamily sum =
+                    totals.add(delta.family(target, stored.name()), increment, Increment.Origin.TOTALS, warning -> {});
             return check.change(target, () -> moveTo(target, sum));
         } catch (NotAddableException e) {
             return Refusal.because(e);

@@ -150,7 +150,7 @@ final class SeriesRestoreExecutor {
         Optional<Aggregation> aggregation = aggregation();
         MetricFamily sum = aggregation.isPresent()
                 ? Increment.of(since, aggregation.get())
-                        .addTo(old, Increment.Origin.PUSH, entry.timeNanos(), totals::spend)
+                        .addTo(old, Increment.Origin.PUSH, entry.timeNanos(), totals.leniency(), totals::spend)
                 : old;
         return new GroupFamily(
                 sum.metadata(),

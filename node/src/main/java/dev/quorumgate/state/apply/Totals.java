@@ -4,9 +4,11 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.metrics.model.Warning;
 import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.metrics.sum.Increment;
 import dev.quorumgate.metrics.sum.Increments;
+import dev.quorumgate.metrics.sum.Leniency;
 import dev.quorumgate.metrics.sum.NotAddableException;
 import dev.quorumgate.state.command.TimeFamilies;
 import dev.quorumgate.state.delta.GroupsDelta;
@@ -17,6 +19,7 @@ import dev.quorumgate.state.view.SharedFamily;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Computes families from single series. It reads only the series that change, so its work does not grow with the family. */
@@ -114,13 +117,17 @@ final class Totals {
     }
 
     /** Returns a family after an increment was added to it. Its changed series count as pushed now. */
-    GroupFamily add(@Nullable GroupFamily stored, Increment increment, Increment.Origin origin)
+    GroupFamily add(
+            @Nullable GroupFamily stored, Increment increment, Increment.Origin origin, Consumer<Warning> warnings)
             throws NotAddableException {
         MetricFamily pushed = increment.family();
         SeriesTree series = seriesOf(stored);
         MetricFamily before =
                 series.among(pushed, this::spend).family(stored == null ? pushed.metadata() : stored.metadata());
-        MetricFamily after = increment.addTo(before.joined(), origin, timeNanos, this::spend);
+        Optional<Leniency> leniency = leniency()
+                .map(any -> new Leniency(
+                        origin != Increment.Origin.TOTALS, kind -> warnings.accept(new Warning(kind, pushed.name()))));
+        MetricFamily after = increment.addTo(before.joined(), origin, timeNanos, leniency, this::spend);
         boolean isPush = stored == null || origin != Increment.Origin.TOTALS;
         return compact(new GroupFamily(
                 after.metadata(),
@@ -128,6 +135,10 @@ final class Totals {
                 0,
                 isPush ? timeNanos : Objects.requireNonNull(stored).pushedAtNanos(),
                 stored == null || stored.tree() == null ? 0 : stored.renewedNanos()));
+    }
+
+    Optional<Leniency> leniency() {
+        return Optional.of(Leniency.FOR_TOTALS).filter(any -> delta.format().mixesBuckets());
     }
 
     /** Returns series that count as pushed now. */

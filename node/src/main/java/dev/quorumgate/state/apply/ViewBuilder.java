@@ -114,6 +114,10 @@ public final class ViewBuilder {
         history = history.with(history.senders().withForgotten(share, startNanos, seenNanos));
     }
 
+    public void marks(int number, byte[] page) {
+        history = history.with(history.senders().withMarks(number, page));
+    }
+
     public void proposer(AppliedBatches.Proposer proposer) {
         history = history.with(history.batches().with(proposer));
     }

@@ -2,8 +2,10 @@ package dev.quorumgate.state.command;
 
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.metrics.model.ExportedFamily;
+import dev.quorumgate.metrics.model.ExportingProcess;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.metrics.model.PointPlace;
 import dev.quorumgate.metrics.model.PointStream;
 import dev.quorumgate.metrics.model.RefusedPoints;
 import dev.quorumgate.state.rules.Rules;
@@ -254,6 +256,7 @@ public sealed interface Command {
      * Points that one process has exported over OTLP. They are added to totals whatever the rules say, and a refused one does not affect the others.
      *
      * @param resourceLabels the names that the proposer has taken from the rules for {@code key}
+     * @param process empty if the proposer knows only format 7
      * @param id the same for its retries; 0 if it has no deltas, so that a retry does no harm
      * @param isContinuation whether it is a later part of a large export, which must not end a problem that an earlier part has shown
      * @param refused the points that the proposer has left out
@@ -262,6 +265,7 @@ public sealed interface Command {
     record Export(
             GroupingKey key,
             List<String> resourceLabels,
+            Optional<ExportingProcess> process,
             List<Points> metrics,
             long id,
             boolean isContinuation,
@@ -282,8 +286,13 @@ public sealed interface Command {
      *
      * @param family in canonical form, except that neighbours can have the same labels
      * @param streams one for each point if they are cumulative; otherwise none
+     * @param places one for each point if the export has a process
      */
-    record Points(MetricFamily family, ExportedFamily.Temporality temporality, List<PointStream> streams) {
+    record Points(
+            MetricFamily family,
+            ExportedFamily.Temporality temporality,
+            List<PointStream> streams,
+            List<PointPlace> places) {
         public Points {
             if (streams.size() != (temporality == ExportedFamily.Temporality.CUMULATIVE ? family.metricCount() : 0)) {
                 throw new IllegalArgumentException(streams.size() + " streams for " + family);

@@ -1,17 +1,21 @@
 package dev.quorumgate.state.command;
 
 import dev.quorumgate.metrics.model.ExportedFamily;
+import dev.quorumgate.metrics.model.ExportingProcess;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.metrics.model.PointPlace;
 import dev.quorumgate.metrics.model.PointStream;
 import dev.quorumgate.metrics.model.PushedFamily;
 import dev.quorumgate.metrics.model.PushedMetric;
 import dev.quorumgate.metrics.model.RefusedPoints;
+import dev.quorumgate.metrics.model.Warning;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
 
 /**
  * Prepares the points of one resource for the log, with the labels and the checks of {@link PushCommands}. A large export is cut into parts, so
@@ -22,9 +26,12 @@ public final class ExportCommands {
     private static final int PART_VALUE_BYTES_MAX = 64 << 10;
 
     private final GroupingKey key;
+    private final ExportingProcess process;
     private final PushRules rules;
     private final PushCommands checks;
     private final List<List<Command.Points>> parts = new ArrayList<>();
+    private final Set<List<?>> levels = new HashSet<>();
+    private final List<Warning> warnings = new ArrayList<>();
     private RefusedPoints refused = RefusedPoints.NONE;
 
     // The room that is left in the last part.
@@ -32,48 +39,59 @@ public final class ExportCommands {
     private int bytesLeft;
 
     /** The metrics for each {@link Command.Export}, and the points that were left out. */
-    public record Parts(List<List<Command.Points>> each, RefusedPoints refused) {}
+    public record Parts(List<List<Command.Points>> each, RefusedPoints refused, List<Warning> warnings) {}
 
-    private ExportCommands(GroupingKey key, PushRules rules) {
+    private ExportCommands(GroupingKey key, ExportingProcess process, PushRules rules) {
+        this.process = process;
         this.key = key;
         this.rules = rules;
         this.checks = PushCommands.forPoints(key, rules);
     }
 
-    public static Parts parts(GroupingKey key, List<ExportedFamily> families, PushRules rules) {
+    public static Parts parts(
+            GroupingKey key, ExportingProcess process, List<ExportedFamily> families, PushRules rules) {
         long points =
                 families.stream().mapToLong(family -> family.points().size()).sum();
         try {
             PushSize.checkSeries(points, rules.push());
         } catch (LimitExceededException e) {
-            return new Parts(List.of(), RefusedPoints.NONE.plus(points, String.valueOf(e.getMessage())));
+            return new Parts(List.of(), RefusedPoints.NONE.plus(points, String.valueOf(e.getMessage())), List.of());
         }
-        ExportCommands commands = new ExportCommands(key, rules);
-        families.forEach(family -> commands.add(family, commands.checked(family)));
-        return new Parts(commands.parts, commands.refused);
+        ExportCommands commands = new ExportCommands(key, process, rules);
+        families.stream()
+                .map(commands::withFreeName)
+                .forEachOrdered(family -> commands.add(family, commands.checked(family)));
+        return new Parts(commands.parts, commands.refused, commands.warnings);
+    }
+
+    private ExportedFamily withFreeName(ExportedFamily family) {
+        checks.checkNames(family.metadata(), Map.of());
+        return checks.takeMistakes().isPresent()
+                        || TimeFamilies.reserves(family.metadata().name())
+                ? new ExportedFamily(FreeNames.renamed(family.metadata()), family.temporality(), family.points())
+                : family;
     }
 
     /** Returns the points that can be stored, sorted by their stored labels. */
     private List<ExportedFamily.Point> checked(ExportedFamily family) {
         String name = family.metadata().name();
-        checks.checkNames(family.metadata(), Map.of());
-        Optional<String> mistake = checks.takeMistakes()
-                .or(() -> Optional.of("the gateway sets the metric " + name + " itself")
-                        .filter(any -> TimeFamilies.reserves(name)));
-        if (mistake.isPresent()) {
-            refused = refused.plus(family.points().size(), mistake.get());
-            return List.of();
-        }
         List<ExportedFamily.Point> valid = new ArrayList<>();
         for (ExportedFamily.Point point : family.points()) {
             PushedFamily alone = new PushedFamily(family.metadata(), List.of(point.metric()));
             try {
                 PushSize.check(key, List.of(alone), rules.push());
-                PushedMetric labelled = checks.labelled(alone, point.metric());
+                PushedMetric labelled =
+                        checks.labelled(alone, FreeNames.withFreeLabels(point.metric(), alone.type(), key));
+                if (family.temporality() == ExportedFamily.Temporality.CURRENT
+                        && warnings.isEmpty()
+                        && !levels.add(
+                                List.of(name, labelled.labels(), point.place().timeNanos()))) {
+                    warnings.add(new Warning(Warning.Kind.SAME_SERIES, name));
+                }
                 checks.takeMistakes()
                         .ifPresentOrElse(
                                 reason -> refused = refused.plus(1, reason),
-                                () -> valid.add(new ExportedFamily.Point(labelled, point.stream())));
+                                () -> valid.add(new ExportedFamily.Point(labelled, point.place())));
             } catch (LimitExceededException e) {
                 refused = refused.plus(1, String.valueOf(e.getMessage()));
             }
@@ -91,16 +109,18 @@ public final class ExportCommands {
             }
             MetricFamily.Builder metrics = new MetricFamily.Builder();
             List<PointStream> streams = new ArrayList<>();
+            List<PointPlace> places = new ArrayList<>();
             for (; next < sorted.size() && pointsLeft > 0 && bytesLeft > 0; next++, pointsLeft--) {
                 PushedMetric metric = sorted.get(next).metric();
                 metrics.add(metric.labels(), metric.value());
                 bytesLeft -= metric.value().length;
+                places.add(sorted.get(next).place());
                 if (family.temporality() == ExportedFamily.Temporality.CUMULATIVE) {
-                    streams.add(sorted.get(next).stream());
+                    streams.add(process.streamOf(sorted.get(next).place()));
                 }
             }
             parts.get(parts.size() - 1)
-                    .add(new Command.Points(metrics.build(family.metadata()), family.temporality(), streams));
+                    .add(new Command.Points(metrics.build(family.metadata()), family.temporality(), streams, places));
         }
     }
 }

@@ -1,6 +1,8 @@
 package dev.quorumgate.state.command;
 
 import dev.quorumgate.metrics.model.RefusedPoints;
+import dev.quorumgate.metrics.model.Warning;
+import java.util.List;
 import java.util.Optional;
 
 /** The replicated decision about one command. */
@@ -100,12 +102,12 @@ public sealed interface Outcome {
     }
 
     /**
-     * Some points of a {@link Command.Export} were refused, or all of them.
+     * Some points of a {@link Command.Export} were refused, or are in doubt.
      *
      * @param cause that of the first one
      * @param forgotten the number of refused points whose sender may have been forgotten
      */
-    record Exported(RefusedPoints refused, Cause cause, long forgotten) implements Outcome {}
+    record Exported(RefusedPoints refused, Cause cause, long forgotten, List<Warning> warnings) implements Outcome {}
 
     /** The command had no effect, because its proposer has used other rules than the present ones. */
     record Outdated() implements Outcome {}

@@ -130,6 +130,16 @@ public final class EntryFormat {
         return number >= LogFormat.FITTING_KEYS;
     }
 
+    /** Whether a total takes histograms with other buckets. Older entries refuse them. */
+    public boolean mixesBuckets() {
+        return number >= LogFormat.FITTING_KEYS;
+    }
+
+    /** Whether exports belong to processes, and a forgotten sender leaves a mark. In older entries, each export is a run. */
+    public boolean knowsProcesses() {
+        return number >= LogFormat.FITTING_KEYS;
+    }
+
     /** Returns the {@link Groups#storedFormat} after the entry. */
     public int stored() {
         return number >= LogFormat.FITTING_KEYS ? number : 0;

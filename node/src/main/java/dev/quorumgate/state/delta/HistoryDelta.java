@@ -66,8 +66,12 @@ public final class HistoryDelta {
         }
         while (history.senders().bytes() > room.senderBytes() && !work.hasUsed(3 * AGED_STEPS_MAX)) {
             work.spend(SendersDelta.stepsToForgetOne(history.senders()), 0);
-            history = history.with(history.senders().withoutOne(timeNanos));
+            history = history.with(withoutOne(history.senders()));
         }
+    }
+
+    Senders withoutOne(Senders senders) {
+        return senders.withoutOne(timeNanos, format.knowsProcesses());
     }
 
     TableRoom room() {

@@ -1,6 +1,5 @@
 package dev.quorumgate.state.delta;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import dev.quorumgate.metrics.model.PointStream;
 import dev.quorumgate.metrics.sum.Gains;
 import dev.quorumgate.metrics.sum.NotAddableException;
@@ -10,18 +9,23 @@ import dev.quorumgate.state.senders.Sender;
 import dev.quorumgate.state.senders.Senders;
 import dev.quorumgate.state.senders.StreamValues;
 import dev.quorumgate.state.view.EntryWork;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The next {@link Senders} while one export is applied. It turns cumulative values into gains. A value is remembered only once its gain is
+ * The next {@link Senders} while one export is applied. A value is remembered only once its gain is
  * stored, so the next export makes up for a refused one. For one use.
  */
 public final class SendersDelta {
     private static final long SENDER_STEPS = 40;
     private static final long POINT_STEPS = 10;
     private static final int DECODED_BYTES_PER_STEP = 4;
+
+    /** Notes start again at this size, because each export copies them. */
+    private static final long NOTES_BYTES_MAX = 1 << 20;
 
     /** After the room was made smaller, each export frees this much more than it has added. */
     private static final long EXTRA_FREED_BYTES = 16 << 10;
@@ -35,26 +39,28 @@ public final class SendersDelta {
     /** The senders that the present attempt has used. */
     private final SortedMap<Long, Open> tried = new TreeMap<>();
 
+    private final List<Long> removed = new ArrayList<>();
     private long forgotten;
     private long forgottenInAttempt;
 
-    private static final class Open {
-        final Sender before;
-        final SortedMap<Long, byte[]> stored = new TreeMap<>();
-        final SortedMap<Long, byte[]> tried = new TreeMap<>();
-        boolean isUsed;
+    /** One sender with its changes. */
+    public static final class Open {
+        private final Sender before;
+        private final SortedMap<Long, byte[]> stored = new TreeMap<>();
+        private final SortedMap<Long, byte[]> tried = new TreeMap<>();
+        private boolean isUsed;
 
-        Open(Sender before) {
+        private Open(Sender before) {
             this.before = before;
         }
 
-        void remember(PointStream stream, Metric value) {
-            tried.put(stream.id(), Gains.toRemember(value).toByteArray());
+        public void put(long key, byte[] value) {
+            tried.put(key, value);
         }
 
-        byte @Nullable [] latest(long stream) {
-            byte[] changed = tried.getOrDefault(stream, stored.get(stream));
-            return changed != null ? changed : before.values().get(stream);
+        public byte @Nullable [] get(long key) {
+            byte[] changed = tried.getOrDefault(key, stored.get(key));
+            return changed != null ? changed : before.values().get(key);
         }
     }
 
@@ -70,34 +76,82 @@ public final class SendersDelta {
         return forgotten;
     }
 
-    /** Returns what a cumulative value adds to its total. For a repeated or a late one, that is a value of zero. */
+    /** Returns what a cumulative value adds to its total in format 7. For a repeated or a late one, that is a value of zero. */
     public byte[] gain(PointStream stream, byte[] fields) throws NotAddableException {
-        Open sender = senders.computeIfAbsent(stream.sender(), any -> open(stream));
-        tried.put(stream.sender(), sender);
-        byte[] known = sender.latest(stream.id());
+        Metric earlier = latest(stream, fields.length);
+        Metric value = Gains.decode(fields);
+        if (earlier == null ? isLost(stream, value, 0) : !Gains.isAhead(value, earlier)) {
+            return Gains.between(value, value).toByteArray();
+        }
+        remember(stream, value);
+        return earlier == null ? fields : Gains.between(earlier, value).toByteArray();
+    }
+
+    /** Returns the remembered value of a stream, and counts the work to compare it with one of this size. */
+    public @Nullable Metric latest(PointStream stream, int bytes) {
+        byte[] known = use(stream).get(stream.id());
         work.spend(
                 EntryWork.Kind.SENDERS,
-                POINT_STEPS + (fields.length + (known == null ? 0 : known.length)) / DECODED_BYTES_PER_STEP,
+                POINT_STEPS + (bytes + (known == null ? 0 : known.length)) / DECODED_BYTES_PER_STEP,
                 0);
-        Metric value = decode(fields);
-        if (known == null && sender.before.hasReturned()) {
-            // Its gains count from this value on, unless a higher one may have counted before.
-            if (!history.senders().mayBeLate(share, stream)) {
-                sender.remember(stream, value);
-            }
-            forgottenInAttempt += Gains.isAhead(value, Metric.getDefaultInstance()) ? 1 : 0;
-            return Gains.between(value, value).toByteArray();
+        return known == null ? null : Gains.decode(known);
+    }
+
+    public void remember(PointStream stream, Metric value) {
+        use(stream).put(stream.id(), Gains.toRemember(value).toByteArray());
+    }
+
+    /**
+     * Returns whether the value of an unknown stream may have counted before. Its gains then count from this value on, unless a higher one may have.
+     *
+     * @param forgottenNanos the last export of its process before that was forgotten; 0 if it never was
+     */
+    public boolean isLost(PointStream stream, Metric value, long forgottenNanos) {
+        if (!use(stream).before.hasReturned() && stream.startNanos() > forgottenNanos) {
+            return false;
         }
-        if (known == null) {
-            sender.remember(stream, value);
-            return fields;
+        if (stream.timeNanos()
+                > Math.max(
+                        Math.max(forgottenNanos, markOf(stream.sender())),
+                        history.senders().forgottenUntil(share))) {
+            remember(stream, value);
         }
-        Metric earlier = decode(known);
-        if (!Gains.isAhead(value, earlier)) {
-            return Gains.between(value, value).toByteArray();
-        }
-        sender.remember(stream, value);
-        return Gains.between(earlier, value).toByteArray();
+        forgottenInAttempt += Gains.isAhead(value, Metric.getDefaultInstance()) ? 1 : 0;
+        return true;
+    }
+
+    /** See {@link Marks#seenNanos}. */
+    public long markOf(long id) {
+        work.spendExcused(EntryWork.Kind.SENDERS, 0, history.senders().marks().pageBytes() / 4);
+        return history.senders().marks().seenNanos(id);
+    }
+
+    /** Returns a value as it was before this export, and does not renew its sender. */
+    public byte @Nullable [] peek(long sender, long key) {
+        Sender known = history.senders().byId().get(sender);
+        return known == null ? null : known.values().get(key);
+    }
+
+    /** Returns a sender whose values are no streams. See {@link Sender#startNanos}. */
+    public Open notes(long id, long startNanos) {
+        Open notes = senders.computeIfAbsent(id, any -> {
+            Sender known = history.senders().byId().get(id);
+            StreamValues values = known == null || known.bytes() > NOTES_BYTES_MAX ? StreamValues.NONE : known.values();
+            work.spendExcused(EntryWork.Kind.SENDERS, SENDER_STEPS + values.size() / 4, 3L * values.packed().length);
+            return new Open(new Sender(id, share, startNanos, timeNanos, false, values));
+        });
+        tried.put(id, notes);
+        return notes;
+    }
+
+    public void remove(long id) {
+        removed.add(id);
+    }
+
+    private Open use(PointStream stream) {
+        Open sender = senders.computeIfAbsent(stream.sender(), any -> open(stream));
+        tried.put(stream.sender(), sender);
+        return sender;
     }
 
     private Open open(PointStream stream) {
@@ -115,16 +169,9 @@ public final class SendersDelta {
                                 share,
                                 stream.startNanos(),
                                 timeNanos,
-                                history.senders().mayHaveForgotten(share, stream, timeNanos),
+                                history.senders().mayHaveForgotten(share, stream, timeNanos)
+                                        || markOf(stream.sender()) != 0,
                                 StreamValues.NONE));
-    }
-
-    private static Metric decode(byte[] fields) {
-        try {
-            return Metric.parseFrom(fields);
-        } catch (InvalidProtocolBufferException e) {
-            return Metric.getDefaultInstance(); // no node writes that
-        }
     }
 
     /** Keeps or drops the values whose gains were asked for since the previous call. */
@@ -145,6 +192,9 @@ public final class SendersDelta {
     public void finish(Command.Export export) {
         Senders next = history.senders();
         long bytesBefore = next.bytes();
+        for (long id : removed) {
+            next = next.without(id);
+        }
         for (Open sender : senders.values()) {
             if (sender.isUsed) {
                 Sender old = sender.before;
@@ -164,13 +214,15 @@ public final class SendersDelta {
         long room = Math.min(export.senderBytesMax(), history.room().senderBytes());
         while (next.bytes() > Math.max(room, Math.max(0, bytesBefore - EXTRA_FREED_BYTES))) {
             long bytes = next.bytes();
-            next = next.withoutOne(timeNanos);
+            next = history.withoutOne(next);
             work.spendExcused(EntryWork.Kind.SENDERS, stepsToForgetOne(next), bytes - next.bytes());
         }
         history.setSenders(next);
     }
 
     static long stepsToForgetOne(Senders senders) {
-        return SENDER_STEPS + senders.shares().size() / 8;
+        return SENDER_STEPS
+                + (senders.shares().size() + senders.marks().pages().size()) / 8
+                + senders.marks().pageBytes() / (8 * EntryWork.STEP_BYTES);
     }
 }

@@ -1,12 +1,15 @@
 package dev.quorumgate.state.rules;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.quorumgate.metrics.model.FamilyMetadata;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.proto.client.Metric;
+import dev.quorumgate.state.select.Matching;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalDouble;
 
 /**
  * A comparison of a pushed metric with a number, from {@code failed_when}. It is met if it is true for any series.
@@ -48,7 +51,20 @@ public record FailureCondition(String metric, Comparison comparison, double numb
         return Optional.empty();
     }
 
-    private boolean isMetBy(double value) {
+    public boolean isAbout(FamilyMetadata family) {
+        return family.type().isPlain() && family.name().equals(metric);
+    }
+
+    public OptionalDouble valueAt(MetricCursor series, Matching matching) {
+        return OptionalDouble.of(valueOf(series));
+    }
+
+    /** Returns whether a value that meets the condition can outgrow it. */
+    public boolean mayEndAbove(double value) {
+        return value <= number && comparison != Comparison.AT_LEAST;
+    }
+
+    public boolean isMetBy(double value) {
         return switch (comparison) {
             case EQUAL -> value == number;
             case NOT_EQUAL -> value != number;

@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param eachGroup whether each group must run, instead of any group of its job
  * @param limits for all matching groups together; expired groups and the two times of a group do not count
  * @param resourceLabels the sorted names of the grouping labels that OTLP exports get from their resource
+ * @param levels names and patterns of the cumulative OTLP counters that are not added up
  */
 public record Rule(
         GroupSelector selector,
@@ -26,7 +27,8 @@ public record Rule(
         Optional<List<FailureCondition>> failedWhen,
         StoreLimits limits,
         Optional<Aggregation> aggregation,
-        Optional<List<String>> resourceLabels) {
+        Optional<List<String>> resourceLabels,
+        Optional<List<String>> levels) {
     /**
      * When a group expires.
      *

@@ -26,6 +26,9 @@ public final class Rules {
     /** A match takes time in proportion to the value, and each push is matched. This belongs to the format of the log. */
     private static final int MATCHED_KEY_BYTES_MAX = 4096;
 
+    /** The counters of a host, which began long before the process that reports them. This belongs to the format of the log. */
+    private static final List<String> DEFAULT_LEVELS = List.of("system_*");
+
     private final String text;
     private final List<Rule> rules;
     private final List<Grant> access;
@@ -153,6 +156,10 @@ public final class Rules {
     /** Returns the grouping labels that the exports of a job get. A rule for them sees only the job, because the others follow from it. */
     public List<String> resourceLabelsOf(String job, Matching matching) {
         return first(GroupingKey.ofJob(job), Rule::resourceLabels, matching).orElse(List.of());
+    }
+
+    public List<String> levelsOf(GroupingKey key, Matching matching) {
+        return first(key, Rule::levels, matching).orElse(DEFAULT_LEVELS);
     }
 
     /** Returns the position of the rule that decides a setting for a group; -1 if there is none. */

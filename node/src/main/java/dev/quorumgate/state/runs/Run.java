@@ -7,7 +7,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * The result of one run of a group, from a ping or from a push. Times are Unix nanoseconds.
+ * The result of one run of a group, from a ping, a push or the exports of a process. Times are Unix nanoseconds.
  *
  * @param startNanos 0 if the start was not reported
  * @param id from {@link #idOfRun} or {@link #idOfRequest}; 0 for none
@@ -28,7 +28,13 @@ public record Run(Kind kind, long timeNanos, long startNanos, long id, double va
         /** A push had neither of these two problems, unlike the one before it. */
         RECOVERED(4),
         /** A ping could not create its group. */
-        PING_REFUSED(5);
+        PING_REFUSED(5),
+        /** The exports of one process, which meet no condition. */
+        EXPORTED(6),
+        /** The same if they meet one. */
+        EXPORTED_FAILURE(7),
+        /** The same if a count is too low so far. That is a failure once the process is silent. */
+        EXPORTED_TOO_LITTLE(8);
 
         private final int code;
 
@@ -68,8 +74,12 @@ public record Run(Kind kind, long timeNanos, long startNanos, long id, double va
         return kind == Kind.EXITED || kind == Kind.FAILED;
     }
 
+    public boolean isOfProcess() {
+        return kind == Kind.EXPORTED || kind == Kind.EXPORTED_FAILURE || kind == Kind.EXPORTED_TOO_LITTLE;
+    }
+
     public boolean isFailure() {
-        return kind == Kind.EXITED ? value != 0 : kind != Kind.RECOVERED;
+        return kind == Kind.EXITED ? value != 0 : kind != Kind.RECOVERED && kind != Kind.EXPORTED;
     }
 
     public Optional<Duration> duration() {

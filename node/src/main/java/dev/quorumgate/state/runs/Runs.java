@@ -1,7 +1,11 @@
 package dev.quorumgate.state.runs;
 
 import dev.quorumgate.metrics.model.Hash64;
+import dev.quorumgate.metrics.model.Warning;
+import java.time.Duration;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -10,15 +14,27 @@ import java.util.stream.Stream;
  *
  * @param pushes the latest pushes that had a problem or ended one, the oldest one first
  * @param times when the group was pushed, if a rule judges each group by itself
+ * @param warnings the latest one of each kind
  */
-public record Runs(Pings pings, List<Run> pushes, Optional<PushHistory> times) {
-    public static final Runs NONE = new Runs(Pings.NONE, List.of(), Optional.empty());
+public record Runs(
+        Pings pings, List<Run> pushes, Optional<PushHistory> times, Processes processes, List<Warned> warnings) {
+    public static final Runs NONE = new Runs(Pings.NONE, List.of(), Optional.empty(), Processes.NONE, List.of());
 
     /** The length of each list of runs. This belongs to the format of the log. */
     public static final int KEPT = 20;
 
     private static final int RUN_BYTES = 64;
     private static final int PAUSE_BYTES = 16;
+
+    /** A warning with its latest time, in Unix nanoseconds. */
+    public record Warned(Warning warning, long timeNanos) {
+        private static final long SHOWN_NANOS = Duration.ofHours(12).toNanos();
+
+        /** A warning is over when a much later push has not repeated it. */
+        public boolean isOver(long pushTimeNanos) {
+            return pushTimeNanos - timeNanos > SHOWN_NANOS;
+        }
+    }
 
     public Runs {
         pushes = List.copyOf(pushes);
@@ -37,22 +53,33 @@ public record Runs(Pings pings, List<Run> pushes, Optional<PushHistory> times) {
     }
 
     public Runs with(Pings next) {
-        return new Runs(next, pushes, times);
+        return new Runs(next, pushes, times, processes, warnings);
     }
 
     public Runs with(Run push) {
-        return new Runs(pings, latest(pushes, push), times);
+        return new Runs(pings, latest(pushes, push), times, processes, warnings);
+    }
+
+    public Runs with(Processes next) {
+        return new Runs(pings, pushes, times, next, warnings);
+    }
+
+    public Runs warned(List<Warning> more, long timeNanos) {
+        Map<Warning.Kind, Warned> latest = new EnumMap<>(Warning.Kind.class);
+        more.forEach(warning -> latest.putIfAbsent(warning.kind(), new Warned(warning, timeNanos)));
+        warnings.forEach(old -> latest.putIfAbsent(old.warning.kind(), old));
+        return new Runs(pings, pushes, times, processes, List.copyOf(latest.values()));
     }
 
     /** Returns the runs after one more at this time, in Unix seconds. */
     public Runs counting(long time) {
         PushHistory next =
                 times.map(old -> old.with(time, true, PushHistory.Depth.FULL)).orElseGet(() -> PushHistory.of(time));
-        return new Runs(pings, pushes, Optional.of(next));
+        return new Runs(pings, pushes, Optional.of(next), processes, warnings);
     }
 
     public Runs withoutTimes() {
-        return times.isEmpty() ? this : new Runs(pings, pushes, Optional.empty());
+        return times.isEmpty() ? this : new Runs(pings, pushes, Optional.empty(), processes, warnings);
     }
 
     static List<Run> latest(List<Run> earlier, Run run) {
@@ -63,7 +90,12 @@ public record Runs(Pings pings, List<Run> pushes, Optional<PushHistory> times) {
 
     /** Estimates the size in memory. That decides what the trash keeps, so the estimate belongs to the format of the log. */
     public long bytes() {
-        return (long) RUN_BYTES * (pings.ended().size() + pings.open().size() + pushes.size())
+        return (long) RUN_BYTES
+                        * (pings.ended().size()
+                                + pings.open().size()
+                                + pushes.size()
+                                + processes.runs().size()
+                                + warnings.size())
                 + (long) PAUSE_BYTES * times.map(PushHistory::size).orElse(0)
                 + pings.log().length()
                 + pings.output().length()
@@ -71,7 +103,12 @@ public record Runs(Pings pings, List<Run> pushes, Optional<PushHistory> times) {
     }
 
     public long hash() {
-        return hash(times.map(history -> history.hash(pings.hash())).orElseGet(pings::hash), pushes);
+        long hash = hash(times.map(history -> history.hash(pings.hash())).orElseGet(pings::hash), pushes);
+        for (Warned each : warnings) {
+            hash = Hash64.mix(
+                    Hash64.mix(hash, each.timeNanos), Hash64.of(each.warning.kind() + each.warning.subject()));
+        }
+        return hash(hash, processes.runs());
     }
 
     static long hash(long seed, List<Run> runs) {

@@ -40,8 +40,16 @@ public final class SavedRuns {
                         ? present.pushes()
                         : around(
                                 present.pushes(),
-                                all.stream().filter(run -> !run.isPing()).toList()),
-                present.times());
+                                all.stream()
+                                        .filter(run -> !run.isPing() && !run.isOfProcess())
+                                        .toList()),
+                present.times(),
+                isPushedSince && present.processes().runs().isEmpty()
+                        ? Processes.NONE
+                        : new Processes(around(
+                                present.processes().runs(),
+                                all.stream().filter(Run::isOfProcess).toList())),
+                present.warnings());
     }
 
     private static List<Run> around(List<Run> present, List<Run> saved) {

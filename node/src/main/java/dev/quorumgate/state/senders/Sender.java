@@ -4,11 +4,11 @@ import dev.quorumgate.metrics.model.Hash64;
 import java.util.Comparator;
 
 /**
- * The last values of the cumulative streams that one process has started together. An export with deltas is remembered as a sender without
- * streams. Times are Unix nanoseconds. Immutable.
+ * The last values of the cumulative streams that one process has started together. An export with deltas, a {@link KnownProcess} and
+ * its levels are remembered in the same form. Times are Unix nanoseconds. Immutable.
  *
  * @param share see {@link Senders#shareOf}
- * @param startNanos the start of its streams by its own clock; 0 without streams
+ * @param startNanos the start of its streams by its own clock; 0 if it can be forgotten without a trace
  * @param seenNanos the time of the log entry with its last export
  * @param hasReturned whether it may have been forgotten before, so that a stream without a value here may have counted already
  */

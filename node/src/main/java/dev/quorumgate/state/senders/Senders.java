@@ -9,15 +9,15 @@ import java.util.Comparator;
 import java.util.Objects;
 
 /**
- * The senders that the cluster remembers. Each job has a share, so that a busy job displaces its own senders. A share also knows up to which start
- * time it has forgotten senders, which is enough to notice one that returns. The constants belong to the format of the log. Immutable.
+ * The senders that the cluster remembers. Each job has a share, so that a busy job displaces its own senders. A forgotten sender leaves one of the {@link Marks}.
+ * When that is dropped too, its share still knows up to which start time it has lost senders. The constants belong to the format of the log. Immutable.
  */
 public final class Senders {
-    public static final Senders EMPTY =
-            new Senders(SortedTree.empty(Comparator.naturalOrder()), SortedTree.empty(Comparator.naturalOrder()), 0, 0);
+    public static final Senders EMPTY = new Senders(
+            SortedTree.empty(Comparator.naturalOrder()), SortedTree.empty(Comparator.naturalOrder()), Marks.NONE, 0, 0);
 
     /** Jobs are spread over a fixed number of shares, because a share can never be dropped. */
-    private static final int SHARES = 1024;
+    static final int SHARES = 1024;
 
     /** A sender that was silent for longer is forgotten first, whatever its share is. */
     private static final long SILENT_NANOS = Duration.ofHours(1).toNanos();
@@ -26,6 +26,7 @@ public final class Senders {
 
     private final SortedTree<Long, Sender> byId;
     private final SortedTree<Integer, Share> shares;
+    private final Marks marks;
     private final long bytes;
     private final long hash;
 
@@ -41,7 +42,9 @@ public final class Senders {
         }
     }
 
-    private Senders(SortedTree<Long, Sender> byId, SortedTree<Integer, Share> shares, long bytes, long hash) {
+    private Senders(
+            SortedTree<Long, Sender> byId, SortedTree<Integer, Share> shares, Marks marks, long bytes, long hash) {
+        this.marks = marks;
         this.byId = byId;
         this.shares = shares;
         this.bytes = bytes;
@@ -60,13 +63,17 @@ public final class Senders {
         return shares;
     }
 
-    /** Returns the sum of {@link Sender#bytes}. */
+    public Marks marks() {
+        return marks;
+    }
+
+    /** Returns the sum of {@link Sender#bytes}, with the size of the marks. */
     public long bytes() {
-        return bytes;
+        return bytes + marks.bytes();
     }
 
     public long hash() {
-        return hash;
+        return hash + marks.hash();
     }
 
     /** Returns whether an unknown sender may be a forgotten one. The age of its stream also shows that if its clock is ahead. */
@@ -76,9 +83,24 @@ public final class Senders {
         return until > 0 && Math.min(stream.startNanos(), nowNanos - age) <= until;
     }
 
-    /** Returns whether a forgotten sender may have exported a later value than this one. */
-    public boolean mayBeLate(int share, PointStream stream) {
-        return stream.timeNanos() <= share(share).forgotten.seenNanos;
+    /** Returns the latest export of the senders that a share has forgotten without a mark. */
+    public long forgottenUntil(int share) {
+        return share(share).forgotten.seenNanos;
+    }
+
+    /** Adds a stored page of marks. */
+    public Senders withMarks(int number, byte[] page) {
+        return withMarks(marks.withPage(number, page));
+    }
+
+    private Senders withMarks(Marks next) {
+        return new Senders(byId, shares, next, bytes, hash);
+    }
+
+    /** Removes a sender without a trace. */
+    public Senders without(long id) {
+        Sender old = byId.get(id);
+        return old == null ? this : changed(old, -1, byId.without(id));
     }
 
     /** Adds a sender, in place of the one with its id. */
@@ -96,12 +118,19 @@ public final class Senders {
         return new Senders(
                 byId,
                 shares.with(number, new Share(share.oldestFirst, share.bytes, next)),
+                marks,
                 bytes,
                 hash + next.hash(number) - share.forgotten.hash(number));
     }
 
-    /** Forgets the oldest sender of all if it is silent, and otherwise the oldest one of the largest share. There must be a sender. */
-    public Senders withoutOne(long nowNanos) {
+    /** Forgets the oldest sender of all if it is silent, and otherwise the oldest one of the largest share. If the marks have more than a quarter of the
+     * memory, it drops the oldest mark instead. There must be one of these. */
+    public Senders withoutOne(long nowNanos, boolean leavesMark) {
+        if (4 * marks.bytes() > bytes()) {
+            Marks.Mark mark = marks.oldest();
+            return withMarks(marks.withoutFirstOf(mark.page()))
+                    .withForgotten(mark.share(), mark.startNanos(), mark.seenNanos());
+        }
         Sender oldest = null;
         Share largest = UNUSED;
         for (Leaf<Integer, Share> leaf : shares) {
@@ -114,11 +143,15 @@ public final class Senders {
         Sender gone = oldest != null && nowNanos - oldest.seenNanos() > SILENT_NANOS
                 ? oldest
                 : Objects.requireNonNull(largest.oldestFirst.firstKey());
-        Senders rest = changed(gone, -1, byId.without(gone.id()));
+        Senders rest = without(gone.id());
+        if (gone.startNanos() == 0) {
+            return rest;
+        }
         // A clock that is ahead must not make the senders of the future look forgotten.
-        return gone.startNanos() == 0
-                ? rest
-                : rest.withForgotten(gone.share(), Math.min(gone.startNanos(), gone.seenNanos()), gone.seenNanos());
+        long start = Math.min(gone.startNanos(), gone.seenNanos());
+        return leavesMark
+                ? rest.withMarks(marks.with(gone.id(), gone.share(), start, gone.seenNanos()))
+                : rest.withForgotten(gone.share(), start, gone.seenNanos());
     }
 
     /** @param sign 1 if the sender comes, and -1 if it goes */
@@ -131,6 +164,7 @@ public final class Senders {
         return new Senders(
                 nextById,
                 shares.with(sender.share(), next),
+                marks,
                 bytes + sign * sender.bytes(),
                 hash + sign * sender.hash());
     }

@@ -85,7 +85,8 @@ public final class StreamValues {
         return position < 0 ? 0 : ByteBuffer.wrap(packed).getInt(indexAt(position) + Long.BYTES);
     }
 
-    private byte[] value(int position) {
+    /** Returns the value at a position below {@link #size}. */
+    public byte[] value(int position) {
         int first = indexAt(size());
         return Arrays.copyOfRange(packed, first + end(position - 1), first + end(position));
     }

@@ -120,7 +120,8 @@ public final class AppliedBatches {
                         new Outcome.Exported(
                                 new RefusedPoints(exported.refused().count(), List.of(reason)),
                                 exported.cause(),
-                                exported.forgotten()));
+                                exported.forgotten(),
+                                List.of()));
             }
         }
         return List.copyOf(kept);

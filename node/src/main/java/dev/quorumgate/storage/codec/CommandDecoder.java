@@ -160,9 +160,15 @@ final class CommandDecoder {
                 throw unknown("an export (" + e.getMessage() + ")");
             }
         }
+        if (export.hasProcess()
+                && metrics.stream()
+                        .anyMatch(each -> each.places().size() != each.family().metricCount())) {
+            throw unknown("an export without the places of its points");
+        }
         return new Command.Export(
                 decode(export.getKey()),
                 List.copyOf(export.getResourceLabelsList()),
+                export.hasProcess() ? Optional.of(PointsCodec.decodeProcess(export.getProcess())) : Optional.empty(),
                 metrics,
                 export.getId(),
                 export.getContinuation(),

@@ -91,6 +91,7 @@ final class CommandEncoder implements Command.Cases<dev.quorumgate.proto.log.Com
                 .setSenderBytesMax(export.senderBytesMax())
                 .setSource(export.source());
         export.metrics().forEach(points -> encoded.addMetrics(PointsCodec.encode(points)));
+        export.process().map(PointsCodec::encodeProcess).ifPresent(encoded::setProcess);
         return command().setExport(encoded).build();
     }
 

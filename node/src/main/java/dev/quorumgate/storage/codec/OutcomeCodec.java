@@ -61,7 +61,10 @@ public final class OutcomeCodec {
         } else if (outcome instanceof Outcome.Exported exported) {
             encoded.setRefusedPoints(PointsCodec.encode(exported.refused()))
                     .setRejectedCause(encode(exported.cause()))
-                    .setForgottenPoints(exported.forgotten());
+                    .setForgottenPoints(exported.forgotten())
+                    .addAllWarnings(exported.warnings().stream()
+                            .map(PointsCodec::encodeWarning)
+                            .toList());
         } else if (outcome instanceof Outcome.Outdated) {
             encoded.setOutdated(true);
         } else if (outcome instanceof Outcome.Forgotten) {
@@ -117,7 +120,12 @@ public final class OutcomeCodec {
         }
         if (one.hasRefusedPoints()) {
             return new Outcome.Exported(
-                    PointsCodec.decode(one.getRefusedPoints()), causeOf(one), one.getForgottenPoints());
+                    PointsCodec.decode(one.getRefusedPoints()),
+                    causeOf(one),
+                    one.getForgottenPoints(),
+                    one.getWarningsList().stream()
+                            .map(PointsCodec::decodeWarning)
+                            .toList());
         }
         if (one.getOutdated()) {
             return new Outcome.Outdated();

@@ -1,17 +1,23 @@
 package dev.quorumgate.storage.codec;
 
 import dev.quorumgate.metrics.model.ExportedFamily;
+import dev.quorumgate.metrics.model.ExportingProcess;
+import dev.quorumgate.metrics.model.PointPlace;
 import dev.quorumgate.metrics.model.PointStream;
 import dev.quorumgate.metrics.model.RefusedPoints;
+import dev.quorumgate.metrics.model.Warning;
 import dev.quorumgate.proto.log.Export;
 import dev.quorumgate.state.command.Command;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 
 /** Encodes and decodes the points of an export. */
-final class PointsCodec {
+public final class PointsCodec {
     private static final int NUMBERS_PER_STREAM = 4;
+    private static final int NUMBERS_PER_PLACE = 3;
 
     private PointsCodec() {}
 
@@ -25,6 +31,10 @@ final class PointsCodec {
                         .addStreams(stream.id())
                         .addStreams(stream.startNanos())
                         .addStreams(stream.timeNanos()));
+        points.places()
+                .forEach(place -> encoded.addPlaces(place.series())
+                        .addPlaces(place.startNanos())
+                        .addPlaces(place.timeNanos()));
         return encoded.build();
     }
 
@@ -42,11 +52,16 @@ final class PointsCodec {
                     points.getStreams(i + 2),
                     points.getStreams(i + 3)));
         }
+        List<PointPlace> places = new ArrayList<>();
+        for (int i = 0; i + NUMBERS_PER_PLACE <= points.getPlacesCount(); i += NUMBERS_PER_PLACE) {
+            places.add(new PointPlace(points.getPlaces(i), points.getPlaces(i + 1), points.getPlaces(i + 2)));
+        }
         try {
             return new Command.Points(
                     FamilyCodec.decode(points.getFamily()),
                     ExportedFamily.Temporality.valueOf(points.getTemporality().name()),
-                    streams);
+                    streams,
+                    places);
         } catch (IllegalArgumentException e) {
             throw new IOException(e.getMessage(), e);
         }
@@ -61,5 +76,49 @@ final class PointsCodec {
 
     static RefusedPoints decode(dev.quorumgate.proto.log.RefusedPoints refused) {
         return new RefusedPoints(refused.getCount(), List.copyOf(refused.getReasonsList()));
+    }
+
+    static dev.quorumgate.proto.log.ExportingProcess encodeProcess(ExportingProcess process) {
+        return dev.quorumgate.proto.log.ExportingProcess.newBuilder()
+                .setKeyByTime(process.keys().byTime())
+                .setPreviousKey(process.keys().previous())
+                .setKeyByName(process.keys().byName())
+                .setResource(process.resource())
+                .addAllAttributes(process.attributes())
+                .setName(process.name())
+                .setStartNanos(process.startNanos())
+                .setTimeNanos(process.timeNanos())
+                .addAllTraits(process.traits().stream().map(Enum::name).toList())
+                .addAllWarnings(process.warnings().stream()
+                        .map(PointsCodec::encodeWarning)
+                        .toList())
+                .build();
+    }
+
+    static ExportingProcess decodeProcess(dev.quorumgate.proto.log.ExportingProcess process) {
+        Set<ExportingProcess.Trait> traits = EnumSet.noneOf(ExportingProcess.Trait.class);
+        process.getTraitsList().forEach(name -> traits.add(ExportingProcess.Trait.valueOf(name)));
+        return new ExportingProcess(
+                new ExportingProcess.Keys(process.getKeyByTime(), process.getPreviousKey(), process.getKeyByName()),
+                process.getResource(),
+                process.getAttributesList(),
+                process.getName(),
+                process.getStartNanos(),
+                process.getTimeNanos(),
+                traits,
+                process.getWarningsList().stream()
+                        .map(PointsCodec::decodeWarning)
+                        .toList());
+    }
+
+    public static dev.quorumgate.proto.log.Warning encodeWarning(Warning warning) {
+        return dev.quorumgate.proto.log.Warning.newBuilder()
+                .setKind(warning.kind().name())
+                .setSubject(warning.subject())
+                .build();
+    }
+
+    public static Warning decodeWarning(dev.quorumgate.proto.log.Warning warning) {
+        return new Warning(Warning.Kind.valueOf(warning.getKind()), warning.getSubject());
     }
 }

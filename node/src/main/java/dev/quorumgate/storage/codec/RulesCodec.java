@@ -58,6 +58,7 @@ public final class RulesCodec {
                                 conditions.stream().map(RulesCodec::encode).toList())));
         rule.resourceLabels()
                 .ifPresent(names -> encoded.getResourceLabelsBuilder().addAllNames(names));
+        rule.levels().ifPresent(names -> encoded.getLevelsBuilder().addAllNames(names));
         if (rule.hasLimits()) {
             encoded.setMaxGroups(rule.limits().groups())
                     .setMaxSeries(rule.limits().series());
@@ -94,6 +95,9 @@ public final class RulesCodec {
 
     /** Returns the lowest format in which all settings have their effect. */
     static int formatOf(dev.quorumgate.proto.log.Rules encoded) {
+        if (encoded.getRulesList().stream().anyMatch(rule -> rule.hasLevels())) {
+            return LogFormat.FITTING_KEYS;
+        }
         boolean isBeyondRules = encoded.getRulesList().stream()
                 .anyMatch(rule -> rule.hasExpireSeriesAfterNanos()
                         || (rule.hasExpectedEveryNanos() && rule.getExpectedEveryNanos() == 0)
@@ -137,7 +141,8 @@ public final class RulesCodec {
                         : Optional.empty(),
                 rule.hasResourceLabels()
                         ? Optional.of(List.copyOf(rule.getResourceLabels().getNamesList()))
-                        : Optional.empty());
+                        : Optional.empty(),
+                rule.hasLevels() ? Optional.of(List.copyOf(rule.getLevels().getNamesList())) : Optional.empty());
     }
 
     private static Optional<Timing> timing(dev.quorumgate.proto.log.Rules.Rule rule) {

@@ -7,10 +7,12 @@ import dev.quorumgate.proto.store.RefusedRecord;
 import dev.quorumgate.proto.store.RunRecord;
 import dev.quorumgate.proto.store.RunsRecord;
 import dev.quorumgate.state.runs.Pings;
+import dev.quorumgate.state.runs.Processes;
 import dev.quorumgate.state.runs.PushHistory;
 import dev.quorumgate.state.runs.RefusedGroups;
 import dev.quorumgate.state.runs.Run;
 import dev.quorumgate.state.runs.Runs;
+import dev.quorumgate.storage.codec.PointsCodec;
 import java.util.Optional;
 
 /** Converts the records of the runs of jobs and groups. */
@@ -48,6 +50,11 @@ final class RunRecords {
                 .forEach(start ->
                         record.addOpenBuilder().setTimeNanos(start.timeNanos()).setId(start.id()));
         runs.pushes().forEach(run -> record.addPushes(run(run)));
+        runs.processes().runs().forEach(run -> record.addProcesses(run(run)));
+        runs.warnings()
+                .forEach(each -> record.addWarningsBuilder()
+                        .setWarning(PointsCodec.encodeWarning(each.warning()))
+                        .setTimeNanos(each.timeNanos()));
         runs.times().map(RunRecords::job).ifPresent(record::setTimes);
         return record.build();
     }
@@ -62,7 +69,13 @@ final class RunRecords {
                         record.getLog(),
                         record.getOutput()),
                 record.getPushesList().stream().map(RunRecords::runOf).toList(),
-                record.hasTimes() ? Optional.of(jobOf(record.getTimes())) : Optional.empty());
+                record.hasTimes() ? Optional.of(jobOf(record.getTimes())) : Optional.empty(),
+                new Processes(record.getProcessesList().stream()
+                        .map(RunRecords::runOf)
+                        .toList()),
+                record.getWarningsList().stream()
+                        .map(each -> new Runs.Warned(PointsCodec.decodeWarning(each.getWarning()), each.getTimeNanos()))
+                        .toList());
     }
 
     static byte[] refused(RefusedGroups.Entry entry) {

@@ -174,6 +174,7 @@ public final class StoreLoader {
                 case StoreKeys.PROPOSER -> builder.proposer(RuleRecords.proposerOf(id, records.value()));
                 case StoreKeys.EXPORTER -> builder.exporter(ExporterRecords.exporterOf(id, records.value()));
                 case StoreKeys.FORGOTTEN -> ExporterRecords.restoreForgotten(id, records.value(), builder);
+                case StoreKeys.MARKS -> builder.marks(Integer.parseInt(id), records.value());
                 case StoreKeys.BACKLOG -> builder.backlog(BacklogRecords.backlogOf(records.value()));
                 case StoreKeys.IMPORTED ->
                     builder.imported(Long.parseLong(id), StoreRecords.importedOf(records.value()));

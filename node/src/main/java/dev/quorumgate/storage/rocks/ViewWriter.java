@@ -114,6 +114,9 @@ final class ViewWriter {
     }
 
     private void writeSenders(Senders before, Senders after) {
+        after.marks()
+                .pages()
+                .visitDifferences(before.marks().pages(), (page, old, now) -> put(StoreKeys.marks(page), now));
         after.byId()
                 .visitDifferences(
                         before.byId(),

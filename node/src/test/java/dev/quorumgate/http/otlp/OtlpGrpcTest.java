@@ -99,6 +99,21 @@ class OtlpGrpcTest {
     }
 
     @Test
+    void aHugeMessageIsListedAndLeavesItsConnectionOpen() throws IOException {
+        TestServer server = start(TestServer.with());
+        var stub = stub(InsecureChannelCredentials.create());
+
+        assertThatThrownBy(() -> stub.export(ofProcess("x".repeat(17 << 20), gauge("g", 1))))
+                .hasMessageStartingWith("INVALID_ARGUMENT: the body has more than");
+        stub.export(ofProcess("a", counter("rows", DELTA, -1)));
+
+        assertThat(server.refusals.entries())
+                .hasSize(2)
+                .extracting(refused -> refused.source())
+                .containsOnly(server.refusals.entries().get(0).source());
+    }
+
+    @Test
     void aClientNeedsItsPasswordAndItsRight() throws IOException {
         TestServer server = start(TestServer.with().webConfig(Files.writeString(folder.resolve("web.yml"), USERS)));
         server.rules("access: [{user: alice, match: '{job=\"etl\"}', may: push}]");

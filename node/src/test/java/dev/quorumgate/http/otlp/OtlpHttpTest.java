@@ -95,7 +95,7 @@ class OtlpHttpTest {
     }
 
     @Test
-    void levelsTakeTheLastValueEvenIfARuleAddsGaugesUp() throws IOException {
+    void aRuleCombinesTheLevelsOfProcesses() throws IOException {
         server.rules("rules: [{match: '{}', aggregate: true, gauges: {peak: max, '*': sum}}]");
         for (int value : List.of(5, 3)) {
             export(ofProcess(
@@ -106,7 +106,7 @@ class OtlpHttpTest {
                     upDown("w", DELTA, -value)));
         }
 
-        assertThat(Stream.of("g{", "peak{", "u{", "w{").map(this::valueOf)).containsExactly("3", "5", "3", "-8");
+        assertThat(Stream.of("g{", "peak{", "u{", "w{").map(this::valueOf)).containsExactly("8", "5", "8", "-8");
     }
 
     @Test
@@ -146,32 +146,25 @@ class OtlpHttpTest {
                         buckets(List.of(2.0), List.of(1)).addAllAttributes(attributes("k=old")),
                         buckets(List.of(2.0), List.of(1)).addAllAttributes(attributes("k=new")))));
 
-        assertThat(partial.getRejectedDataPoints()).isEqualTo(3);
+        assertThat(partial.getRejectedDataPoints()).isEqualTo(2);
         assertThat(partial.getErrorMessage())
-                .contains("\"rows\" is a counter", "taken", "it is pushed with the buckets [2.0]");
+                .contains("\"rows\" is a counter", "taken", "warning: h: the total has buckets");
         assertThat(scene.samples("rows")).containsExactly(ROWS + 2);
-        assertThat(scene.samples("h_count")).hasSize(2).allMatch(line -> line.endsWith(" 1"));
+        assertThat(scene.samples("h_count")).hasSize(2);
         assertThat(server.refusals.entries())
                 .singleElement()
                 .matches(refused ->
-                        refused.job().equals("etl") && refused.reason().startsWith("3 points"));
-        assertThat(scene.states().get(0)).startsWith("etl failing, refused: 3 points were not stored");
+                        refused.job().equals("etl") && refused.reason().startsWith("2 points"));
+        assertThat(scene.states().get(0)).startsWith("etl failing, refused: 1 point was not stored");
 
         export(rows("c", 1));
         assertThat(scene.states()).contains("etl new");
     }
 
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            push.time.seconds | a=b   | the gateway sets the metric push_time_seconds itself
-            quorumgate.x      | a=b   | is reserved
-            h                 | le=1  | must not have an explicit "le" label
-            h                 | __a=b | invalid name: __a
-            """)
-    void aJobWhosePointsAreAllRefusedIsFailingWithoutAGroup(String name, String labels, String reason)
-            throws IOException {
-        Metric.Builder metric =
-                histogram(name, DELTA, buckets(List.of(), List.of(1)).addAllAttributes(attributes(labels)));
+    @Test
+    void aJobWhosePointsAreAllRefusedIsFailingWithoutAGroup() throws IOException {
+        Metric.Builder metric = counter("c", DELTA, -1);
+        String reason = "not negative";
 
         assertThat(export(ofProcess("a", metric)).getErrorMessage()).contains(reason);
         assertThat(scene.states())

@@ -48,8 +48,7 @@ class AggregationTest extends SharedServer {
                 "# TYPE b_total gauge;b_total 1 | stored as counter",
                 "c NaN | would be NaN",
                 "all +Inf | would be Infinity",
-                "c{clearmode=\"replace\"} 1 | clearmode is not supported",
-                "# TYPE h histogram;h_bucket{le=\"2\"} 1;h_count 1 | the buckets [2.0] and stored with [1.0]"
+                "c{clearmode=\"replace\"} 1 | clearmode is not supported"
             })
     void refusesAWholePushWithTheReason(String body, String reason) throws IOException {
         push("a_total 1;b_total 1;# TYPE c counter;c 1;# TYPE h histogram;h_bucket{le=\"1\"} 1;h_count 1");
@@ -60,6 +59,15 @@ class AggregationTest extends SharedServer {
         assertThat(refused.status()).isEqualTo(400);
         assertThat(refused.text()).contains(reason);
         assertThat(totals()).isEqualTo(before);
+    }
+
+    @Test
+    void aHistogramWithOtherBucketsCountsAtItsUpperBounds() throws IOException {
+        push("# TYPE h histogram;h_bucket{le=\"1\"} 1;h_count 1");
+
+        assertThat(push("# TYPE h histogram;h_bucket{le=\"2\"} 1;h_count 1").status())
+                .isEqualTo(200);
+        assertThat(totals()).contains("le=\"1\"} 1", "le=\"2\"} 2");
     }
 
     @Test

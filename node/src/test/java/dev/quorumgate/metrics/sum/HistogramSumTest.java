@@ -66,10 +66,12 @@ class HistogramSumTest {
         Metric pushed = Metric.newBuilder()
                 .setHistogram(parse("created_timestamp {seconds: 1}"))
                 .build();
-        Metric first = new SeriesSum(MetricType.HISTOGRAM, GaugeMode.LAST, Increment.Origin.PUSH, 5_000_000_000L)
+        Metric first = new SeriesSum(
+                        MetricType.HISTOGRAM, GaugeMode.LAST, Increment.Origin.PUSH, 5_000_000_000L, Optional.empty())
                 .add(Optional.empty(), pushed);
 
-        Metric second = new SeriesSum(MetricType.HISTOGRAM, GaugeMode.LAST, Increment.Origin.PUSH, 9_000_000_000L)
+        Metric second = new SeriesSum(
+                        MetricType.HISTOGRAM, GaugeMode.LAST, Increment.Origin.PUSH, 9_000_000_000L, Optional.empty())
                 .add(Optional.of(first), pushed);
 
         assertThat(second.getHistogram().getCreatedTimestamp().getSeconds()).isEqualTo(5);

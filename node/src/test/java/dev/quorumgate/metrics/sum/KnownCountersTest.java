@@ -29,7 +29,12 @@ class KnownCountersTest {
         assertThat(KnownCounters.add(family(stored), family(pushed), Increment.Origin.PUSH))
                 .isEqualTo(
                         isShortcut
-                                ? family(new SeriesSum(MetricType.COUNTER, GaugeMode.LAST, Increment.Origin.PUSH, 0)
+                                ? family(new SeriesSum(
+                                                MetricType.COUNTER,
+                                                GaugeMode.LAST,
+                                                Increment.Origin.PUSH,
+                                                0,
+                                                Optional.empty())
                                         .add(Optional.of(stored), pushed))
                                 : null);
     }

@@ -157,8 +157,9 @@ class ExportsModelTest {
 
     @Test
     void aFewBadSeriesAmongManyAreFoundOneByOne() {
-        IntFunction<HistogramDataPoint.Builder> series =
-                i -> buckets(List.of(i < 0 ? 1.0 : 2.0), List.of(1)).addAllAttributes(attributes("i=" + Math.abs(i)));
+        IntFunction<HistogramDataPoint.Builder> series = i -> buckets(List.of(2.0), List.of(1))
+                .setSum(i < 0 ? 1e300 : 1)
+                .addAllAttributes(attributes("i=" + Math.abs(i)));
         node.export(ofProcess(
                 "a",
                 histogram(

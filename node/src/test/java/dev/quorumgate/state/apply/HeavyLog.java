@@ -128,10 +128,12 @@ public final class HeavyLog {
     private void export(ExportMetricsServiceRequest request, long senderBytesMax) {
         ExportedResource resource = TestExports.read(request);
         GroupingKey key = resource.key(List.of());
-        ExportCommands.Parts parts = ExportCommands.parts(key, resource.families(), PushRules.CHECKED);
+        ExportCommands.Parts parts =
+                ExportCommands.parts(key, resource.process(), resource.families(), PushRules.CHECKED);
         replica.run(new Command.Export(
                 key,
                 List.of(),
+                Optional.of(resource.process()),
                 parts.each().get(0),
                 0,
                 false,

@@ -220,10 +220,12 @@ public final class MixedLog {
         List<String> labels =
                 oneIn(20) ? List.of() : view.rules().document().resourceLabelsOf(resource.job(), Matching.DIRECT);
         PushRules flags = flags();
-        ExportCommands.Parts parts = ExportCommands.parts(resource.key(labels), resource.families(), flags);
+        ExportCommands.Parts parts =
+                ExportCommands.parts(resource.key(labels), resource.process(), resource.families(), flags);
         return new Command.Export(
                 resource.key(labels),
                 labels,
+                Optional.of(resource.process()),
                 parts.each().get(0),
                 oneIn(4) ? random.nextInt(9) : 0,
                 oneIn(9),

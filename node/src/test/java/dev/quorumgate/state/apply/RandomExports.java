@@ -32,6 +32,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Processes that export a counter and two histograms, over a network that loses, delays and repeats requests. A naive model lists the observations
@@ -51,16 +52,30 @@ public final class RandomExports {
     long forgottenPoints;
 
     private final class Program {
-        final String job = pick(JOBS);
-        final boolean isDelta = random.nextInt(3) == 0;
-        final String resource = "service.name=" + job + (random.nextBoolean() ? " service.instance.id=" + started : "");
-        final long start = now() - ++started;
+        final String job;
+        final boolean isDelta;
+        final String resource;
+        final long start;
+        final boolean canFork;
+        final List<Double> bounds;
         final List<Integer> observations = new ArrayList<>();
 
         /** The number of observations that were exported, if it sends deltas. Otherwise those that have arrived. */
         int done;
 
-        long lastTime = start;
+        long lastTime;
+
+        Program(@Nullable Program parent) {
+            boolean isNamed = parent != null || random.nextBoolean();
+            job = parent == null ? pick(JOBS) : parent.job;
+            isDelta = parent == null && random.nextInt(3) == 0;
+            resource = "service.name=" + job + (isNamed ? " service.instance.id=" + started : "");
+            start = parent == null ? now() - started - 2 : parent.start;
+            bounds = parent == null ? pick(List.of(BOUNDS, List.of(-1.0, 0.0, 5.0, 10.0, 1000.0))) : parent.bounds;
+            canFork = parent == null && isNamed && !isDelta && !isTight;
+            lastTime = start;
+            started++;
+        }
     }
 
     private record Sent(
@@ -70,7 +85,7 @@ public final class RandomExports {
     public RandomExports(long seed, boolean isTight) {
         this.random = new Random(new SplittableRandom(seed).nextLong());
         this.isTight = isTight;
-        this.node = new ExportReplica(isTight ? 2500 : 1 << 30);
+        this.node = new ExportReplica(isTight ? 4000 : 1 << 30);
         node.replica.entry(List.of());
     }
 
@@ -87,7 +102,8 @@ public final class RandomExports {
         node.replica.pass(Duration.ofSeconds(pick(List.of(1, 1, 5, 60, 2000))));
         node.replica.entry(List.of());
         switch (random.nextInt(10)) {
-            case 0, 1 -> programs.add(new Program());
+            case 0 -> programs.add(new Program(null));
+            case 1 -> fork();
             case 2 -> node.replica.restart();
             case 3, 4 -> {
                 // The cluster recognizes a repeated delta only while it remembers it.
@@ -100,9 +116,25 @@ public final class RandomExports {
         }
     }
 
+    /** The truth can be known if the cluster has the parent's value at the fork. */
+    private void fork() {
+        Program parent = programs.stream()
+                .filter(each -> each.canFork && each.done > 0 && each.done == each.observations.size())
+                .findFirst()
+                .orElse(null);
+        Program child = new Program(parent);
+        programs.add(child);
+        if (parent != null) {
+            child.observations.addAll(parent.observations);
+            child.done = parent.done;
+            export(child);
+            deliver(network.get(network.size() - 1));
+        }
+    }
+
     private void export(Program program) {
         for (int i = random.nextInt(3) + (program.observations.isEmpty() || program.isDelta ? 1 : 0); i > 0; i--) {
-            program.observations.add(pick(List.of(0, -3, 7, 7, 1 + random.nextInt(20), random.nextInt(1_000_000))));
+            program.observations.add(pick(List.of(0, -3, 7, 7, 1 + random.nextInt(20), random.nextInt(100_000))));
         }
         int from = program.isDelta ? program.done : 0;
         List<Integer> values = List.copyOf(program.observations.subList(from, program.observations.size()));
@@ -114,7 +146,8 @@ public final class RandomExports {
                 from,
                 program.observations.size(),
                 request(resource(
-                        program.resource,
+                        // A collector adds an attribute now and then.
+                        program.resource + (random.nextBoolean() ? " k8s.pod.name=p" : ""),
                         counter(
                                 "c",
                                 temporality,
@@ -124,7 +157,7 @@ public final class RandomExports {
                         histogram(
                                 "h",
                                 temporality,
-                                buckets(BOUNDS, values)
+                                buckets(program.bounds, values)
                                         .setStartTimeUnixNano(start)
                                         .setTimeUnixNano(time)),
                         exponential(
@@ -164,7 +197,8 @@ public final class RandomExports {
                 assertThat(each.getSampleSum())
                         .isEqualTo(values.stream().mapToDouble(value -> value).sum());
             }
-            classic.getBucketList()
+            classic.getBucketList().stream()
+                    .filter(bucket -> BOUNDS.contains(bucket.getUpperBound()))
                     .forEach(bucket -> assertThat(bucket.getCumulativeCount())
                             .isEqualTo(values.stream()
                                     .filter(value -> value <= bucket.getUpperBound())

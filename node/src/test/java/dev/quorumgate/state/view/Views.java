@@ -124,6 +124,7 @@ public final class Views {
         view.history().imports().byKeyHash().forEachEntry(builder::imported);
         view.history().refused().byKey().forEachEntry((key, entry) -> builder.refused(entry));
         view.history().senders().byId().forEachEntry((id, sender) -> builder.exporter(sender));
+        view.history().senders().marks().pages().forEachEntry(builder::marks);
         view.history()
                 .senders()
                 .shares()

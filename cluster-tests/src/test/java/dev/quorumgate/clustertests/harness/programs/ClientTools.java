@@ -7,6 +7,7 @@ import dev.quorumgate.clustertests.harness.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -105,6 +106,31 @@ public final class ClientTools {
                         CLIENTS.resolve("node/export.js").toString())
                 : List.of(
                         sdk + "/bin/python", CLIENTS.resolve("python/export.py").toString());
+    }
+
+    /** Returns the command for {@code Micrometer.java} with this argument. */
+    public static List<String> micrometer(String kind) throws IOException, InterruptedException {
+        String jars = fetch("micrometer");
+        Path folder = Files.createDirectories(Build.target().resolve("clients/micrometer"));
+        String classPath = folder + ":" + jars + "/*";
+        compile("Micrometer", classPath, folder);
+        List<String> command = new ArrayList<>(List.of(tool("java"), "-XX:TieredStopAtLevel=1", "-cp", classPath));
+        if (kind.equals("agent")) {
+            command.addAll(List.of(
+                    "-javaagent:" + jars + "/opentelemetry-javaagent.jar",
+                    "-Dotel.instrumentation.micrometer.enabled=true"));
+        }
+        command.addAll(List.of("Micrometer", kind));
+        return command;
+    }
+
+    /** Returns the command for forking workers, with the library {@code otel-python} or {@code otel-python-new}. */
+    public static List<String> pythonWorkers(String library) throws IOException, InterruptedException {
+        return List.of(
+                "env",
+                "PYTHONPATH=" + fetch(library),
+                fetch("otel-python") + "/bin/python",
+                CLIENTS.resolve("python/workers.py").toString());
     }
 
     /** Once for each run of the tests, because compiling takes longer than pushing. */

@@ -143,7 +143,11 @@ final class GroupParts {
                 savedAtNanos,
                 times,
                 gauges,
-                Stream.concat(group.runs().pings().ended().stream(), group.runs().pushes().stream())
+                Stream.of(
+                                group.runs().pings().ended(),
+                                group.runs().pushes(),
+                                group.runs().processes().runs())
+                        .flatMap(List::stream)
                         .map(run -> new SavedGroup.SavedRun(
                                 run.kind().code(),
                                 run.timeNanos(),

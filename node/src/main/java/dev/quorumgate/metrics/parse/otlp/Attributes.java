@@ -47,6 +47,11 @@ final class Attributes {
         return hash;
     }
 
+    /** See {@link ExportingProcess#attributes}. */
+    static int shortHash(KeyValue attribute) {
+        return (int) ((Hash64.of(attribute.getKey()) << Short.SIZE) | (Hash64.of(text(attribute.getValue())) & 0xFFFF));
+    }
+
     static String text(AnyValue value) {
         return switch (value.getValueCase()) {
             case STRING_VALUE -> value.getStringValue();

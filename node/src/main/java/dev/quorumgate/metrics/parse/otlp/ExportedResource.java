@@ -1,6 +1,7 @@
 package dev.quorumgate.metrics.parse.otlp;
 
 import dev.quorumgate.metrics.model.ExportedFamily;
+import dev.quorumgate.metrics.model.ExportingProcess;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.RefusedPoints;
@@ -20,6 +21,7 @@ import java.util.List;
 public record ExportedResource(
         String job,
         List<KeyValue> attributes,
+        ExportingProcess process,
         List<ExportedFamily> families,
         RefusedPoints refused,
         long fingerprint,

@@ -19,12 +19,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Translates the value of a point into the client model of Prometheus. */
 final class PointValues {
 
     /** With a higher scale, the index of most numbers would not fit into its field. */
     private static final int SCALE_MAX = 30;
+
+    /** Two buckets have all numbers at this scale. */
+    private static final int SCALE_MIN = -11;
 
     /** No double is beyond two to the power of this, or of its negative. */
     private static final int EXPONENT_MAX = 1100;
@@ -37,7 +41,7 @@ final class PointValues {
 
     private PointValues() {}
 
-    static Metric gauge(NumberDataPoint point) throws InvalidPointException {
+    static Metric gauge(NumberDataPoint point) {
         Metric.Builder value = Metric.newBuilder();
         value.getGaugeBuilder().setValue(number(point));
         return value.build();
@@ -53,24 +57,38 @@ final class PointValues {
         return Metric.newBuilder().setCounter(counter).build();
     }
 
-    private static double number(NumberDataPoint point) throws InvalidPointException {
-        if (!point.hasAsInt() && !point.hasAsDouble()) {
-            throw new InvalidPointException("has a point with neither asInt nor asDouble");
-        }
-        return point.hasAsInt() ? (double) point.getAsInt() : point.getAsDouble();
+    /** JavaScript writes NaN as null. */
+    private static double number(NumberDataPoint point) {
+        return point.hasAsInt() ? (double) point.getAsInt() : point.hasAsDouble() ? point.getAsDouble() : Double.NaN;
+    }
+
+    /** Returns whether a value has observations, but not their sum. */
+    static boolean lacksSum(Metric value) {
+        return (value.getHistogram().getSampleCount() > 0
+                        && !value.getHistogram().hasSampleSum())
+                || (value.getSummary().getSampleCount() > 0
+                        && !value.getSummary().hasSampleSum());
     }
 
     /** Quantiles cannot be added up, so they are left out. */
     static Metric summary(SummaryDataPoint point) throws InvalidPointException {
         Metric.Builder value = Metric.newBuilder();
-        value.getSummaryBuilder().setSampleCount(plus(0, point.getCount())).setSampleSum(sum(point.getSum()));
+        value.getSummaryBuilder().setSampleCount(plus(0, point.getCount()));
+        if (Double.isFinite(point.getSum())) {
+            value.getSummaryBuilder().setSampleSum(point.getSum());
+        }
         return value.build();
     }
 
-    /** OTLP counts each bucket by itself, and the last one has no bound. */
+    /** OTLP counts each bucket by itself, and the last one has no bound. Some SDKs omit that one, or read the count a moment before the buckets. */
     static Metric histogram(HistogramDataPoint point) throws InvalidPointException {
-        int bounds = point.getExplicitBoundsCount();
-        if (point.getBucketCountsCount() != bounds + 1 && bounds + point.getBucketCountsCount() > 0) {
+        boolean hasBuckets = point.getCount() == 0
+                ? point.getBucketCountsCount() > 0
+                : point.getBucketCountsCount() == point.getExplicitBoundsCount()
+                        || point.getBucketCountsList().stream().anyMatch(count -> count != 0);
+        int bounds = hasBuckets ? point.getExplicitBoundsCount() : 0;
+        boolean hasLast = hasBuckets && point.getBucketCountsCount() == bounds + 1;
+        if (hasBuckets && !hasLast && point.getBucketCountsCount() != bounds) {
             throw new InvalidPointException(
                     "has " + bounds + " explicitBounds, so it needs " + (bounds + 1) + " bucketCounts");
         }
@@ -86,8 +104,7 @@ final class PointValues {
                 buckets.add(Bucket.newBuilder().setUpperBound(bound).setCumulativeCount(count));
             }
         }
-        count = plus(count, point.getBucketCountsCount() == 0 ? point.getCount() : point.getBucketCounts(bounds));
-        requireCount(point.getCount(), count);
+        count = hasLast ? plus(count, point.getBucketCounts(bounds)) : Math.max(count, plus(0, point.getCount()));
         buckets.add(Bucket.newBuilder().setUpperBound(Double.POSITIVE_INFINITY).setCumulativeCount(count));
 
         for (Exemplar exemplar : Exemplars.latest(point.getExemplarsList(), point.getExemplarsCount())) {
@@ -97,35 +114,39 @@ final class PointValues {
         }
         Histogram.Builder histogram = Histogram.newBuilder().setSampleCount(count);
         buckets.forEach(histogram::addBucket);
-        if (point.hasSum()) {
-            histogram.setSampleSum(sum(point.getSum()));
+        if (point.hasSum() && Double.isFinite(point.getSum())) {
+            histogram.setSampleSum(point.getSum());
         }
         return Metric.newBuilder().setHistogram(histogram).build();
     }
 
     /** A total gets the lowest resolution of its parts, so a point without buckets has the highest one. */
     static Metric nativeHistogram(ExponentialHistogramDataPoint point) throws InvalidPointException {
-        int scale = point.getCount() == point.getZeroCount() ? NativeSchemas.MAX : point.getScale();
-        if (scale < NativeSchemas.MIN || scale > SCALE_MAX) {
-            throw new InvalidPointException(
-                    "has the scale " + scale + "; expected " + NativeSchemas.MIN + " to " + SCALE_MAX);
+        boolean isEmpty = Stream.of(point.getNegative(), point.getPositive())
+                .allMatch(side -> side.getBucketCountsList().stream().allMatch(count -> count == 0));
+        int scale = isEmpty ? NativeSchemas.MAX : point.getScale();
+        if (scale < SCALE_MIN || scale > SCALE_MAX) {
+            throw new InvalidPointException("has the scale " + scale + "; expected " + SCALE_MIN + " to " + SCALE_MAX);
         }
         if (!(point.getZeroThreshold() >= 0 && Double.isFinite(point.getZeroThreshold()))) {
             throw new InvalidPointException("has a zeroThreshold that is negative or not finite");
         }
         Histogram.Builder histogram = Histogram.newBuilder()
-                .setSchema(Math.min(scale, NativeSchemas.MAX))
+                .setSchema(Math.max(NativeSchemas.MIN, Math.min(scale, NativeSchemas.MAX)))
                 .setZeroThreshold(point.getZeroThreshold() == 0 ? ZERO_THRESHOLD_DEFAULT : point.getZeroThreshold())
                 .setZeroCount(point.getZeroCount())
-                .setSampleCount(point.getCount())
                 .addAllExemplars(Exemplars.latest(point.getExemplarsList(), NATIVE_EXEMPLARS_MAX));
         long negative = write(
                 byIndex(point.getNegative(), scale), histogram::addNegativeSpanBuilder, histogram::addNegativeDelta);
         long positive = write(
                 byIndex(point.getPositive(), scale), histogram::addPositiveSpanBuilder, histogram::addPositiveDelta);
-        requireCount(point.getCount(), plus(plus(negative, positive), point.getZeroCount()));
-        if (point.hasSum()) {
-            histogram.setSampleSum(sum(point.getSum()));
+        long count = plus(plus(negative, positive), point.getZeroCount());
+        if (count == 0 && point.getCount() != 0) {
+            throw new InvalidPointException("has a count, but no observations in its buckets");
+        }
+        histogram.setSampleCount(count);
+        if (point.hasSum() && Double.isFinite(point.getSum())) {
+            histogram.setSampleSum(point.getSum());
         }
         return Metric.newBuilder().setHistogram(histogram).build();
     }
@@ -137,11 +158,16 @@ final class PointValues {
         for (int i = 0; i < buckets.getBucketCountsCount(); i++) {
             if (buckets.getBucketCounts(i) != 0) {
                 long sent = (long) buckets.getOffset() + i;
-                if (Math.scalb(Math.abs((double) sent), -scale) > EXPONENT_MAX) {
+                if (Math.scalb((double) Math.min(Math.abs(sent), Math.abs(sent + 1)), -scale) > EXPONENT_MAX) {
                     throw new InvalidPointException(
                             "has the bucket " + sent + ", which no number reaches at the scale " + scale);
                 }
                 int index = (int) (sent >> Math.max(0, scale - NativeSchemas.MAX)) + 1;
+                // Prometheus has no buckets that are so wide, so the one with the same upper bound stands for it.
+                index = scale < NativeSchemas.MIN
+                        ? Math.min(
+                                index << (NativeSchemas.MIN - scale), (Double.MAX_EXPONENT + 1) >> -NativeSchemas.MIN)
+                        : index;
                 counts.put(index, plus(counts.getOrDefault(index, 0L), buckets.getBucketCounts(i)));
             }
         }
@@ -173,19 +199,5 @@ final class PointValues {
             throw new InvalidPointException("has a count of 2^53 or more");
         }
         return count + more;
-    }
-
-    private static void requireCount(long stated, long inBuckets) throws InvalidPointException {
-        if (stated != inBuckets) {
-            throw new InvalidPointException("has the count " + Long.toUnsignedString(stated) + ", but " + inBuckets
-                    + " observations in its buckets");
-        }
-    }
-
-    private static double sum(double sum) throws InvalidPointException {
-        if (!Double.isFinite(sum)) {
-            throw new InvalidPointException("has the sum " + sum + ", which would spoil the total");
-        }
-        return sum;
     }
 }

@@ -7,9 +7,10 @@ import dev.quorumgate.metrics.model.FamilyMetadata;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricType;
-import dev.quorumgate.metrics.model.PointStream;
+import dev.quorumgate.metrics.model.PointPlace;
 import dev.quorumgate.metrics.model.PushedMetric;
 import dev.quorumgate.metrics.model.RefusedPoints;
+import dev.quorumgate.metrics.model.Warning;
 import io.opentelemetry.proto.common.v1.KeyValue;
 import io.opentelemetry.proto.metrics.v1.AggregationTemporality;
 import io.opentelemetry.proto.metrics.v1.DataPointFlags;
@@ -20,16 +21,10 @@ import io.opentelemetry.proto.metrics.v1.ScopeMetrics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Translates the metrics of one resource. An invalid point is left out, and does not affect the others. For one use. */
 final class ResourceReader {
-    /** The streams of a named process that start within about a second have one sender, which saves memory. */
-    private static final int SAME_START_BITS = 30;
-
-    private static final long NANOS_PER_MILLI = 1_000_000;
-    private static final List<String> HOSTS = List.of("host.name", "host.id", "container.id", "k8s.pod.uid");
 
     /** Each part of a large export repeats these texts. */
     private static final int NAME_LENGTH_MAX = 500;
@@ -43,39 +38,29 @@ final class ResourceReader {
     private static final String NO_SERVICE = "unknown_service";
 
     private final String job;
-    private final long resourceHash;
-    private final boolean isNamed;
+    private final ProcessReader process;
+    private final List<Warning> warnings = new ArrayList<>();
     private final List<ExportedFamily> families = new ArrayList<>();
     private RefusedPoints refused = RefusedPoints.NONE;
     private long fingerprint;
-    private boolean hasFineTimes;
 
     /** The fields that all kinds of points have. */
-    private record Point(List<KeyValue> attributes, long startNanos, long timeNanos, int flags, Value value) {}
+    private record Point(List<KeyValue> attributes, long startNanos, long timeNanos, int flags, Value value) {
+        boolean hasValue() {
+            return (flags & DataPointFlags.DATA_POINT_FLAGS_NO_RECORDED_VALUE_MASK_VALUE) == 0;
+        }
+    }
 
     private interface Value {
         dev.quorumgate.proto.client.Metric read() throws InvalidPointException;
     }
 
     private ResourceReader(List<KeyValue> attributes) {
-        Predicate<String> has = key -> attribute(attributes, key).isPresent();
-        this.job = attribute(attributes, "service.namespace")
-                        .map(namespace -> namespace + "/")
-                        .orElse("")
-                + attribute(attributes, "service.name").orElse(NO_SERVICE);
-        this.resourceHash = Attributes.hash(attributes);
-        this.fingerprint = resourceHash;
-        this.isNamed = has.test(OtlpNames.INSTANCE_ID)
-                || has.test("faas.instance")
-                || (has.test("process.pid") && HOSTS.stream().anyMatch(has));
-    }
-
-    private static Optional<String> attribute(List<KeyValue> attributes, String key) {
-        return attributes.stream()
-                .filter(attribute -> attribute.getKey().equals(key))
-                .map(attribute -> Attributes.text(attribute.getValue()))
-                .filter(value -> !value.isEmpty())
-                .findFirst();
+        this.process = new ProcessReader(attributes);
+        String namespace = process.value("service.namespace");
+        String service = process.value("service.name");
+        this.job = (namespace.isEmpty() ? "" : namespace + "/") + (service.isEmpty() ? NO_SERVICE : service);
+        this.fingerprint = process.resource();
     }
 
     static ExportedResource read(ResourceMetrics sent) {
@@ -88,18 +73,21 @@ final class ResourceReader {
         return new ExportedResource(
                 Utf16.cut(reader.job, NAME_LENGTH_MAX),
                 attributes,
+                reader.process.finish(reader.job, reader.warnings),
                 reader.families,
                 reader.refused,
                 reader.fingerprint,
-                reader.isNamed || reader.hasFineTimes);
+                reader.process.isDistinct());
     }
 
     /** Two instruments can differ only in their descriptions, so those are part of a stream. */
     private void read(Metric metric, long ofScope) {
-        Stream<Point> points = pointsOf(metric)
-                .filter(point -> (point.flags & DataPointFlags.DATA_POINT_FLAGS_NO_RECORDED_VALUE_MASK_VALUE) == 0);
+
         FamilyMetadata metadata = metadataOf(metric);
         Optional<Temporality> temporality = temporalityOf(metric);
+        // A level ends with a point without a value, and a total stays.
+        Stream<Point> points = pointsOf(metric)
+                .filter(point -> point.hasValue() || temporality.equals(Optional.of(Temporality.CURRENT)));
         Optional<String> mistake = mistakeIn(metadata.name(), temporality);
         if (mistake.isPresent()) {
             refuse(metric, points.count(), mistake.get());
@@ -115,7 +103,9 @@ final class ResourceReader {
         List<ExportedFamily.Point> valid = new ArrayList<>();
         points.forEachOrdered(point -> {
             try {
-                valid.add(read(point, ofMetric, temporality.orElseThrow()));
+                ExportedFamily.Point read = read(point, ofMetric, valueOf(point, metadata, temporality.orElseThrow()));
+                process.add(read.place(), temporality.orElseThrow(), !metric.hasGauge());
+                valid.add(read);
             } catch (InvalidPointException e) {
                 refuse(metric, 1, String.valueOf(e.getMessage()));
             }
@@ -142,31 +132,37 @@ final class ResourceReader {
         refused = refused.plus(points, "the metric \"" + Utf16.cut(metric.getName(), 100) + "\" " + reason);
     }
 
-    private ExportedFamily.Point read(Point point, long ofMetric, Temporality temporality)
-            throws InvalidPointException {
+    private byte[] valueOf(Point point, FamilyMetadata metadata, Temporality temporality) throws InvalidPointException {
+        if (!point.hasValue()) {
+            return ExportedFamily.noValue();
+        }
+        var value = point.value.read();
+        if (temporality == Temporality.DELTA
+                && !Double.isFinite(value.getGauge().getValue())) {
+            throw new InvalidPointException("has a change that is not finite");
+        }
+        if (warnings.isEmpty() && PointValues.lacksSum(value)) {
+            warnings.add(new Warning(Warning.Kind.NO_SUM, metadata.name()));
+        }
+        return value.toByteArray();
+    }
+
+    private ExportedFamily.Point read(Point point, long ofMetric, byte[] value) throws InvalidPointException {
         if (point.timeNanos <= 0) {
             throw new InvalidPointException("has a point without a valid timeUnixNano");
         }
-        if (temporality == Temporality.CUMULATIVE && point.startNanos <= 0) {
-            throw new InvalidPointException(
-                    "is cumulative, so it needs a startTimeUnixNano, which separates one run from the next");
-        }
         List<Label> labels = Attributes.labels(point.attributes, OtlpNames::label);
-        if (!labels.isEmpty() && labels.get(0).name().isEmpty()) {
-            throw new InvalidPointException("has an attribute without a key");
-        }
-        byte[] value = point.value.read().toByteArray();
         if (value.length > VALUE_BYTES_MAX) {
             throw new InvalidPointException(
                     "has a point of more than " + VALUE_BYTES_MAX + " bytes; use fewer buckets");
         }
-        long id = Hash64.mix(Hash64.mix(ofMetric, Attributes.hash(point.attributes)), point.startNanos);
-        long start = isNamed ? Math.max(1, point.startNanos >> SAME_START_BITS << SAME_START_BITS) : point.startNanos;
+        long series = Hash64.mix(ofMetric, Attributes.hash(point.attributes));
+        long id = Hash64.mix(series, point.startNanos);
         fingerprint = Hash64.mix(Hash64.mix(Hash64.mix(fingerprint, id), point.timeNanos), Hash64.of(value));
-        hasFineTimes |= point.startNanos % NANOS_PER_MILLI != 0 || point.timeNanos % NANOS_PER_MILLI != 0;
+
         return new ExportedFamily.Point(
                 new PushedMetric(labels, value, Optional.empty(), true),
-                new PointStream(Hash64.mix(resourceHash, start), id, start, point.timeNanos));
+                new PointPlace(series, Math.max(0, point.startNanos), point.timeNanos));
     }
 
     private static FamilyMetadata metadataOf(Metric metric) {
@@ -198,9 +194,19 @@ final class ResourceReader {
                                 : sent);
             case HISTOGRAM -> of(metric.getHistogram().getAggregationTemporality());
             case EXPONENTIAL_HISTOGRAM -> of(metric.getExponentialHistogram().getAggregationTemporality());
-            case SUMMARY -> Optional.of(Temporality.CUMULATIVE);
+            case SUMMARY ->
+                Optional.of(
+                        pointsOf(metric).allMatch(ResourceReader::isOneStep)
+                                ? Temporality.DELTA
+                                : Temporality.CUMULATIVE);
             case GAUGE, DATA_NOT_SET -> Optional.of(Temporality.CURRENT);
         };
+    }
+
+    /** A summary cannot state its temporality. Micrometer rounds the times of its deltas to its step. */
+    private static boolean isOneStep(Point point) {
+        long step = point.timeNanos - point.startNanos;
+        return point.startNanos > 0 && step > 0 && step % ProcessReader.SECOND == 0 && point.startNanos % step == 0;
     }
 
     private static Optional<Temporality> of(AggregationTemporality sent) {

@@ -203,17 +203,13 @@ class OtlpTranslationTest {
                 arguments(withoutTemporality, "aggregationTemporality"),
                 arguments(counter("m", DELTA, -1), "not negative"),
                 arguments(counter("m", DELTA, Double.NaN), "finite"),
-                arguments(counter("m", DELTA, point(1, "").clearValue()), "neither asInt nor asDouble"),
+                arguments(counter("m", DELTA, point(1, "").clearValue()), "finite"),
                 arguments(counter("m", DELTA, point(1, "").clearTimeUnixNano()), "timeUnixNano"),
-                arguments(counter("m", CUMULATIVE, point(1, "").clearStartTimeUnixNano()), "startTimeUnixNano"),
-                arguments(counter("m", DELTA, point(1, "=x")), "without a key"),
                 arguments(histogram("m", DELTA, buckets(bounds, one).addBucketCounts(0)), "needs 3 bucketCounts"),
                 arguments(histogram("m", DELTA, buckets(List.of(2.0, 2.0), one)), "do not increase"),
-                arguments(histogram("m", DELTA, buckets(bounds, one).setCount(2)), "the count 2, but 1"),
                 arguments(histogram("m", DELTA, buckets(bounds, one).setBucketCounts(1, -1)), "2^53"),
-                arguments(histogram("m", DELTA, buckets(bounds, one).setSum(Double.NaN)), "the sum NaN"),
-                arguments(exponential("m", DELTA, exponentialBuckets(one).setScale(-5)), "the scale -5"),
-                arguments(exponential("m", DELTA, exponentialBuckets(one).setCount(3)), "the count 3, but 1"),
+                arguments(exponential("m", DELTA, exponentialBuckets(one).setScale(-12)), "the scale -12"),
+                arguments(exponential("m", DELTA, exponentialBuckets(one).clearPositive()), "no observations"),
                 arguments(exponential("m", DELTA, far), "no number reaches"));
     }
 

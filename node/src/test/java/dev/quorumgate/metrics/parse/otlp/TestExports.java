@@ -20,8 +20,8 @@ public final class TestExports {
     public static final AggregationTemporality DELTA = AggregationTemporality.AGGREGATION_TEMPORALITY_DELTA;
     public static final AggregationTemporality CUMULATIVE = AggregationTemporality.AGGREGATION_TEMPORALITY_CUMULATIVE;
 
-    /** Whole seconds, which do not distinguish one process from another. */
-    public static final long START = 1_600_000_000_000_000_000L;
+    /** Whole milliseconds, which distinguish processes only together with an id. */
+    public static final long START = 1_600_000_000_001_000_000L;
 
     public static final long TIME = START + 60_000_000_000L;
 

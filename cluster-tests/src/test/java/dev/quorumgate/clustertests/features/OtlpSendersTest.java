@@ -1,0 +1,151 @@
+package dev.quorumgate.clustertests.features;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.Gateway;
+import dev.quorumgate.clustertests.harness.Shell;
+import dev.quorumgate.clustertests.harness.TestCluster;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.programs.Browser;
+import dev.quorumgate.clustertests.harness.programs.ClientTools;
+import dev.quorumgate.clustertests.harness.programs.Prometheus;
+import dev.quorumgate.clustertests.harness.proxy.EmptySite;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Goal: real senders with their quirks give the right totals, or a warning, and fail no job. */
+@ClusterTest
+@Tag("long")
+class OtlpSendersTest {
+    @Test
+    void micrometerAndTheAgentCountEachRun(TestRun run) throws Exception {
+        Gateway node = run.cluster().nodes(1).start().leader().gateway();
+        for (String temporality : List.of("cumulative", "delta")) {
+            for (String kind : List.of("percentiles", "plain", "agent")) {
+                String job = kind + "-" + temporality;
+                for (int i = 0; i < 3; i++) {
+                    export(node, ClientTools.micrometer(kind), job, temporality, "service.instance.id=host1");
+                }
+                String three = "{instance=\"\",job=\"" + job + "\"} 3\n";
+                assertThat(read(node, "/metrics?collect[]=pushed"))
+                        .contains(
+                                "runs_total" + three,
+                                "call_" + (kind.equals("agent") ? "" : "milli") + "seconds_count" + three);
+            }
+        }
+        assertThat(read(node, "/api/v2/jobs")).doesNotContain("\"failing\"");
+    }
+
+    @Test
+    void forkedWorkersGiveTheTruthOrAWarning(TestRun run) throws Exception {
+        Gateway node = run.cluster().nodes(1).start().leader().gateway();
+
+        export(node, ClientTools.pythonWorkers("otel-python-new"), "new", "cumulative", "");
+        export(node, ClientTools.pythonWorkers("otel-python"), "deltas", "delta", "");
+        export(node, ClientTools.pythonWorkers("otel-python"), "old", "cumulative", "");
+
+        assertThat(read(node, "/metrics?collect[]=pushed")).contains("job=\"new\"} 110\n", "job=\"deltas\"} 110\n");
+        assertThat(read(node, "/api/v2/jobs?job=old"))
+                .contains("as after a fork")
+                .doesNotContain("\"failing\"");
+        assertThat(read(node, "/")).contains("as after a fork");
+    }
+
+    @Test
+    void theDefaultExporterOfABrowserCounts(TestRun run) throws Exception {
+        Gateway node = run.cluster()
+                .nodes(1)
+                .flags("--web.cors.origin=http://127.*")
+                .start()
+                .leader()
+                .gateway();
+        Browser browser = Browser.open(run);
+        browser.go(EmptySite.start(run));
+
+        browser.run(
+                Files.readString(ClientTools.library("otel-browser").resolve("sdk.js")) + """
+    const exporter = new otel.OTLPMetricExporter({url: arguments[0]});
+    const provider = new otel.MeterProvider({readers: [new otel.PeriodicExportingMetricReader({exporter})]});
+    provider.getMeter('shop').createCounter('clicks').add(7);
+    return provider.forceFlush();
+    """,
+                node.url() + "/v1/metrics");
+
+        Waiting.untilAsserted(
+                "the export counts", () -> assertThat(read(node, "/metrics")).containsPattern("clicks_total.* 7\n"));
+    }
+
+    /** Each run observes 3, by an export and by a push. */
+    @Test
+    void prometheusHasTheRightIncreaseThroughARolloutAndARollback(TestRun run) throws Exception {
+        TestCluster cluster = run.cluster().nodes(1).start();
+        cluster.cli().applyRules("rules: [{match: '{job=\"pushed\"}', aggregate: true}]");
+        Gateway node = cluster.leader().gateway();
+        Prometheus prometheus = Prometheus.start(
+                run,
+                node.url().replace("http://", ""),
+                "pushed",
+                "--enable-feature=created-timestamp-zero-ingestion,native-histograms");
+        prometheus.awaitGoodScrapes();
+
+        List<Integer> bounds = List.of(5, 5, 4, 5, 4, 4, 4, 5, 4, 5, 5);
+        for (int bound : bounds) {
+            observe(node, bound);
+            prometheus.awaitScrapes(2);
+            assertThat(prometheus.value("max(histogram_quantile(0.99, rate(step_bucket[5m])))"))
+                    .isLessThanOrEqualTo(5);
+        }
+
+        assertThat(prometheus.value("sum(resets(step_bucket[5m]))")).isZero();
+        for (String series : List.of("step_count", "step_bucket{le=~'5.*'}")) {
+            // Prometheus extrapolates from the last scrape to the present.
+            assertThat(prometheus.query("increase(" + series + "[5m])"))
+                    .hasSize(2)
+                    .allSatisfy(
+                            each -> assertThat(each.samples().get(0).value()).isBetween(11.0, 11.9));
+        }
+    }
+
+    private static void observe(Gateway node, int bound) throws Exception {
+        assertThat(node.push(
+                                "/job/pushed",
+                                "# TYPE step histogram\nstep_bucket{le=\"%d\"} 1\nstep_bucket{le=\"100\"} 1\nstep_count 1\nstep_sum 3\n"
+                                        .formatted(bound))
+                        .status())
+                .isEqualTo(200);
+        Shell.require(List.of(
+                "curl", "-fsS", node.url() + "/v1/metrics", "-H", "Content-Type: application/json", "-d", """
+    {"resourceMetrics": [{"scopeMetrics": [{"metrics": [{"name": "step", "histogram": {"aggregationTemporality": 1, "dataPoints":
+      [{"timeUnixNano": "%d000001", "count": 1, "sum": 3, "explicitBounds": [%d, 100], "bucketCounts": [1, 0, 0]}]}}]}]}]}
+    """.formatted(
+                                System.currentTimeMillis(), bound)));
+    }
+
+    private static void export(Gateway node, List<String> command, String job, String temporality, String attributes)
+            throws Exception {
+        Shell.Result result = Shell.run(
+                command,
+                Map.of(
+                        "OTEL_SERVICE_NAME",
+                        job,
+                        "OTEL_EXPORTER_OTLP_ENDPOINT",
+                        node.url(),
+                        "OTEL_EXPORTER_OTLP_METRICS_TEMPORALITY_PREFERENCE",
+                        temporality,
+                        "OTEL_RESOURCE_ATTRIBUTES",
+                        attributes,
+                        "OTEL_LOGS_EXPORTER",
+                        "none"),
+                "");
+        assertThat(result.succeeded()).as(result.output()).isTrue();
+    }
+
+    private static String read(Gateway node, String path) throws Exception {
+        return Shell.require(List.of("curl", "-sfg", node.url() + path));
+    }
+}

@@ -1,0 +1,60 @@
+package dev.quorumgate.metrics.model;
+
+import java.util.List;
+import java.util.Set;
+
+/**
+ * What one export shows of its process. It has only hashes, because a resource can have secrets. See {@code docs/internals/otlp.md}.
+ *
+ * @param resource the hash of all attributes of the resource
+ * @param attributes for each of them, 16 bits of the hash of its key and 16 of that of its value; sorted
+ * @param name the hash of its instance id and its process id; 0 if it has neither
+ * @param startNanos the earliest start of its cumulative points, or else of its deltas; otherwise {@code timeNanos}
+ * @param timeNanos the latest time of its points
+ */
+public record ExportingProcess(
+        Keys keys,
+        long resource,
+        List<Integer> attributes,
+        long name,
+        long startNanos,
+        long timeNanos,
+        Set<Trait> traits,
+        List<Warning> warnings) {
+    /**
+     * The keys under which the cluster looks for the process. Each is 0 if the export gives none.
+     *
+     * @param byTime from the start of its cumulative points, or from the end of its deltas
+     * @param previous the key {@code byTime} of the deltas before these
+     * @param byName from its name, which other runs may have too
+     */
+    public record Keys(long byTime, long previous, long byName) {}
+
+    /** The log has these names. */
+    public enum Trait {
+        /** See {@link PointStream#of}. */
+        NAMED,
+        /** Its name belongs to one process. */
+        UNIQUE,
+        /** Its instance id and its keys prove who it is, even if another attribute has changed. */
+        CERTAIN,
+        CUMULATIVE,
+        /** Its clock is so fine that only forks and the resources of one collector share a start. */
+        NANOSECONDS,
+        /** A point whose start equals its time has an unknown start. With a coarse clock, it may just be young. */
+        MARKS_UNKNOWN_STARTS
+    }
+
+    public boolean has(Trait trait) {
+        return traits.contains(trait);
+    }
+
+    public PointStream streamOf(PointPlace place) {
+        return PointStream.of(resource, has(Trait.NAMED), place);
+    }
+
+    public ExportingProcess with(List<Warning> more) {
+        return new ExportingProcess(
+                keys, resource, attributes, name, startNanos, timeNanos, traits, Warning.distinct(warnings, more));
+    }
+}

@@ -1,0 +1,68 @@
+package dev.quorumgate.metrics.model;
+
+import dev.quorumgate.common.text.Utf16;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * A doubt about the totals of a group. Its sender and the page of its job show it, and it is no failure.
+ *
+ * @param subject the name of a metric, or another detail; it may be empty
+ */
+public record Warning(Kind kind, String subject) {
+    private static final int SUBJECT_LENGTH_MAX = 300;
+
+    /** The log and the store have these names. */
+    public enum Kind {
+        AMBIGUOUS(
+                "this process cannot be distinguished from others, so its sums may be wrong after a retry or a simultaneous start; give each process its own service.instance.id, such as a UUID"),
+        FORKED(
+                "a forked process has inherited this value, so it counts from the last one of its parent; create the MeterProvider after the fork, or flush before it and send deltas"),
+        FELL(
+                "the cumulative value has fallen, so counts may be missing. If processes share an id, as after a fork, create the MeterProvider in each of them, or send deltas"),
+        UNKNOWN_START(
+                "the start of this value is unknown, so only its further gains count; send a startTimeUnixNano before the timeUnixNano"),
+        FORGOTTEN(
+                "the cluster had no room to remember this process, so its gains since the previous export are lost; raise --otlp.sender-memory, or send deltas"),
+        OTHER_BUCKETS(
+                "the total has buckets that this sender lacks, so its quantiles are estimates; that ends an hour after all senders have the same buckets"),
+        NO_BUCKETS(
+                "another group has this name as a summary, so only _count and _sum are kept; rename the metric, or turn the percentiles off there and delete that summary"),
+        NO_SUM("a sum is missing or not finite, so _sum lacks these observations; record only finite numbers"),
+        SAME_SERIES(
+                "several points become one series, which has only one value; give the instruments different names or attributes"),
+        LEVEL_FELL(
+                "this counter is a level, and it has fallen; if several hosts send it, add host.name to resource_labels, and to add it up, set levels in a rule"),
+        TOO_MANY_LEVELS(
+                "too many processes have a level, so the sum lacks the oldest ones; split the job with resource_labels"),
+        INVALID("correct the program");
+
+        private final String text;
+
+        Kind(String text) {
+            this.text = text;
+        }
+    }
+
+    public Warning {
+        subject = Utf16.cut(subject, SUBJECT_LENGTH_MAX);
+    }
+
+    /** Returns the first warning of each kind. */
+    public static List<Warning> distinct(Collection<Warning> some, Collection<Warning> more) {
+        if (some.isEmpty() && more.isEmpty()) {
+            return List.of();
+        }
+        Map<Kind, Warning> first = new EnumMap<>(Kind.class);
+        Stream.concat(some.stream(), more.stream()).forEach(warning -> first.putIfAbsent(warning.kind, warning));
+        return List.copyOf(first.values());
+    }
+
+    /** Returns the cause and the remedy. */
+    public String text() {
+        return subject.isEmpty() ? kind.text : subject + ": " + kind.text;
+    }
+}

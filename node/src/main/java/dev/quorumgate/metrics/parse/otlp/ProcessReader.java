@@ -1,0 +1,146 @@
+package dev.quorumgate.metrics.parse.otlp;
+
+import dev.quorumgate.metrics.model.ExportedFamily.Temporality;
+import dev.quorumgate.metrics.model.ExportingProcess;
+import dev.quorumgate.metrics.model.ExportingProcess.Trait;
+import dev.quorumgate.metrics.model.Hash64;
+import dev.quorumgate.metrics.model.PointPlace;
+import dev.quorumgate.metrics.model.Warning;
+import io.opentelemetry.proto.common.v1.KeyValue;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** Finds out from a resource and from the times of its points which process has sent them. For one use. */
+final class ProcessReader {
+    static final long SECOND = 1_000_000_000;
+
+    private static final long MILLISECOND = 1_000_000;
+
+    /** The clock of Windows has this unit, and stands still for up to 16 ms. */
+    private static final long TICK = 100;
+
+    private static final int ATTRIBUTES_MAX = 64;
+    private static final List<String> HOSTS = List.of("host.name", "host.id", "container.id", "k8s.pod.uid");
+
+    /** A UUID that is not derived from a name, or another long random number. */
+    private static final Pattern RANDOM =
+            Pattern.compile("\\p{XDigit}{8}-\\p{XDigit}{4}-[1467]\\p{XDigit}{3}-|\\p{XDigit}{24}");
+
+    private final List<KeyValue> attributes;
+    private final long resource;
+    private final String id;
+    private final String pid;
+    private final boolean isRandom;
+    private final boolean isUnique;
+
+    private long cumulativeStart = Long.MAX_VALUE;
+    private long deltaStart = Long.MAX_VALUE;
+    private long deltaEnd = Long.MAX_VALUE;
+    private long time;
+    private boolean hasSums;
+    private boolean lacksStart;
+
+    /** All times are multiples of this: a second, a millisecond, a tick, or 1. */
+    private long unit = SECOND;
+
+    private boolean hasRoundedDeltas = true;
+
+    ProcessReader(List<KeyValue> attributes) {
+        this.attributes = attributes;
+        this.resource = Attributes.hash(attributes);
+        this.id = value(OtlpNames.INSTANCE_ID) + value("faas.instance");
+        this.pid = value("process.pid");
+        this.isRandom = RANDOM.matcher(id).find();
+        this.isUnique = isRandom
+                || (!pid.isEmpty() && HOSTS.stream().anyMatch(key -> !value(key).isEmpty()));
+    }
+
+    /** Returns the value of an attribute; an empty text if there is none. */
+    String value(String key) {
+        for (KeyValue attribute : attributes) {
+            String value = attribute.getKey().equals(key) ? Attributes.text(attribute.getValue()) : "";
+            if (!value.isEmpty()) {
+                return value;
+            }
+        }
+        return "";
+    }
+
+    long resource() {
+        return resource;
+    }
+
+    /** @param isSinceStart whether the value is cumulative, which that of an up-down counter is too */
+    void add(PointPlace place, Temporality temporality, boolean isSinceStart) {
+        long start = place.startNanos();
+        time = Math.max(time, place.timeNanos());
+        hasSums |= temporality != Temporality.CURRENT;
+        lacksStart |= temporality == Temporality.CUMULATIVE && start == 0;
+        while (start % unit != 0 || place.timeNanos() % unit != 0) {
+            unit = unit == SECOND ? MILLISECOND : unit == MILLISECOND ? TICK : 1;
+        }
+        if (temporality == Temporality.DELTA) {
+            deltaStart = Math.min(deltaStart, start == 0 ? place.timeNanos() : start);
+            deltaEnd = Math.min(deltaEnd, place.timeNanos());
+            hasRoundedDeltas &= start % SECOND == 0 && place.timeNanos() % SECOND == 0;
+        } else if (isSinceStart && start != 0) {
+            cumulativeStart = Math.min(cumulativeStart, start);
+        }
+    }
+
+    /** Returns whether no other process can have sent the same. Runs with one id can, if their times are rounded to seconds. */
+    boolean isDistinct() {
+        return isUnique || unit < MILLISECOND || (!id.isEmpty() && (unit < SECOND || deltaEnd == Long.MAX_VALUE));
+    }
+
+    ExportingProcess finish(String job, List<Warning> warnings) {
+        boolean isCumulative = cumulativeStart != Long.MAX_VALUE;
+        long name = id.isEmpty() && pid.isEmpty() ? 0 : Hash64.of(id + "\n" + pid);
+        Set<Trait> traits = EnumSet.noneOf(Trait.class);
+        for (Trait trait : Trait.values()) {
+            if (has(trait)) {
+                traits.add(trait);
+            }
+        }
+        boolean isAmbiguous = (hasSums && !isDistinct()) || (lacksStart && !isUnique);
+        return new ExportingProcess(
+                keys(Hash64.of(job), name),
+                resource,
+                attributes.stream()
+                        .map(Attributes::shortHash)
+                        .sorted()
+                        .limit(ATTRIBUTES_MAX)
+                        .toList(),
+                name,
+                isCumulative ? cumulativeStart : Math.min(deltaStart, time),
+                time,
+                traits,
+                Warning.distinct(warnings, isAmbiguous ? List.of(new Warning(Warning.Kind.AMBIGUOUS, "")) : List.of()));
+    }
+
+    private boolean has(Trait trait) {
+        return switch (trait) {
+            case NAMED -> isUnique || !id.isEmpty();
+            case UNIQUE -> isUnique;
+            case CERTAIN -> isRandom || (!id.isEmpty() && unit < MILLISECOND && has(Trait.CUMULATIVE));
+            case CUMULATIVE -> cumulativeStart != Long.MAX_VALUE;
+            case NANOSECONDS -> unit == 1;
+            case MARKS_UNKNOWN_STARTS ->
+                unit == 1 || (unit == TICK && value("telemetry.sdk.name").isEmpty());
+        };
+    }
+
+    private ExportingProcess.Keys keys(long job, long name) {
+        long byName = Hash64.mix(job, name);
+        long ifNamed = name == 0 ? 0 : byName;
+        if (has(Trait.CUMULATIVE)) {
+            return new ExportingProcess.Keys(Hash64.mix(unit == 1 ? job : byName, cumulativeStart), 0, ifNamed);
+        }
+        // Rounded deltas of two runs in a row would look like those of one process.
+        return isUnique || hasRoundedDeltas
+                ? new ExportingProcess.Keys(0, 0, byName)
+                : new ExportingProcess.Keys(Hash64.mix(byName, ~deltaEnd), Hash64.mix(byName, ~deltaStart), 0);
+    }
+}

@@ -1,0 +1,64 @@
+package dev.quorumgate.metrics.sum;
+
+import dev.quorumgate.metrics.model.FamilyMetadata;
+import dev.quorumgate.metrics.model.MetricCursor;
+import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.metrics.model.MetricType;
+import dev.quorumgate.proto.client.Histogram;
+import dev.quorumgate.proto.client.Metric;
+import dev.quorumgate.proto.client.Summary;
+
+/** Converts between summaries and histograms. A total has no quantiles, so a summary is the same as a histogram without bounds. */
+public final class Distributions {
+    private Distributions() {}
+
+    /** Returns whether a series of a histogram would lose buckets as a summary. */
+    public static boolean hasBuckets(MetricFamily family) throws NotAddableException {
+        for (MetricCursor series = family.cursor(); series.nextMetric(); ) {
+            Histogram histogram = Amounts.value(series).getHistogram();
+            if (HistogramSum.isNative(histogram)
+                    || !HistogramSum.bounds(histogram).isEmpty()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns a summary as a histogram, and a histogram as a summary. */
+    public static MetricFamily asTheOther(MetricFamily family) throws NotAddableException {
+        boolean isSummary = family.type() == MetricType.SUMMARY;
+        MetricFamily.Builder other = new MetricFamily.Builder();
+        for (MetricCursor series = family.cursor(); series.nextMetric(); ) {
+            Metric value = Amounts.value(series);
+            other.add(
+                    series, (isSummary ? histogram(value.getSummary()) : summary(value.getHistogram())).toByteArray());
+            if (series.labels().stream().anyMatch(label -> label.name().equals(isSummary ? "le" : "quantile"))) {
+                throw new NotAddableException(
+                                "it is both a summary and a histogram, so it can have neither le nor quantile as a label")
+                        .about(family.name());
+            }
+        }
+        FamilyMetadata old = family.metadata();
+        return other.build(new FamilyMetadata(
+                old.name(), isSummary ? MetricType.HISTOGRAM : MetricType.SUMMARY, old.help(), old.unit()));
+    }
+
+    private static Metric histogram(Summary summary) {
+        Histogram.Builder histogram = Histogram.newBuilder()
+                .setSampleCount(summary.getSampleCount())
+                .setSampleSum(summary.getSampleSum())
+                .addBucket(Rebucketing.bucket(Double.POSITIVE_INFINITY, (double) summary.getSampleCount()));
+        if (summary.hasCreatedTimestamp()) {
+            histogram.setCreatedTimestamp(summary.getCreatedTimestamp());
+        }
+        return Metric.newBuilder().setHistogram(histogram).build();
+    }
+
+    private static Metric summary(Histogram histogram) {
+        return Metric.newBuilder()
+                .setSummary(Summary.newBuilder()
+                        .setSampleCount(histogram.getSampleCount())
+                        .setSampleSum(histogram.getSampleSum()))
+                .build();
+    }
+}

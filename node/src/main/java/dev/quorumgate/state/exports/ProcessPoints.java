@@ -1,0 +1,176 @@
+package dev.quorumgate.state.exports;
+
+import dev.quorumgate.metrics.model.ExportingProcess.Trait;
+import dev.quorumgate.metrics.model.Hash64;
+import dev.quorumgate.metrics.model.MetricCursor;
+import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.metrics.model.PointPlace;
+import dev.quorumgate.metrics.model.PointStream;
+import dev.quorumgate.metrics.model.Warning;
+import dev.quorumgate.metrics.sum.Gains;
+import dev.quorumgate.metrics.sum.NotAddableException;
+import dev.quorumgate.proto.client.Metric;
+import dev.quorumgate.state.delta.SendersDelta;
+import dev.quorumgate.state.senders.KnownProcess;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Compares the points of an export with the earlier ones of their process. Each method takes one place for each point. For one use. */
+public final class ProcessPoints {
+    /** Distinguishes the levels of a process from its other notes. */
+    private static final long LEVELS = 1;
+
+    /** A point from a clock that is further ahead does not hold later ones back. */
+    private static final long AHEAD_NANOS_MAX = Duration.ofMinutes(5).toNanos();
+
+    private final SendersDelta senders;
+    private final ProcessSearch search;
+    private final KnownProcess process;
+    private final long nowNanos;
+    private final Consumer<Warning> warnings;
+
+    /** Some points of a metric, with one place for each. */
+    public record Placed(MetricFamily family, List<PointPlace> places) {}
+
+    public ProcessPoints(SendersDelta senders, ProcessSearch search, long nowNanos, Consumer<Warning> warnings) {
+        this.senders = senders;
+        this.search = search;
+        this.process = search.process();
+        this.nowNanos = nowNanos;
+        this.warnings = warnings;
+    }
+
+    /** Returns deltas as they are added. */
+    public static MetricFamily deltas(MetricFamily family) {
+        if (!family.type().hasSumAndCount()) {
+            return family;
+        }
+        MetricFamily.Builder whole = new MetricFamily.Builder();
+        for (MetricCursor point = family.cursor(); point.nextMetric(); ) {
+            whole.add(
+                    point,
+                    Gains.withSum(Gains.decode(point.value()), Metric.getDefaultInstance())
+                            .toByteArray());
+        }
+        return whole.build(family.metadata());
+    }
+
+    /** Returns what cumulative values add. For a repeated or a late one, that is zero. */
+    public MetricFamily gains(Placed points) throws NotAddableException {
+        MetricFamily.Builder gains = new MetricFamily.Builder();
+        MetricCursor point = points.family.cursor();
+        Consumer<Warning.Kind> warn = kind -> warnings.accept(new Warning(kind, points.family.name()));
+        for (int i = 0; point.nextMetric(); i++) {
+            gains.add(point, gain(points.places.get(i), point.value(), warn).toByteArray());
+        }
+        return gains.build(points.family.metadata());
+    }
+
+    private Metric gain(PointPlace place, byte[] fields, Consumer<Warning.Kind> warn) throws NotAddableException {
+        PointStream stream = streamOf(place);
+        Metric earlier = senders.latest(stream, fields.length);
+        Metric value =
+                Gains.withSum(Gains.decode(fields), Objects.requireNonNullElse(earlier, Metric.getDefaultInstance()));
+        if (earlier == null) {
+            if (senders.isLost(stream, value, process.forgottenNanos())) {
+                return Gains.between(value, value);
+            }
+            senders.remember(stream, value);
+            Metric inherited = inherited(place, value, warn);
+            return inherited == null ? value : difference(inherited, value, warn);
+        }
+        if (Gains.isAhead(value, earlier)) {
+            senders.remember(stream, value);
+        } else if (Gains.isAhead(earlier, value) && search.follows(place)) {
+            if (place.startNanos() == 0) { // then only a fall shows a restart
+                senders.remember(stream, value);
+                return value;
+            }
+            warn.accept(Warning.Kind.FELL);
+        }
+        return difference(earlier, value, warn);
+    }
+
+    /** A stream may be remembered from before its process was, as in format 7. */
+    private PointStream streamOf(PointPlace place) {
+        PointStream sent = search.sent().streamOf(place);
+        PointStream own = PointStream.of(process.resource(), process.isNamed(), place);
+        return own.equals(sent)
+                        || senders.peek(own.sender(), own.id()) != null
+                        || senders.peek(sent.sender(), sent.id()) == null
+                ? own
+                : sent;
+    }
+
+    /** Returns the part of a first value that this process has not counted itself; null if there is none. */
+    private @Nullable Metric inherited(PointPlace place, Metric value, Consumer<Warning.Kind> warn) {
+        if (place.startNanos() == place.timeNanos()
+                && search.sent().has(Trait.MARKS_UNKNOWN_STARTS)
+                && Gains.isAhead(value, Metric.getDefaultInstance())) {
+            warn.accept(Warning.Kind.UNKNOWN_START);
+            return value;
+        }
+        if (process.parent() == 0) {
+            return null;
+        }
+        PointStream ofParent = PointStream.of(process.parent(), process.isNamed(), place);
+        byte[] known = senders.peek(ofParent.sender(), ofParent.id());
+        if (known == null) {
+            return null;
+        }
+        warn.accept(Warning.Kind.FORKED);
+        return Gains.decode(known);
+    }
+
+    private static Metric difference(Metric earlier, Metric value, Consumer<Warning.Kind> warn)
+            throws NotAddableException {
+        if (!Gains.isAhead(value, earlier)) {
+            return Gains.between(value, value);
+        }
+        try {
+            return Gains.between(earlier, value);
+        } catch (NotAddableException e) {
+            warn.accept(Warning.Kind.FELL);
+            return Gains.withoutBuckets(earlier, value);
+        }
+    }
+
+    /**
+     * Returns the levels without those that the process has replaced since. Two exports can have the same time.
+     *
+     * @param keepsRepeated whether a point counts again if it equals the latest one
+     */
+    public Placed latestLevels(Placed points, boolean keepsRepeated) {
+        SendersDelta.Open levels = senders.notes(Hash64.mix(process.id(), LEVELS), 0);
+        MetricFamily.Builder latest = new MetricFamily.Builder();
+        List<PointPlace> places = new ArrayList<>();
+        MetricCursor point = points.family.cursor();
+        boolean isShared = search.sent().keys().byTime() == 0 && search.sent().name() == 0;
+        for (int i = 0; point.nextMetric(); i++) {
+            PointPlace place = points.places.get(i);
+            byte[] known = levels.get(place.series());
+            byte[] next = ByteBuffer.allocate(Long.BYTES + Integer.BYTES)
+                    .putLong(place.timeNanos())
+                    .putInt((int) Hash64.of(point.value()))
+                    .array();
+            long knownNanos = known == null ? 0 : ByteBuffer.wrap(known).getLong();
+            boolean isLate =
+                    place.timeNanos() < knownNanos && !(search.beginsRun() && knownNanos > nowNanos + AHEAD_NANOS_MAX);
+            if (isLate && isShared) {
+                warnings.accept(new Warning(Warning.Kind.AMBIGUOUS, points.family.name()));
+            }
+            if (!isLate && (keepsRepeated || search.beginsRun() || !Arrays.equals(known, next))) {
+                levels.put(place.series(), next);
+                latest.add(point);
+                places.add(place);
+            }
+        }
+        return new Placed(latest.build(points.family.metadata()), places);
+    }
+}

@@ -1,0 +1,71 @@
+package dev.quorumgate.state.runs;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The latest processes that have exported to one group. Each is one run, which has ended when the process is silent.
+ *
+ * @param runs the last one speaks for the group
+ */
+public record Processes(List<Run> runs) {
+    public static final Processes NONE = new Processes(List.of());
+
+    /** SDKs export each minute, and one export may get lost. */
+    private static final long SILENCE_NANOS_MIN = Duration.ofSeconds(150).toNanos();
+
+    private static final long SILENCE_NANOS_MAX = Duration.ofMinutes(11).toNanos();
+
+    public Processes {
+        runs = List.copyOf(runs);
+    }
+
+    /** Returns when a process counts as ended, in Unix nanoseconds. Its interval is unknown, but not longer than its life so far. */
+    public static long silentAt(Run run) {
+        return run.timeNanos()
+                + Math.max(
+                        SILENCE_NANOS_MIN, Math.min(SILENCE_NANOS_MAX, (run.timeNanos() - run.beginNanos()) / 4 * 5));
+    }
+
+    /** Returns whether the result of a run is still open. */
+    public static boolean isOpen(Run run, long nowNanos) {
+        return run.kind() == Run.Kind.EXPORTED_TOO_LITTLE && nowNanos < silentAt(run);
+    }
+
+    /** Returns the latest run that has a result at this time. */
+    public Optional<Run> last(long nowNanos) {
+        for (int i = runs.size() - 1; i >= 0; i--) {
+            if (!isOpen(runs.get(i), nowNanos)) {
+                return Optional.of(runs.get(i));
+            }
+        }
+        return Optional.empty();
+    }
+
+    public Optional<Run> find(long id) {
+        return runs.stream().filter(run -> run.id() == id).findAny();
+    }
+
+    /** Adds a run, in place of its earlier state. */
+    public Processes with(Run run) {
+        List<Run> next = new ArrayList<>(runs);
+        next.removeIf(other -> other.id() == run.id());
+        // A process that was running beside a failed one does not make up for it.
+        boolean isBesideFailure = !next.isEmpty()
+                && !run.isFailure()
+                && next.get(next.size() - 1).kind() == Run.Kind.EXPORTED_FAILURE
+                && run.id() < next.get(next.size() - 1).id();
+        next.add(next.size() - (isBesideFailure ? 1 : 0), run);
+        if (next.size() > Runs.KEPT) {
+            // If each run has too little, one must stay until it is silent.
+            next.remove(
+                    next.stream().allMatch(each -> each.kind() == Run.Kind.EXPORTED_TOO_LITTLE)
+                                    && isOpen(next.get(1), run.timeNanos())
+                            ? 1
+                            : 0);
+        }
+        return new Processes(next);
+    }
+}

@@ -1,0 +1,106 @@
+package dev.quorumgate.state.exports;
+
+import static dev.quorumgate.metrics.parse.otlp.TestExports.request;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.resource;
+
+import dev.quorumgate.gateway.jobs.Job;
+import dev.quorumgate.gateway.jobs.JobJudge;
+import dev.quorumgate.gateway.jobs.JobList;
+import dev.quorumgate.gateway.push.ExportReplica;
+import dev.quorumgate.metrics.model.Warning;
+import dev.quorumgate.state.apply.TestRules;
+import dev.quorumgate.state.rules.Permissions;
+import io.opentelemetry.proto.metrics.v1.Metric;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+
+/** The job {@code etl}, whose processes export by the clock of the log. */
+final class ExportingJob {
+    static final long SECOND = 1_000_000_000;
+
+    final ExportReplica node;
+
+    ExportingJob(long senderBytesMax) {
+        node = new ExportReplica(senderBytesMax);
+    }
+
+    ExportingJob() {
+        this(1 << 20);
+    }
+
+    /** Returns the time after these seconds, from a clock with nanoseconds. */
+    long after(long seconds) {
+        node.replica.pass(Duration.ofSeconds(seconds));
+        node.replica.entry(List.of());
+        return node.latest().position().timeNanos() | 1;
+    }
+
+    void rule(String settings) {
+        node.replica.run(TestRules.set("rules: [{match: '{}', " + settings + "}]"));
+    }
+
+    /** Exports from a new process. */
+    List<Warning.Kind> run(Metric.Builder... metrics) {
+        return export("id=" + after(0), after(0), after(1), metrics);
+    }
+
+    /** @param process attributes, in which {@code id} stands for the instance id */
+    List<Warning.Kind> export(String process, long start, long time, Metric.Builder... metrics) {
+        for (Metric.Builder metric : metrics) {
+            switch (metric.getDataCase()) {
+                case SUM ->
+                    metric.getSumBuilder()
+                            .getDataPointsBuilderList()
+                            .forEach(p -> p.setStartTimeUnixNano(start).setTimeUnixNano(time));
+                case GAUGE ->
+                    metric.getGaugeBuilder()
+                            .getDataPointsBuilder(0)
+                            .setStartTimeUnixNano(start)
+                            .setTimeUnixNano(time);
+                case SUMMARY ->
+                    metric.getSummaryBuilder()
+                            .getDataPointsBuilder(0)
+                            .setStartTimeUnixNano(start)
+                            .setTimeUnixNano(time);
+                case HISTOGRAM ->
+                    metric.getHistogramBuilder()
+                            .getDataPointsBuilder(0)
+                            .setStartTimeUnixNano(start)
+                            .setTimeUnixNano(time);
+                default ->
+                    metric.getExponentialHistogramBuilder()
+                            .getDataPointsBuilder(0)
+                            .setStartTimeUnixNano(start)
+                            .setTimeUnixNano(time);
+            }
+        }
+        return node
+                .export(request(
+                        resource(process.replaceFirst("^id=", "service.instance.id=") + " service.name=etl", metrics)))
+                .warnings()
+                .stream()
+                .map(Warning::kind)
+                .toList();
+    }
+
+    double value(String name) {
+        var total = node.total("etl", name);
+        return total.hasGauge()
+                ? total.getGauge().getValue()
+                : total.getCounter().getValue();
+    }
+
+    Job job() {
+        Instant now = Instant.ofEpochSecond(0, after(0));
+        return JobList.of(new JobJudge(node.latest(), Permissions.ALL, now), "etl"::equals)
+                .page(0, 1)
+                .get(0);
+    }
+
+    static Metric.Builder summary(String name) {
+        Metric.Builder metric = Metric.newBuilder().setName(name);
+        metric.getSummaryBuilder().addDataPointsBuilder().setCount(1).setSum(100);
+        return metric;
+    }
+}

@@ -1,0 +1,170 @@
+package dev.quorumgate.state.exports;
+
+import static dev.quorumgate.metrics.parse.otlp.TestExports.CUMULATIVE;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.DELTA;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.counter;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.MetricCursor;
+import dev.quorumgate.metrics.model.Warning;
+import dev.quorumgate.metrics.sum.Gains;
+import dev.quorumgate.state.apply.CommandExecutor;
+import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.state.command.LogFormat;
+import dev.quorumgate.state.view.Groups;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Goal: a point counts once, however its sender appears; or the answer and the job say that this is in doubt. */
+class ProcessIdentityTest {
+    private static final long MINUTE = 60 * ExportingJob.SECOND;
+
+    private final ExportingJob etl = new ExportingJob();
+    private final long start = etl.after(0);
+
+    private List<Warning.Kind> rows(String process, double value) {
+        return etl.export(process, start, etl.after(60), counter("rows", CUMULATIVE, value));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "id=p, id=p pod=a",
+        "id=p pod=a, id=p pod=b",
+        "sdk=python, sdk=python pod=a",
+        "sdk=python, id=p sdk=python",
+        "process.pid=7, process.pid=7 host.name=a",
+        "process.pid=7, id=p process.pid=7"
+    })
+    void aProcessCountsOnceWhileACollectorChangesItsResource(String plain, String changed) {
+        for (int i = 0; i < 4; i++) {
+            assertThat(rows(i % 2 == 0 ? plain : changed, 1000 + i)).isEmpty();
+            etl.node.replica.restart();
+        }
+
+        assertThat(etl.value("rows_total")).isEqualTo(1003);
+        assertThat(etl.job().runs()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"table=", "id=db table=", "id="})
+    void theResourcesThatOneCollectorMakesAddUp(String attribute) {
+        for (int value = 1; value <= 3; value++) {
+            long time = etl.after(60);
+            for (String each : value == 1 ? List.of("a", "b", "c") : List.of("c", "b", "a")) {
+                assertThat(etl.export(attribute + each, start, time, counter("rows", CUMULATIVE, value)))
+                        .isEmpty();
+            }
+        }
+
+        assertThat(etl.value("rows_total")).isEqualTo(9);
+    }
+
+    @Test
+    void aForkCountsFromTheValueOfItsParent() {
+        rows("id=parent", 100);
+        for (int i = 0; i < 3; i++) {
+            assertThat(rows("id=child" + i, 101)).containsExactly(Warning.Kind.FORKED);
+        }
+        rows("id=child0", 105);
+        rows("id=parent", 100);
+
+        assertThat(etl.value("rows_total")).isEqualTo(107);
+    }
+
+    @Test
+    void aValueThatFallsLaterIsAWarningAndALateOneIsNot() {
+        rows("id=p", 5);
+        assertThat(etl.export("id=p", start, start + 2, counter("rows", CUMULATIVE, 2)))
+                .isEmpty();
+        assertThat(rows("id=p", 3)).containsExactly(Warning.Kind.FELL);
+
+        assertThat(etl.job().failure()).isEmpty();
+        assertThat(etl.job().warnings().get(0).warning().text()).contains("rows_total", "fork");
+        etl.after(86_400);
+        rows("id=p", 6);
+        assertThat(etl.job().warnings()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"id=host1, 3", "sdk=micrometer, 3", "id=0b5c1f0e-7a52-4c1e-9d0a-2f6f3b1c9e77, 1"})
+    void roundedDeltasAreRetriesOnlyWithAUniqueId(String process, int expected) {
+        long minute = start / MINUTE * MINUTE;
+        for (int i = 0; i < 3; i++) {
+            assertThat(etl.export(
+                            process, minute, minute + MINUTE, counter("runs", DELTA, 1), ExportingJob.summary("call")))
+                    .hasSize(expected == 1 ? 0 : 1);
+        }
+
+        assertThat(etl.value("runs_total")).isEqualTo(expected);
+        assertThat(etl.node.total("etl", "call").getSummary().getSampleCount()).isEqualTo(expected);
+    }
+
+    @Test
+    void aProcessThatWasNeverSeenLosesNothingAndAForgottenOneFailsNoJob() {
+        ExportingJob tight = new ExportingJob(64 << 10);
+        long early = tight.after(0);
+        tight.export("id=seen", early + 2, tight.after(1), counter("rows", CUMULATIVE, 7));
+        IntStream.range(0, 400).forEach(i -> tight.run(counter("hits", CUMULATIVE, 1)));
+        tight.node.replica.restart();
+
+        tight.export("id=import", early, tight.after(1), counter("rows", CUMULATIVE, 50_000));
+        tight.export("id=seen pod=a", early + 2, tight.after(1), counter("rows", CUMULATIVE, 8));
+
+        assertThat(tight.value("rows_total")).isEqualTo(50_007);
+        assertThat(tight.job().failure()).isEmpty();
+        assertThat(tight.job().warnings())
+                .extracting(each -> each.warning().kind())
+                .containsExactly(Warning.Kind.FORGOTTEN);
+    }
+
+    @Test
+    void aValueWithAnUnknownStartCountsOnlyItsGains() {
+        assertThat(etl.export("id=p", start, start, counter("rows", CUMULATIVE, 1000)))
+                .containsExactly(Warning.Kind.UNKNOWN_START);
+        rows("id=p", 1010);
+
+        assertThat(etl.value("rows_total")).isEqualTo(10);
+    }
+
+    @Test
+    void aValueWithoutAStartBeginsAgainWhenItFalls() {
+        IntStream.of(5, 7, 2)
+                .forEach(value -> assertThat(etl.export("id=p", 0, etl.after(60), counter("rows", CUMULATIVE, value)))
+                        .containsExactly(Warning.Kind.AMBIGUOUS));
+
+        assertThat(etl.value("rows_total")).isEqualTo(9);
+    }
+
+    @Test
+    void aSenderFromFormat7IsRecognized() {
+        rows("id=p", 1000);
+        Groups view = Groups.EMPTY;
+        int before = etl.node.replica.log().size();
+        rows("id=p", 1001);
+        rows("id=p pod=a", 1002);
+        for (Batch batch : etl.node.replica.log()) {
+            view = CommandExecutor.apply(
+                            view,
+                            new Batch(
+                                    batch.index(),
+                                    batch.proposedAtNanos(),
+                                    batch.commands(),
+                                    before-- > 0 ? LogFormat.BOUNDED_WORK : LogFormat.NEWEST,
+                                    OptionalLong.empty()))
+                    .next();
+        }
+
+        MetricCursor total = view.family(GroupingKey.ofJob("etl"), "rows_total")
+                .orElseThrow()
+                .family()
+                .cursor();
+        assertThat(total.nextMetric()).isTrue();
+        assertThat(Gains.decode(total.value()).getCounter().getValue()).isEqualTo(1002);
+    }
+}
