@@ -2,7 +2,7 @@
 rule_files: [alerts.yml]
 evaluation_interval: 10m
 tests:
-  - name: a group is not pushed any more; one was never pushed with success, one is pushed each minute; backups stop or are missing
+  - name: an old group alone raises no alert; backups stop or are missing
     interval: 1m
     input_series:
       - {series: 'quorumgate_build_info{job="quorumgate-nodes", instance="n1"}', values: '1x2000'}
@@ -23,8 +23,7 @@ tests:
       - {expr: 'ALERTS{alertname!="QuorumgateNoBackup"}', eval_time: 30m, exp_samples: []}
       - expr: ALERTS{alertstate="firing"}
         eval_time: 1480m
-        exp_samples:
-          - {labels: 'ALERTS{alertname="QuorumgateGroupOld", alertstate="firing", severity="info", job="etl", instance=""}', value: 1}
+        exp_samples: []
       - expr: ALERTS{alertname=~".*Backup.*"}
         eval_time: 1570m
         exp_samples:

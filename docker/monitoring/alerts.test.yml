@@ -490,8 +490,8 @@ tests:
       - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n1"}', values: '1x30'}
       - {series: 'quorumgate_raft_is_leader{job="quorumgate-nodes", instance="n1"}', values: '1x30'}
       - {series: 'quorumgate_raft_is_leader{job="quorumgate-nodes", instance="n2"}', values: '0x30'}
-      - {series: 'quorumgate_job_overdue_seconds{job="quorumgate-nodes", instance="n1", pushed_job="etl"}', values: '0+60x15 stale'}
-      - {series: 'quorumgate_job_overdue_seconds{job="quorumgate-nodes", instance="n2", pushed_job="db"}', values: '0+60x30'}
+      - {series: 'quorumgate_job_problem_time_seconds{cause="overdue", job="quorumgate-nodes", instance="n1", pushed_job="etl"}', values: '0x15 stale'}
+      - {series: 'quorumgate_job_problem_time_seconds{cause="overdue", job="quorumgate-nodes", instance="n2", pushed_job="db"}', values: '0x30'}
     promql_expr_test:
       - {expr: ALERTS, eval_time: 5m, exp_samples: []}
       - expr: ALERTS{alertstate="firing"}
@@ -507,13 +507,13 @@ tests:
       - {series: 'quorumgate_raft_is_leader{job="quorumgate-nodes", instance="n1"}', values: '1x12 0x17'}
       - {series: 'quorumgate_raft_is_leader{job="quorumgate-nodes", instance="n2"}', values: '0x14 1x15'}
       - {series: 'quorumgate_raft_is_leader{job="quorumgate-nodes", instance="n3"}', values: '0x30'}
-      - {series: 'quorumgate_job_failing{job="quorumgate-nodes", instance="n1", pushed_job="etl", cause="exit_code"}', values: '_x3 1x5 stale'}
-      - {series: 'quorumgate_job_failing{job="quorumgate-nodes", instance="n1", pushed_job="etl", cause="unfinished"}', values: '_x9 1x11 stale'}
-      - {series: 'quorumgate_job_overdue_seconds{job="quorumgate-nodes", instance="n1", pushed_job="mail"}', values: '_x3 360+60x17 stale'}
-      - {series: 'quorumgate_job_failing{job="quorumgate-nodes", instance="n2", pushed_job="etl", cause="exit_code"}', values: '_x3 1x5 stale'}
-      - {series: 'quorumgate_job_failing{job="quorumgate-nodes", instance="n2", pushed_job="etl", cause="unfinished"}', values: '_x9 1x11 stale'}
-      - {series: 'quorumgate_job_overdue_seconds{job="quorumgate-nodes", instance="n2", pushed_job="mail"}', values: '_x3 360+60x17 stale'}
-      - {series: 'quorumgate_job_failing{job="quorumgate-nodes", instance="n3", pushed_job="db", cause="refused"}', values: '1x30'}
+      - {series: 'quorumgate_job_problem_time_seconds{job="quorumgate-nodes", instance="n1", pushed_job="etl", cause="exit_code"}', values: '_x3 1x5 stale'}
+      - {series: 'quorumgate_job_problem_time_seconds{job="quorumgate-nodes", instance="n1", pushed_job="etl", cause="unfinished"}', values: '_x9 1x11 stale'}
+      - {series: 'quorumgate_job_problem_time_seconds{cause="overdue", job="quorumgate-nodes", instance="n1", pushed_job="mail"}', values: '_x3 -180x17 stale'}
+      - {series: 'quorumgate_job_problem_time_seconds{job="quorumgate-nodes", instance="n2", pushed_job="etl", cause="exit_code"}', values: '_x3 1x5 stale'}
+      - {series: 'quorumgate_job_problem_time_seconds{job="quorumgate-nodes", instance="n2", pushed_job="etl", cause="unfinished"}', values: '_x9 1x11 stale'}
+      - {series: 'quorumgate_job_problem_time_seconds{cause="overdue", job="quorumgate-nodes", instance="n2", pushed_job="mail"}', values: '_x3 -180x17 stale'}
+      - {series: 'quorumgate_job_problem_time_seconds{job="quorumgate-nodes", instance="n3", pushed_job="db", cause="refused"}', values: '1x30'}
     promql_expr_test:
       - {expr: ALERTS, eval_time: 2m, exp_samples: []}
       # Both have fired at each of the 17 evaluations from minute 4 to 20.
@@ -534,49 +534,17 @@ tests:
       - {series: 'quorumgate_build_info{job="quorumgate-nodes", instance="n1"}', values: '1x5'}
       - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n1"}', values: '1x5'}
       - {series: 'quorumgate_raft_is_leader{job="quorumgate-nodes", instance="n1"}', values: '1x5'}
-      - {series: 'quorumgate_job_failing{job="quorumgate-nodes", instance="n1", pushed_job="backup", cause="exit_code"}', values: '_ 1x4'}
-      - {series: 'quorumgate_job_failing{job="quorumgate-nodes", instance="n1", pushed_job="export", cause="condition"}', values: '_ 1x4'}
-      - {series: 'quorumgate_job_failing{job="quorumgate-nodes", instance="n1", pushed_job="import", cause="unfinished"}', values: '_ 1x4'}
-      - {series: 'quorumgate_job_failing{job="quorumgate-nodes", instance="n1", pushed_job="the \"new\" job", cause="refused"}', values: '_ 1x4'}
+      - {series: 'quorumgate_job_problem_time_seconds{job="quorumgate-nodes", instance="n1", pod="p", pushed_job="a&b", pushed_instance="db-1", team="pay", severity="critical", problem_id="1", cause="exit_code", reason="exit code 3"}', values: '_ 1x4'}
     alert_rule_test:
       - alertname: QuorumgateJobFailing
         eval_time: 4m
         exp_alerts:
-          - exp_labels: {severity: warning, job: quorumgate-nodes, pushed_job: 'backup'}
+          - exp_labels: {severity: critical, job: quorumgate-nodes, pushed_job: 'a&b', instance: db-1, team: pay, problem_id: '1'}
             exp_annotations:
-              summary: The job backup is failing.
-              description: 'The cause is exit_code: its last run has reported a failure. The jobs page shows the group and the details.'
+              summary: The job a&b is failing on db-1.
+              description: exit code 3
+              job_url: http://localhost:9091/groups?q=job%3D%22a%26b%22
               runbook_url: http://localhost:9091/docs?page=docs/runbooks/QuorumgateJobFailing.md
-          - exp_labels: {severity: warning, job: quorumgate-nodes, pushed_job: 'export'}
-            exp_annotations:
-              summary: The job export is failing.
-              description: 'The cause is condition: a pushed value meets the failed_when of a rule. The jobs page shows the group and the details.'
-              runbook_url: http://localhost:9091/docs?page=docs/runbooks/QuorumgateJobFailing.md
-          - exp_labels: {severity: warning, job: quorumgate-nodes, pushed_job: 'import'}
-            exp_annotations:
-              summary: The job import is failing.
-              description: 'The cause is unfinished: a run has started and has not ended in time. The jobs page shows the group and the details.'
-              runbook_url: http://localhost:9091/docs?page=docs/runbooks/QuorumgateJobFailing.md
-          - exp_labels: {severity: warning, job: quorumgate-nodes, pushed_job: 'the "new" job'}
-            exp_annotations:
-              summary: The job the "new" job is failing.
-              description: 'The cause is refused: its last push was refused. The jobs page shows the group and the details.'
-              runbook_url: http://localhost:9091/docs?page=docs/runbooks/QuorumgateJobFailing.md
-  - name: the last push of a group was refused, that of another one before it
-    interval: 1m
-    input_series:
-      - {series: 'quorumgate_build_info{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
-      - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
-      - {series: 'push_time_seconds{job="etl", instance=""}', values: '1+60x30 1800x70'}
-      - {series: 'push_failure_time_seconds{job="etl", instance=""}', values: '0x30 2000x70'}
-      - {series: 'push_time_seconds{job="db", instance=""}', values: '0+60x100'}
-      - {series: 'push_failure_time_seconds{job="db", instance=""}', values: '0 30x100'}
-    promql_expr_test:
-      - {expr: ALERTS, eval_time: 29m, exp_samples: []}
-      - expr: ALERTS{alertstate="firing"}
-        eval_time: 80m
-        exp_samples:
-          - {labels: 'ALERTS{alertname="QuorumgateGroupFails", alertstate="firing", severity="warning", job="etl", instance=""}', value: 1}
   - name: the limit of a rule is reached, and another rule admits no groups on purpose
     interval: 1m
     input_series:

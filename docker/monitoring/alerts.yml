@@ -244,44 +244,33 @@ groups:
           summary: Scrapes of Quorumgate are {{ $labels.result }}.
           description: Without a majority, a node cannot know whether it is up to date. Refused scrapes leave gaps in Prometheus. Stale ones, which --scrape.max-staleness allows, return old values.
           runbook_url: '{{ query "quorumgate_docs:info" | first | label "url" }}/docs?page=docs/runbooks/QuorumgateScrapesFail.md'
+
+      # Jobs. These alerts have the labels of the group and of its rule; see docs/alerts.md.
       - alert: QuorumgateJobOverdue
         # Only the leader counts, because a node that is cut off sees no pushes. keep_firing_for bridges a change of the leader.
-        expr: max by (job, pushed_job) (quorumgate_job_overdue_seconds and on (job, instance) quorumgate_raft_is_leader == 1) > 300
+        expr: |
+          max without (pushed_instance) (label_replace(
+            max without (instance, pod, node, cause, reason) (time() - quorumgate_job_problem_time_seconds{cause="overdue"} > 300 unless on (job, instance) quorumgate_raft_is_leader == 0),
+            "instance", "$1", "pushed_instance", "(.*)"))
         for: 1m
         keep_firing_for: 3m
-        labels: {severity: warning}
+        labels: {severity: '{{ or $labels.severity "warning" }}'}
         annotations:
-          summary: The job {{ $labels.pushed_job }} is overdue.
-          description: By its schedule or its usual interval, the job or one of its groups has been overdue for {{ $value | humanizeDuration }}. Scrapes return the metrics of its last run.
+          summary: The job {{ $labels.pushed_job }} is overdue{{ with $labels.instance }} on {{ . }}{{ end }}.
+          description: '{{ range printf "topk(1, quorumgate_job_problem_time_seconds{job=%q, problem_id=%q})" $labels.job $labels.problem_id | query }}{{ .Labels.reason }}{{ end }}'
+          job_url: '{{ printf "quorumgate_web_info{job=%q} or on () quorumgate_docs:info" $labels.job | query | first | label "url" }}/groups?q={{ printf "job=%q" $labels.pushed_job | urlquery }}'
           runbook_url: '{{ query "quorumgate_docs:info" | first | label "url" }}/docs?page=docs/runbooks/QuorumgateJobOverdue.md'
       - alert: QuorumgateJobFailing
         # The cause is not a label, because the alert would end and begin again whenever the cause changes.
-        expr: max by (job, pushed_job) (quorumgate_job_failing and on (job, instance) quorumgate_raft_is_leader == 1)
+        expr: |
+          max without (pushed_instance) (label_replace(
+            max without (instance, pod, node, cause, reason) (quorumgate_job_problem_time_seconds{cause!="overdue"} unless on (job, instance) quorumgate_raft_is_leader == 0),
+            "instance", "$1", "pushed_instance", "(.*)"))
         for: 1m
         keep_firing_for: 3m
-        labels: {severity: warning}
+        labels: {severity: '{{ or $labels.severity "warning" }}'}
         annotations:
-          summary: The job {{ $labels.pushed_job }} is failing.
-          description: >-
-            {{ range printf "quorumgate_job_failing{job=%q, pushed_job=%q} and on (job, instance) quorumgate_raft_is_leader == 1" $labels.job $labels.pushed_job | printf "topk(1, %s)" | query -}}
-            The cause is {{ .Labels.cause }}:
-            {{ if eq .Labels.cause "exit_code" }}its last run has reported a failure.
-            {{- else if eq .Labels.cause "condition" }}a pushed value meets the failed_when of a rule.
-            {{- else if eq .Labels.cause "unfinished" }}a run has started and has not ended in time.
-            {{- else }}its last push was refused.{{ end }}
-            {{ end }}The jobs page shows the group and the details.
+          summary: The job {{ $labels.pushed_job }} is failing{{ with $labels.instance }} on {{ . }}{{ end }}.
+          description: '{{ range printf "topk(1, quorumgate_job_problem_time_seconds{job=%q, problem_id=%q})" $labels.job $labels.problem_id | query }}{{ .Labels.reason }}{{ end }}'
+          job_url: '{{ printf "quorumgate_web_info{job=%q} or on () quorumgate_docs:info" $labels.job | query | first | label "url" }}/groups?q={{ printf "job=%q" $labels.pushed_job | urlquery }}'
           runbook_url: '{{ query "quorumgate_docs:info" | first | label "url" }}/docs?page=docs/runbooks/QuorumgateJobFailing.md'
-      - alert: QuorumgateGroupOld
-        expr: time() - (push_time_seconds > 0) > 86400
-        labels: {severity: info}
-        annotations:
-          summary: The job {{ $labels.job }} has not pushed for a day.
-          description: The group was last pushed {{ $value | humanizeDuration }} ago. Its metrics are that old, and the job may no longer run.
-          runbook_url: '{{ query "quorumgate_docs:info" | first | label "url" }}/docs?page=docs/runbooks/QuorumgateGroupOld.md'
-      - alert: QuorumgateGroupFails
-        expr: push_failure_time_seconds > push_time_seconds
-        labels: {severity: warning}
-        annotations:
-          summary: The last push of {{ $labels.job }} was rejected.
-          description: The pushed metrics contradict themselves or other groups. Scrapes return the metrics of the last good push.
-          runbook_url: '{{ query "quorumgate_docs:info" | first | label "url" }}/docs?page=docs/runbooks/QuorumgateGroupFails.md'

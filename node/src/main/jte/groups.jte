@@ -17,6 +17,9 @@
 @if(!page.jobs().isEmpty())
 @template.jobtable(frame = frame, rows = page.jobs())
 @endif
+@if(page.jobs().size() == 1)
+@template.jobruns(frame = frame, row = page.jobs().get(0))
+@endif
 @if(page.jobCount() > page.jobs().size())
 <p class="note" data-key="more">and ${Format.count(page.jobCount() - page.jobs().size(), "more job")}</p>
 @endif

@@ -24,7 +24,6 @@ import dev.quorumgate.clustertests.storage.LogSegment;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -105,10 +104,10 @@ class AlertsTest {
                         .push("/job/wrong", "# TYPE load_value summary\nload_value_count 1\n")
                         .status())
                 .isEqualTo(CONFLICT);
-        String fails = "QuorumgateGroupFails{job=wrong}";
+
         String refused = "QuorumgatePushesRefused{job=quorumgate, reason=inconsistent}";
         String failing = "QuorumgateJobFailing{job=quorumgate, pushed_job=wrong}";
-        watched.awaitFiring(fails, failing, refused);
+        watched.awaitFiring(failing, refused);
         assertThat(watched.balancer().push("/job/wrong", "m 2\n").status()).isEqualTo(200);
         watched.awaitFiring(refused);
         for (int i = 0; i < 6; i++) {
@@ -121,7 +120,7 @@ class AlertsTest {
                 () -> watched.prometheus().firing().contains(changes));
 
         watched.assertAllIsWellAgain();
-        watched.assertFired(run, "after a refused push and six leaders", fails, failing, refused, changes);
+        watched.assertFired(run, "after a refused push and six leaders", failing, refused, changes);
         scenario.endAndCheck();
     }
 
@@ -255,7 +254,7 @@ class AlertsTest {
 
     @Test
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
-    void runbooksForExpiringCertificatesAndOldGroups(TestRun run) throws Exception {
+    void runbooksForExpiringCertificatesAndAnImportedFailure(TestRun run) throws Exception {
         Certificates certificates = Certificates.make(run.folder("tls"), "operator");
         Map<String, String> environment = Map.of(
                 "QUORUMGATE_CLUSTER_TLS_CERT_FILE",
@@ -278,17 +277,10 @@ class AlertsTest {
                             "--members=" + compose.members());
         }
         compose.startNodes();
-        // The file is some hours old at least: here a day has one.
-        Watched watched = Watched.begin(compose, AlertRules.shipped().with("> 86400", "> 3600"));
 
-        Set<String> expected = new TreeSet<>(Set.of(
-                "QuorumgateGroupFails{job=conflict}",
-                "QuorumgateJobFailing{job=quorumgate, pushed_job=conflict}",
-                "QuorumgateGroupOld{dir=/var/log, job=base}",
-                "QuorumgateGroupOld{job=utf8}"));
-        for (String host : List.of("h1", "h2", "h4", "h7", "h8")) {
-            expected.add("QuorumgateGroupOld{instance=" + host + ", job=nightly}");
-        }
+        Watched watched = Watched.begin(compose, AlertRules.shipped());
+
+        Set<String> expected = new TreeSet<>(Set.of("QuorumgateJobFailing{job=quorumgate, pushed_job=conflict}"));
         for (ClusterNode node : compose.cluster().all()) {
             expected.add("QuorumgateCertificateEnds{instance=" + node.name() + ", job=quorumgate, use=nodes}");
             expected.add("QuorumgateCertificateEnds{instance=" + node.name() + ", job=quorumgate, use=operators}");

@@ -87,9 +87,8 @@ class MonitoringTest {
     private static final List<String> FAULTS = List.of(
             "QuorumgateDiskLow{instance=n3, job=quorumgate}",
             "QuorumgateNoSpace{job=quorumgate, member=n3}",
-            "QuorumgateJobOverdue{job=quorumgate, pushed_job=invoices}",
+            "QuorumgateJobOverdue{instance=batch-01, job=quorumgate, pushed_job=invoices}",
             "QuorumgateJobFailing{job=quorumgate, pushed_job=team}",
-            "QuorumgateGroupOld{instance=batch-01, job=invoices}",
             "QuorumgateBackupOld{job=quorumgate}",
             "QuorumgatePushesRefused{job=quorumgate, reason=limit}",
             "QuorumgateLimitReached{job=quorumgate, limit=max_groups, match={job=\"team\"}, rule=1}");
@@ -126,7 +125,7 @@ class MonitoringTest {
     void eachAlertHasADescriptionAndARunbook() throws IOException {
         Map<String, String> alerts = alerts();
         assertThat(alerts).hasSizeGreaterThan(15).allSatisfy((alert, rule) -> {
-            assertThat(rule).containsPattern("severity: (critical|warning|info)}");
+            assertThat(rule).containsPattern("severity: (critical|warning|info|'.*warning.*')}");
             assertThat(rule).contains("summary: ", "description: ");
             assertThat(rule)
                     .contains(

@@ -4,6 +4,7 @@ import dev.quorumgate.admin.service.base.CallDeadline;
 import dev.quorumgate.cluster.log.GroupsReader;
 import dev.quorumgate.cluster.model.ClusterAdmin;
 import dev.quorumgate.cluster.model.ClusterView;
+import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.gateway.jobs.Fault;
 import dev.quorumgate.gateway.jobs.Job;
 import dev.quorumgate.gateway.jobs.JobJudge;
@@ -11,6 +12,7 @@ import dev.quorumgate.gateway.jobs.JobList;
 import dev.quorumgate.gateway.jobs.PastRun;
 import dev.quorumgate.gateway.query.JobQuery;
 import dev.quorumgate.gateway.query.Parameters;
+import dev.quorumgate.gateway.rules.RuleKey;
 import dev.quorumgate.proto.admin.JobSummary;
 import dev.quorumgate.proto.admin.ListJobsReply;
 import dev.quorumgate.proto.admin.ListJobsRequest;
@@ -104,6 +106,14 @@ final class JobCalls {
             run.duration().map(Duration::toNanos).ifPresent(added::setDurationNanos);
         }
         job.warnings().forEach(each -> summary.addWarnings(each.warning().text()));
+        job.flaky()
+                .forEach(each -> summary.addWarnings(
+                        each.reason() + " on " + Utf16.cut(each.key().toString(), 200)));
+        job.description()
+                .ifPresent(known -> summary.setDescription(
+                        "a ping from " + known.source() + " has stated " + RuleKey.describe(known.settings()) + " at "
+                                + Instant.ofEpochSecond(0, known.sinceNanos()).truncatedTo(ChronoUnit.SECONDS)
+                                + "; a rule wins"));
         job.suggestedRule().ifPresent(summary::setSuggestedRule);
         return summary.build();
     }

@@ -10,6 +10,7 @@ import dev.quorumgate.gateway.jobs.Schedule;
 import dev.quorumgate.gateway.request.CommandAppender;
 import dev.quorumgate.gateway.rules.IdleSettings;
 import dev.quorumgate.gateway.rules.InvalidRulesException;
+import dev.quorumgate.gateway.rules.LostSettings;
 import dev.quorumgate.gateway.rules.RuleWarnings;
 import dev.quorumgate.gateway.rules.RulesParser;
 import dev.quorumgate.gateway.rules.RulesPreview;
@@ -66,7 +67,7 @@ final class RulesCalls {
         Groups view = deadline.await(reader.linearizable());
         describe(RulesPreview.of(view, rules, Instant.now()), reply);
         review(view.rules().document(), rules, deadline, reply);
-        reply.addAllWarnings(IdleSettings.of(rules, view));
+        reply.addAllWarnings(IdleSettings.of(rules, view)).addAllWarnings(LostSettings.of(rules, view));
         boolean isRefused = request.getRefuseLockout() && reply.getNeedsConfirmation();
         boolean isChange =
                 !rules.equals(view.rules().document()) || view.backlog().rules().isPresent();

@@ -60,6 +60,10 @@ public record Fault(Cause cause, GroupingKey key, long timeNanos, String reason,
                 "");
     }
 
+    static Fault ofGauge(Group group, String reason) {
+        return new Fault(Cause.CONDITION, group.key(), group.pushTimeNanos(), reason, "", "");
+    }
+
     static Fault unfinished(GroupingKey key, Pings.Start start, Duration limit, String log) {
         return new Fault(
                 Cause.UNFINISHED,

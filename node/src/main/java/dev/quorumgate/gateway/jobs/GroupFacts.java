@@ -2,6 +2,8 @@ package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.common.tree.Leaf;
 import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.MetricCursor;
+import dev.quorumgate.metrics.sum.Gains;
 import dev.quorumgate.state.rules.FailureCondition;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
@@ -10,11 +12,7 @@ import dev.quorumgate.state.runs.Processes;
 import dev.quorumgate.state.runs.Run;
 import dev.quorumgate.state.select.Matching;
 import dev.quorumgate.state.view.Group;
-import java.time.Duration;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
-import java.util.Collections;
-import java.util.Comparator;
+import dev.quorumgate.state.view.GroupFamily;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -31,7 +29,9 @@ import org.jspecify.annotations.Nullable;
  * @param isAlone whether it is judged by itself, and not as a part of its job
  * @param ownDue when it is due, if it is judged by itself and its schedule is known
  * @param running the start of a run that has not ended
- * @param runLimit the time that a run may take
+ * @param hasFailed whether one of its recorded runs has failed
+ * @param lastSuccess the value of its gauge {@code last_success}, in Unix seconds; 0 if it has none
+ *
  * @param exportsUntil when its last process counts as ended, in Unix seconds; 0 if it has none
  * @param ofProcesses the conditions, if one of its processes has met any
  */
@@ -41,14 +41,15 @@ record GroupFacts(
         boolean isAlone,
         @Nullable Due ownDue,
         Pings.@Nullable Start running,
-        Duration runLimit,
+        boolean hasFailed,
+        long lastSuccess,
         long exportsUntil,
         List<FailureCondition> ofProcesses) {
     /** The facts of nearly all groups. */
-    private static final GroupFacts PLAIN = new GroupFacts(null, -1, false, null, null, Duration.ZERO, 0, List.of());
+    private static final GroupFacts PLAIN = new GroupFacts(null, -1, false, null, null, false, 0, 0, List.of());
 
-    private static final Duration RUN_LIMIT_MIN = Duration.ofHours(1);
-    private static final Duration FIRST_RUN_LIMIT = Duration.ofHours(12);
+    /** A higher Unix time is in milliseconds. */
+    private static final double SECONDS_MAX = 1e11;
 
     /** The facts of a leaf under one version of the rules. A leaf with only plain groups has an empty list. */
     private record OfLeaf(long rulesVersion, List<GroupFacts> facts) {}
@@ -90,13 +91,25 @@ record GroupFacts(
                         .orElse(null)
                 : null;
         List<Run> processes = group.runs().processes().runs();
+        Optional<String> gauge = document.first(group.key(), Rule::lastSuccess, Matching.DIRECT)
+                .filter(any -> !group.isExpired()
+                        && group.pushTimeNanos() != 0
+                        && group.families().size() > 0);
+        long lastSuccess = gauge.map(name -> timeIn(group, name)).orElse(0L);
+        Fault fault = fault(group, document);
         GroupFacts facts = new GroupFacts(
-                fault(group, document),
+                fault == null && gauge.isPresent() && lastSuccess == 0
+                        ? Fault.ofGauge(group, gauge.get() + " has no time of a success (last_success)")
+                        : fault,
                 rule,
                 isAlone,
                 due,
                 running,
-                running == null ? Duration.ZERO : runLimit(group, document),
+                Stream.of(group.runs().pings().ended(), group.runs().pushes(), processes)
+                                .flatMap(List::stream)
+                                .anyMatch(Run::isFailure)
+                        || !group.runs().pings().open().isEmpty(),
+                lastSuccess,
                 TimeUnit.NANOSECONDS.toSeconds(processes.stream()
                         .filter(run -> run.startNanos() != 0)
                         .mapToLong(Processes::silentAt)
@@ -108,15 +121,29 @@ record GroupFacts(
         return facts.equals(PLAIN) ? PLAIN : facts;
     }
 
-    /** Returns the time that a run of this group may take. */
-    static Duration runLimit(Group group, Rules rules) {
-        return rules.graceOf(group.key())
-                .orElseGet(() -> group.runs().pings().ended().stream()
-                        .flatMap(run -> run.duration().stream())
-                        .max(Comparator.naturalOrder())
-                        .map(longest ->
-                                Collections.max(List.of(RUN_LIMIT_MIN, Duration.ofMinutes(2 * longest.toMinutes()))))
-                        .orElse(FIRST_RUN_LIMIT));
+    /** Returns the earliest time in a gauge; 0 if there is none. */
+    private static long timeIn(Group group, String name) {
+        GroupFamily held = group.families().get(name);
+        double earliest = held == null ? 0 : Double.MAX_VALUE;
+        for (MetricCursor series =
+                        held == null ? new MetricCursor() : held.family().cursor();
+                series.nextMetric(); ) {
+            var value = Gains.decode(series.value());
+            earliest = Math.min(
+                    earliest, value.getGauge().getValue() + value.getUntyped().getValue());
+        }
+        double seconds = earliest > SECONDS_MAX ? earliest / 1000 : earliest;
+        return seconds > 0 && seconds <= SECONDS_MAX ? (long) seconds : 0;
+    }
+
+    /** Returns whether the group may be failing at some time without a further push. */
+    boolean isSuspect() {
+        return fault != null || hasFailed || lastSuccess != 0;
+    }
+
+    private static @Nullable GroupFamily familyOf(Group group, FailureCondition condition) {
+        GroupFamily plain = group.families().get(condition.metric());
+        return plain != null ? plain : group.families().get(condition.distribution());
     }
 
     private static @Nullable Fault fault(Group group, Rules rules) {
@@ -151,13 +178,13 @@ record GroupFacts(
                 .filter(run -> run.kind() == Run.Kind.CONDITION_MET
                         && conditions.stream()
                                 .anyMatch(condition -> condition.text().equals(run.detail())
-                                        && (isSum || group.families().get(condition.metric()) == null)))
+                                        && (isSum || familyOf(group, condition) == null)))
                 .map(run -> Fault.of(group.key(), run, ""));
         if (isSum || recorded.isPresent()) {
             return recorded;
         }
         return conditions.stream()
-                .flatMap(condition -> Stream.ofNullable(group.families().get(condition.metric()))
+                .flatMap(condition -> Stream.ofNullable(familyOf(group, condition))
                         .flatMap(held -> condition
                                 .firstIn(held.family())
                                 .map(match -> Fault.of(group.key(), match, held.pushedAtNanos()))
@@ -165,27 +192,17 @@ record GroupFacts(
                 .findFirst();
     }
 
-    /** Returns the time by which the open run has to end, in Unix seconds; 0 if there is none. */
-    long runEndsBy() {
-        return running == null
-                ? exportsUntil
-                : TimeUnit.NANOSECONDS.toSeconds(running.timeNanos()) + runLimit.toSeconds();
-    }
-
-    /** Returns why the group is failing at this time; null if it is not. */
+    /** Returns why the last run that has a result at this time has failed; null if it has not. */
     @Nullable
-    Fault faultAt(Instant now, Group group) {
-        return running != null && now.getEpochSecond() > runEndsBy()
-                ? Fault.unfinished(
-                        group.key(), running, runLimit, group.runs().pings().log())
-                : ofProcesses.isEmpty()
-                        ? fault
-                        : group.runs()
-                                .processes()
-                                .last(ChronoUnit.NANOS.between(Instant.EPOCH, now))
-                                .filter(run -> ofProcesses.stream()
-                                        .anyMatch(condition -> condition.text().equals(run.detail())))
-                                .map(run -> Fault.later(fault, Fault.of(group.key(), run, "")))
-                                .orElse(fault);
+    Fault faultAt(long nowNanos, Group group) {
+        return ofProcesses.isEmpty()
+                ? fault
+                : group.runs()
+                        .processes()
+                        .last(nowNanos)
+                        .filter(run -> ofProcesses.stream()
+                                .anyMatch(condition -> condition.text().equals(run.detail())))
+                        .map(run -> Fault.later(fault, Fault.of(group.key(), run, "")))
+                        .orElse(fault);
     }
 }

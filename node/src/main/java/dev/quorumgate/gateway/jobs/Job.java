@@ -1,6 +1,7 @@
 package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.runs.Ledger;
 import dev.quorumgate.state.runs.Runs;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,6 +22,7 @@ import java.util.Optional;
  * @param lastOutput the latest failed run that has output, also if the job has recovered since
  * @param runningSince the start of a run that has not ended, and still may
  * @param runs the latest runs, the oldest one first
+ * @param description what the job says about itself, whether a rule overrides it or not
  */
 public record Job(
         String name,
@@ -34,7 +36,16 @@ public record Job(
         Optional<Fault> lastOutput,
         Optional<Instant> runningSince,
         List<PastRun> runs,
-        List<Runs.Warned> warnings) {
+        List<Runs.Warned> warnings,
+        List<Flaky> flaky,
+        Optional<Ledger.Description> description) {
+    /** A group that is not failing now, but fails again and again. */
+    public record Flaky(GroupingKey key, int failures, int runs) {
+        public String reason() {
+            return failures + " of the last " + runs + " runs have failed";
+        }
+    }
+
     /** The first of these that applies. */
     public enum State {
         FAILING(0),
@@ -62,13 +73,21 @@ public record Job(
      * The run that will be overdue first.
      *
      * @param since when the schedule began to apply, in Unix seconds; 0 if it always did
+     * @param isOfPing whether the job itself has stated the schedule
+     * @param isExplained whether a failure is the reason why the run is missing
      */
-    public record Expectation(Schedule schedule, Due due, Optional<Duration> grace, long since) {
+    public record Expectation(
+            Schedule schedule, Due due, Optional<Duration> grace, long since, boolean isOfPing, boolean isExplained) {
         /** Returns where the schedule comes from: {@code learned}, {@code expected_every} or {@code schedule}. */
         public String source() {
             return schedule instanceof CronSchedule
                     ? "schedule"
                     : schedule instanceof IntervalSchedule ? "expected_every" : "learned";
+        }
+
+        /** Returns {@code history}, {@code rule} or {@code ping}. */
+        public String origin() {
+            return isOfPing ? "ping" : schedule instanceof LearnedSchedule ? "history" : "rule";
         }
 
         public Optional<CronSchedule> cron() {

@@ -2,33 +2,70 @@ package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.common.tree.FirstFew;
 import dev.quorumgate.state.rules.Permissions;
+import dev.quorumgate.state.runs.Ledger;
 import dev.quorumgate.state.view.Groups;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The jobs that need attention, for the metrics of the node. A job can be in both lists. Each has the latest problems first.
  *
  * @param overdue the time for which each job has been overdue
+ * @param counts the ledgers of the jobs that have failed last, and then of others
+ *
  */
-public record JobProblems(List<Map.Entry<String, Duration>> overdue, List<Fault> failing) {
+public record JobProblems(
+        List<Map.Entry<String, Duration>> overdue,
+        List<Fault> failing,
+        List<JobAlert> alerts,
+        List<Map.Entry<String, Ledger>> counts) {
     /** The length of each list, which bounds the series of a scrape. */
     public static final int JOBS_MAX = 1000;
 
+    /** Each job gets its first alert before any gets a second one. */
+    public static final int ALERTS_MAX = 2000;
+
     public static JobProblems of(Groups view, Instant now) {
+        return of(new JobJudge(view, Permissions.ALL, now));
+    }
+
+    public static JobProblems of(JobJudge judge) {
+        Instant now = judge.now();
+        FirstFew<JobAlert> alerts = new FirstFew<>(
+                Comparator.comparingInt(JobAlert::rank)
+                        .thenComparing(JobAlert::since, Comparator.reverseOrder())
+                        .thenComparingLong(JobAlert::id),
+                ALERTS_MAX);
         FirstFew<Map.Entry<String, Duration>> overdue = new FirstFew<>(
                 Map.Entry.<String, Duration>comparingByValue().thenComparing(Map.Entry.comparingByKey()), JOBS_MAX);
         FirstFew<Fault> failing = new FirstFew<>(
                 Comparator.comparingLong(Fault::timeNanos).reversed().thenComparing(Fault::key), JOBS_MAX);
-        new JobJudge(view, Permissions.ALL, now).forEachSuspect(job -> {
+        judge.forEachSuspect(job -> {
             job.failure().ifPresent(failing::offer);
-            job.due()
-                    .filter(due -> due.isOverdue(now))
-                    .ifPresent(due -> overdue.offer(Map.entry(job.name(), Duration.between(due.overdueAt(), now))));
+            Optional<Due> missed = job.due().filter(due -> due.isOverdue(now));
+            if (missed.isPresent() || !job.failing().isEmpty() || !job.flaky().isEmpty()) {
+                JobAlert.of(job, missed.isPresent(), judge).forEach(alerts::offer);
+            }
+            missed.ifPresent(due -> overdue.offer(Map.entry(job.name(), Duration.between(due.overdueAt(), now))));
         });
-        return new JobProblems(overdue.sorted(), failing.sorted());
+        return new JobProblems(overdue.sorted(), failing.sorted(), alerts.sorted(), counts(judge));
+    }
+
+    private static List<Map.Entry<String, Ledger>> counts(JobJudge judge) {
+        FirstFew<Map.Entry<String, Ledger>> first = new FirstFew<>(
+                Comparator.<Map.Entry<String, Ledger>>comparingLong(
+                                each -> -each.getValue().failedAtNanos())
+                        .thenComparing(Map.Entry.comparingByKey()),
+                JOBS_MAX);
+        judge.view().history().ledgers().byJob().forEachEntry((job, ledger) -> {
+            if (judge.seesAllOf(job)) {
+                first.offer(Map.entry(job, ledger.at(judge.nowNanos())));
+            }
+        });
+        return first.sorted();
     }
 }

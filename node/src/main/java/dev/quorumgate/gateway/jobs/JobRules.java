@@ -5,15 +5,12 @@ import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.rules.Timing;
 import dev.quorumgate.state.select.GroupSelector;
-import dev.quorumgate.state.select.LabelMatcher;
 import dev.quorumgate.state.view.ActiveRules;
 import dev.quorumgate.state.view.Group;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
@@ -27,8 +24,9 @@ final class JobRules {
         this.active = active;
         this.judgesAny = document().recordsRuns()
                 || document().list().stream()
-                        .anyMatch(rule ->
-                                rule.timing().isPresent() || rule.grace().isPresent());
+                        .anyMatch(rule -> rule.timing().isPresent()
+                                || rule.grace().isPresent()
+                                || rule.lastSuccess().isPresent());
     }
 
     Rules document() {
@@ -66,15 +64,18 @@ final class JobRules {
                                 .timing()
                                 .filter(Timing::hasCron)
                                 .isPresent()
-                ? TimeUnit.NANOSECONDS.toSeconds(active.scheduledSince().get(rule))
+                ? appliedAt(rule)
                 : 0;
     }
 
-    Optional<Duration> graceOf(GroupingKey key) {
-        return judgesAny ? document().graceOf(key) : Optional.empty();
+    /** Returns when the interval or the cron expression of a rule began to apply, in Unix seconds; 0 if that is not known. */
+    long appliedAt(int rule) {
+        return active.scheduledSince().isEmpty()
+                ? 0
+                : TimeUnit.NANOSECONDS.toSeconds(active.scheduledSince().get(rule));
     }
 
-    /** Returns when a group is due. One that has never run is judged only by a cron expression. */
+    /** Returns when a group is due, without a grace. One that has never run is judged only by a cron expression. */
     Optional<Due> due(Schedule schedule, int rule, Group group) {
         long last = group.lastRunNanos() == 0 ? since(rule) : TimeUnit.NANOSECONDS.toSeconds(group.lastRunNanos());
         if (last == 0) {
@@ -86,16 +87,16 @@ final class JobRules {
             Due following = schedule.after(due.expected());
             due = 2 * (due.expected() - last) < following.expected() - due.expected() ? following : due;
         }
-        return Optional.of(due.with(graceOf(group.key())));
+        return Optional.of(due);
     }
 
     /** Returns the positions of the rules that expect a job by its name, except those that an earlier rule overrides. */
     List<Integer> naming(String job) {
-        if (!document().scheduledJobs().contains(job)) {
+        if (!document().expectedJobs().contains(job)) {
             return List.of();
         }
         return IntStream.range(0, document().list().size())
-                .filter(rule -> document().list().get(rule).scheduledJob().equals(Optional.of(job)))
+                .filter(rule -> document().list().get(rule).expectedJob().equals(Optional.of(job)))
                 .filter(rule -> !selector(rule).matches(keyOf(rule))
                         || document().positionOf(keyOf(rule), Rule::timing) == rule)
                 .boxed()
@@ -108,11 +109,6 @@ final class JobRules {
 
     /** Returns the labels that all groups of a rule have. It must name a job. */
     GroupingKey keyOf(int rule) {
-        Map<String, String> labels = new TreeMap<>();
-        selector(rule).matchers().stream()
-                .filter(matcher -> matcher.operator() == LabelMatcher.Operator.EQUAL
-                        && !matcher.value().isEmpty())
-                .forEach(matcher -> labels.put(matcher.name(), matcher.value()));
-        return GroupingKey.of(labels);
+        return selector(rule).commonKey();
     }
 }

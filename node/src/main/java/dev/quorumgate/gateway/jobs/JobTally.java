@@ -2,11 +2,14 @@ package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.common.tree.FirstFew;
 import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Timing;
+import dev.quorumgate.state.runs.Ledger;
 import dev.quorumgate.state.runs.PushHistory;
 import dev.quorumgate.state.view.Group;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,9 +27,12 @@ final class JobTally {
     private final JobJudge judge;
     private final String name;
     private int groups;
-    private int failingGroups;
+
     private long lastRunNanos;
-    private @Nullable Fault failure;
+    private @Nullable JobFaults faults;
+
+    /** The description of the job, if that says when it runs. */
+    private final Optional<Ledger.Description> stated;
 
     /** The time by which the open runs have to end, in Unix seconds. */
     private long runEndsBy;
@@ -45,11 +51,14 @@ final class JobTally {
     private record Alone(Group group, GroupFacts facts) {}
 
     /** A due time, with its origin. The schedule takes time to learn, and most lists do not need it. */
-    private record Expected(Due due, int rule, GroupingKey key, Supplier<Optional<Schedule>> schedule) {}
+    record Expected(Due due, int rule, GroupingKey key, boolean isAlone, Supplier<Optional<Schedule>> schedule) {}
 
     JobTally(JobJudge judge, String name) {
         this.judge = judge;
         this.name = name;
+        this.stated = judge.ledger(name)
+                .description()
+                .filter(known -> known.settings().timing().isPresent());
         this.unmatched = judge.rules().naming(name);
     }
 
@@ -61,8 +70,8 @@ final class JobTally {
         groups++;
         lastRunNanos = Math.max(lastRunNanos, group.lastRunNanos());
         Fault fault = judge.faultOf(group, facts);
-        if (fault != null) {
-            add(fault);
+        if (fault != null || facts.hasFailed()) {
+            faults().add(new JudgedGroup(group, facts, fault));
         }
         if (!unmatched.isEmpty()) {
             unmatched = unmatched.stream()
@@ -72,23 +81,64 @@ final class JobTally {
         if (facts.isAlone()) {
             alone = alone == null ? new ArrayList<>() : alone;
             alone.add(new Alone(group, facts));
-            if (facts.rule() >= 0 || facts.ownDue() != null) {
+            if (facts.rule() >= 0 || facts.ownDue() != null || stated.isPresent()) {
                 return; // otherwise the history of the job judges it, until it has its own
             }
         }
-        runEndsBy = Math.max(runEndsBy, facts.runEndsBy());
+        runEndsBy = Math.max(runEndsBy, judge.runEndsBy(group, facts));
         if (facts.rule() >= 0) {
-            lastByRule = lastByRule == null ? new TreeMap<>() : lastByRule;
-            lastByRule.merge(facts.rule(), group, JobTally::later);
+            ranBy(facts.rule(), group);
         } else {
             lastUnruled = later(lastUnruled, group);
         }
     }
 
-    /** Adds a failing group, which need not be stored. */
-    void add(Fault fault) {
-        failingGroups++;
-        failure = Fault.later(failure, fault);
+    private void ranBy(int rule, Group group) {
+        lastByRule = lastByRule == null ? new TreeMap<>() : lastByRule;
+        lastByRule.merge(rule, group, JobTally::later);
+    }
+
+    /** Adds the refusal of a group that is not stored. */
+    void add(Fault refusal) {
+        faults().add(refusal);
+    }
+
+    /** Adds the groups that have expired, after all stored ones. A job that no rule expects ends with its history. */
+    JobTally withGone() {
+        for (JudgedGroup gone : judge.goneGroups(name)) {
+            Group group = gone.group();
+            int rule = gone.facts().rule();
+            boolean isExpected = rule >= 0 && judge.rules().schedule(rule).isPresent();
+            if (group.isExpired()
+                    && (isExpected
+                            || judge.history(name).isPresent()
+                            || !judge.ledger(name).equals(Ledger.EMPTY))) {
+                faults().add(gone);
+                lastRunNanos = Math.max(lastRunNanos, group.lastRunNanos());
+                runEndsBy = Math.max(runEndsBy, judge.runEndsBy(group, gone.facts()));
+                if (isExpected
+                        && (groups == 0 || !gone.facts().isAlone())
+                        && !(groups == 0 && unmatched.contains(rule))) {
+                    ranBy(rule, group);
+                    unmatched =
+                            unmatched.stream().filter(other -> other != rule).toList();
+                }
+            }
+        }
+        return this;
+    }
+
+    private JobFaults faults() {
+        faults = faults == null ? new JobFaults(judge, name) : faults;
+        return faults;
+    }
+
+    List<JobFaults.Counted> failing() {
+        return faults == null ? List.of() : faults.failing();
+    }
+
+    List<Job.Flaky> flaky() {
+        return faults == null ? List.of() : faults.flaky();
     }
 
     private static Group later(@Nullable Group one, Group other) {
@@ -97,16 +147,22 @@ final class JobTally {
 
     /** Returns whether there is anything to show. A client may lack the right to see the groups that a rule expects. */
     boolean exists() {
-        return groups > 0 || failingGroups > 0 || unmatched.stream().anyMatch(judge::maySee);
+        return groups > 0
+                || !failing().isEmpty()
+                || lastByRule != null
+                || unmatched.stream().anyMatch(judge::maySee)
+                || byDescription().isPresent();
     }
 
     Optional<Fault> failure() {
-        return Optional.ofNullable(failure);
+        return faults == null
+                ? Optional.empty()
+                : failing().stream().map(JobFaults.Counted::fault).reduce(Fault::later);
     }
 
     /** Returns the time by which lists sort the job. */
     long latestNanos() {
-        return failure == null ? lastRunNanos : failure.timeNanos();
+        return failing().isEmpty() ? lastRunNanos : failure().orElseThrow().timeNanos();
     }
 
     Optional<Due> due() {
@@ -118,7 +174,7 @@ final class JobTally {
     }
 
     private Job.State state(Optional<Due> due) {
-        if (failingGroups > 0) {
+        if (!failing().isEmpty()) {
             return Job.State.FAILING;
         }
         if (due.isEmpty()) {
@@ -131,6 +187,10 @@ final class JobTally {
     }
 
     private boolean isNeverExpected() {
+        return stated.isPresent() || (groups > 0 && isNeverExpectedByRules());
+    }
+
+    private boolean isNeverExpectedByRules() {
         return lastUnruled == null
                 && Stream.concat(
                                 lastByRule == null ? Stream.empty() : lastByRule.keySet().stream(),
@@ -148,36 +208,86 @@ final class JobTally {
     /** Each expectation must be met, so the one that is overdue first counts. */
     private Optional<Expected> first() {
         if (lastByRule == null && alone == null && unmatched.isEmpty()) {
-            return learned();
+            return stated.isPresent() ? byDescription() : learned();
         }
+        return expectations().stream().min(Comparator.comparingLong(expected -> expected.due.overdue()));
+    }
+
+    /** Returns the missing runs for which no failure is the reason. */
+    List<Expected> missing() {
+        Map<GroupingKey, Long> silencing = silencingFailures();
+        return expectations().stream()
+                .filter(expected -> expected.due.isOverdue(judge.now()) && !isExplained(expected, silencing))
+                .toList();
+    }
+
+    /** Returns the times of runs that hang and of refused pushes. The job's own key has the latest one. */
+    private Map<GroupingKey, Long> silencingFailures() {
+        Map<GroupingKey, Long> times = new HashMap<>();
+        failing().stream()
+                .map(JobFaults.Counted::fault)
+                .filter(fault -> fault.cause() == Fault.Cause.UNFINISHED || fault.cause() == Fault.Cause.REFUSED)
+                .forEach(fault -> List.of(fault.key(), GroupingKey.ofJob(name))
+                        .forEach(key -> times.merge(key, fault.timeNanos(), Math::max)));
+        return times;
+    }
+
+    private boolean isExplained(Expected expected, Map<GroupingKey, Long> silencing) {
+        return expected.isAlone
+                ? silencing.containsKey(expected.key)
+                : silencing.getOrDefault(GroupingKey.ofJob(name), -1L) >= lastRunNanos;
+    }
+
+    private List<Expected> expectations() {
         List<Expected> all = new ArrayList<>();
         if (lastByRule != null) {
             lastByRule.forEach((rule, last) -> byRule(rule, last).ifPresent(all::add));
         }
         unmatched.forEach(rule -> withoutGroup(rule).ifPresent(all::add));
-        if (all.isEmpty()) {
+        if (stated.isPresent()) {
+            byDescription().ifPresent(all::add);
+        } else if (all.isEmpty()) {
             learned().ifPresent(all::add);
         }
         forEachAlone((group, expected) -> all.add(expected));
-        return all.stream().min(Comparator.comparingLong(expected -> expected.due.overdue()));
+        return all;
+    }
+
+    /** A job that has stated its schedule is expected even without groups, unless a rule has another one for it. */
+    private Optional<Expected> byDescription() {
+        return stated.filter(known -> lastUnruled != null
+                        || (groups == 0
+                                && judge.maySee(known.key())
+                                && judge.rules().document().positionOf(known.key(), Rule::timing) < 0))
+                .flatMap(known -> {
+                    GroupingKey key = lastUnruled != null ? lastUnruled.key() : known.key();
+                    long ran = lastByRule == null
+                            ? judge.history(name).map(PushHistory::last).orElse(0L)
+                            : 0;
+                    long last = Math.max(
+                            ran,
+                            TimeUnit.NANOSECONDS.toSeconds(Math.max(
+                                    known.sinceNanos(), lastUnruled == null ? 0 : lastUnruled.lastRunNanos())));
+                    Optional<Schedule> schedule = judge.scheduleOf(name, -1);
+                    return schedule.map(each -> ofJob(each.after(last), -1, key, () -> schedule));
+                });
+    }
+
+    private Expected ofJob(Due due, int rule, GroupingKey key, Supplier<Optional<Schedule>> schedule) {
+        return new Expected(due.with(judge.graceOf(key)).notBefore(runEndsBy), rule, key, false, schedule);
     }
 
     private Optional<Expected> learned() {
         Group last = lastUnruled;
         return last == null
                 ? Optional.empty()
-                : judge.learnedDue(name)
-                        .map(due -> new Expected(
-                                due.with(judge.rules().graceOf(last.key())).notBefore(runEndsBy),
-                                -1,
-                                last.key(),
-                                () -> judge.learned(name)));
+                : judge.learnedDue(name).map(due -> ofJob(due, -1, last.key(), () -> judge.scheduleOf(name, -1)));
     }
 
     private Optional<Expected> byRule(int rule, Group last) {
         Optional<Schedule> schedule = judge.rules().schedule(rule);
         return schedule.flatMap(known -> judge.rules().due(known, rule, last))
-                .map(due -> new Expected(due.notBefore(runEndsBy), rule, last.key(), () -> schedule));
+                .map(due -> ofJob(due, rule, last.key(), () -> schedule));
     }
 
     /** A job that deletes its groups after each run has run nevertheless. */
@@ -190,13 +300,10 @@ final class JobTally {
                         .mapToLong(group -> TimeUnit.NANOSECONDS.toSeconds(group.lastRunNanos()))
                         .max()
                         .orElse(0);
+        long from = last == 0 ? rules.appliedAt(rule) : Math.max(last, rules.since(rule));
         return rules.schedule(rule)
-                .filter(any -> judge.maySee(rule))
-                .map(schedule -> new Expected(
-                        schedule.after(Math.max(last, rules.since(rule))).with(rules.graceOf(rules.keyOf(rule))),
-                        rule,
-                        rules.keyOf(rule),
-                        () -> Optional.of(schedule)));
+                .filter(any -> from != 0 && judge.maySee(rule))
+                .map(schedule -> ofJob(schedule.after(from), rule, rules.keyOf(rule), () -> Optional.of(schedule)));
     }
 
     /** Visits the groups that are judged by themselves, and can be judged. */
@@ -213,18 +320,21 @@ final class JobTally {
         for (Alone each : alone) {
             Group group = each.group;
             int rule = each.facts.rule();
-            Optional<Schedule> borrowed = rule >= 0 || each.facts.ownDue() != null
+            Optional<Schedule> borrowed = rule >= 0 || each.facts.ownDue() != null || stated.isPresent()
                     ? Optional.empty()
                     : ofOthers.filter(schedule -> fits(schedule, group));
-            Optional.ofNullable(each.facts.ownDue())
+            judge.ownDue(group, each.facts)
                     .or(() -> borrowed.flatMap(schedule -> rules.due(schedule, rule, group)))
                     .ifPresent(due -> action.accept(
                             group,
                             new Expected(
-                                    due.notBefore(each.facts.runEndsBy()),
+                                    due.with(judge.graceOf(group.key())).notBefore(judge.runEndsBy(group, each.facts)),
                                     rule,
                                     group.key(),
-                                    () -> borrowed.or(() -> rules.ownSchedule(group, rule)))));
+                                    true,
+                                    () -> stated.isPresent()
+                                            ? judge.scheduleOf(name, rule)
+                                            : borrowed.or(() -> rules.ownSchedule(group, rule)))));
         }
     }
 
@@ -243,29 +353,50 @@ final class JobTally {
                 .map(schedule -> new Job.Expectation(
                         schedule,
                         expected.due,
-                        judge.rules().graceOf(expected.key),
-                        judge.rules().since(expected.rule))));
+                        judge.graceOf(expected.key),
+                        since(expected),
+                        expected.rule < 0 && stated.isPresent(),
+                        isExplained(expected, silencingFailures()))));
+        Absences absences = new Absences(judge, strip.runs(expectation, alone != null));
+        expectation.ifPresent(known -> forEachAlone((group, expected) ->
+                absences.add(group, expected, known.schedule().interval())));
         return new Job(
                 name,
                 state(first.map(Expected::due)),
                 groups,
-                failingGroups,
-                lastRunNanos,
+                failing().size(),
+                groups > 0 || lastRunNanos != 0 || !judge.seesAllOf(name)
+                        ? lastRunNanos
+                        : TimeUnit.SECONDS.toNanos(
+                                judge.history(name).map(PushHistory::last).orElse(0L)),
                 expectation,
                 silent(),
                 failure(),
                 failure().filter(fault -> !fault.output().isEmpty()).or(strip::lastOutput),
                 strip.runningSince(),
-                strip.runs(expectation, alone != null),
-                strip.warnings());
+                absences.runs(),
+                strip.warnings(),
+                flaky().stream().limit(SILENT_NAMED_MAX).toList(),
+                judge.ledger(name).description().filter(known -> judge.maySee(known.key())));
+    }
+
+    private long since(Expected expected) {
+        if (expected.rule < 0) {
+            return TimeUnit.NANOSECONDS.toSeconds(
+                    stated.map(Ledger.Description::sinceNanos).orElse(0L));
+        }
+        return groups == 0 && judge.history(name).isEmpty()
+                ? judge.rules().appliedAt(expected.rule)
+                : judge.rules().since(expected.rule);
     }
 
     private Job.SilentGroups silent() {
         FirstFew<Job.Silent> first = new FirstFew<>(
                 Comparator.comparingLong(Job.Silent::lastRunNanos).thenComparing(Job.Silent::key), SILENT_NAMED_MAX);
         int[] count = {0};
+        Map<GroupingKey, Long> silencing = silencingFailures();
         forEachAlone((group, expected) -> {
-            if (expected.due.isOverdue(judge.now())) {
+            if (expected.due.isOverdue(judge.now()) && !isExplained(expected, silencing)) {
                 count[0]++;
                 first.offer(new Job.Silent(group.key(), group.lastRunNanos()));
             }

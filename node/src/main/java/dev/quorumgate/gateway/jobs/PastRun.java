@@ -1,5 +1,6 @@
 package dev.quorumgate.gateway.jobs;
 
+import dev.quorumgate.metrics.model.GroupingKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
@@ -10,9 +11,11 @@ import java.util.Optional;
  *
  * @param time when it ended; when it was expected, if it was missed; when it started, if it has not ended
  * @param duration that of its slowest group, if pings have reported it
- * @param reason why it failed; otherwise empty
+ * @param reason why it failed, or which groups have missed it; otherwise empty
+ * @param group the one that failed, or else the last one, if that is known
  */
-public record PastRun(Result result, Instant time, Optional<Duration> duration, String reason) {
+public record PastRun(
+        Result result, Instant time, Optional<Duration> duration, String reason, Optional<GroupingKey> group) {
     /** What became of a run. */
     public enum Result {
         OK,

@@ -1,5 +1,6 @@
 package dev.quorumgate.gateway.jobs;
 
+import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Warning;
 import dev.quorumgate.state.runs.Pings;
 import dev.quorumgate.state.runs.Processes;
@@ -11,7 +12,6 @@ import dev.quorumgate.state.runs.Runs;
 import dev.quorumgate.state.view.Group;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -41,7 +41,7 @@ final class RunStrip {
     private static final int MISSES_SEARCHED_MAX = 2000;
 
     private final Optional<PushHistory> history;
-    private final JobRules rules;
+    private final JobJudge judge;
     private final Instant now;
 
     /** The groups that have more to say than the history. */
@@ -50,7 +50,13 @@ final class RunStrip {
     /** Values that were pushed before the rule that they meet. */
     private final List<Fault> unrecorded = new ArrayList<>();
 
-    private final List<List<Run>> ofAbsentGroups = new ArrayList<>();
+    private final List<Map.Entry<GroupingKey, List<Run>>> ofAbsentGroups = new ArrayList<>();
+
+    /** The last pushes of groups, and the times from which groups have pushed without a success. */
+    private final NavigableMap<Long, GroupingKey> pushers = new TreeMap<>();
+
+    private final NavigableMap<Long, Group> unsuccessful = new TreeMap<>();
+
     private final NavigableMap<Long, Burst> bursts = new TreeMap<>();
 
     private long lastPush;
@@ -86,27 +92,40 @@ final class RunStrip {
         @Nullable
         Supplier<String> failure;
 
+        @Nullable
+        GroupingKey group;
+
         private long failedAtNanos;
 
         /** The latest failure gives the reason. */
-        void fail(long atNanos, Supplier<String> reason) {
+        void fail(long atNanos, GroupingKey key, Supplier<String> reason) {
             if (atNanos >= failedAtNanos) {
                 failedAtNanos = atNanos;
                 failure = reason;
+                group = key;
             }
         }
     }
 
-    RunStrip(Optional<PushHistory> history, JobRules rules, Instant now) {
+    RunStrip(Optional<PushHistory> history, JobJudge judge) {
         this.history = history;
-        this.rules = rules;
-        this.now = now;
+        this.judge = judge;
+        this.now = judge.now();
     }
 
     void add(Group group, GroupFacts facts) {
         lastPush = Math.max(lastPush, seconds(group.pushTimeNanos()));
         if (!group.runs().isEmpty()) {
             groups.add(group);
+        }
+        if (pushers.size() < LENGTH || seconds(group.pushTimeNanos()) > pushers.firstKey()) {
+            pushers.put(seconds(group.pushTimeNanos()), group.key());
+            if (pushers.size() > LENGTH) {
+                pushers.pollFirstEntry();
+            }
+        }
+        if (facts.lastSuccess() != 0 && unsuccessful.size() < LENGTH) {
+            judge.unmetBySuccess(group, facts).ifPresent(from -> unsuccessful.put(from, group));
         }
         Fault fault = facts.fault();
         if (fault != null
@@ -119,13 +138,13 @@ final class RunStrip {
     /** The deletion of a group ends its failure, but its runs have still failed. */
     void addDeleted(Group group) {
         if (!group.runs().isEmpty()) {
-            ofAbsentGroups.add(group.runs().pings().ended());
-            ofAbsentGroups.add(group.runs().pushes());
+            ofAbsentGroups.add(Map.entry(group.key(), group.runs().pings().ended()));
+            ofAbsentGroups.add(Map.entry(group.key(), group.runs().pushes()));
         }
     }
 
     void add(RefusedGroups.Entry refused) {
-        ofAbsentGroups.add(List.of(refused.refusal()));
+        ofAbsentGroups.add(Map.entry(refused.key(), List.of(refused.refusal())));
     }
 
     Optional<Fault> lastOutput() {
@@ -159,8 +178,7 @@ final class RunStrip {
 
     private boolean isUnfinished(Pings.Start start, Group group) {
         return now.getEpochSecond()
-                > seconds(start.timeNanos())
-                        + GroupFacts.runLimit(group, rules.document()).toSeconds();
+                > seconds(start.timeNanos()) + judge.runLimit(group).toSeconds();
     }
 
     /**
@@ -175,16 +193,17 @@ final class RunStrip {
                 bursts.put(lastPush, new Burst(lastPush, lastPush));
             }
         });
-        groups.forEach(this::addRuns);
-        ofAbsentGroups.forEach(this::addRuns);
-        for (Fault fault : unrecorded) {
-            cell(burstAt(seconds(fault.timeNanos())), 0, fault.timeNanos()).fail(fault.timeNanos(), fault::reason);
-        }
+        addResults();
         Deque<PastRun> runs = new ArrayDeque<>();
         long next =
                 now.minusNanos(1).getEpochSecond() + 1; // rounded up, so that a run is missed as soon as it is overdue
         boolean isAwaited = !isOfOneGroup
-                && expectation.filter(known -> !known.due().isOverdue(now)).isPresent();
+                && expectation
+                        .filter(known -> !known.due().isOverdue(now)
+                                && (known.cron().isEmpty()
+                                        || runningSince().isPresent()
+                                        || !isMissed(known, known.due(), now.getEpochSecond())))
+                        .isPresent();
         for (Burst burst : bursts.descendingMap().values()) {
             if (runs.size() >= LENGTH || burst.last < horizon) {
                 break;
@@ -212,6 +231,20 @@ final class RunStrip {
             prepend(runs, missed(expectation.get(), expectation.get().since(), next));
         }
         return runs.stream().skip(Math.max(0, runs.size() - LENGTH)).toList();
+    }
+
+    private void addResults() {
+        groups.forEach(this::addRuns);
+        ofAbsentGroups.forEach(each -> addRuns(each.getKey(), each.getValue()));
+        unrecorded.forEach(fault -> fail(fault.timeNanos(), fault.key(), fault.reason()));
+        unsuccessful.forEach((from, group) -> List.copyOf(
+                        bursts.subMap(from, seconds(group.pushTimeNanos()) + 1).values())
+                .forEach(burst -> fail(
+                        TimeUnit.SECONDS.toNanos(burst.last), group.key(), "it has not renewed its last_success")));
+    }
+
+    private void fail(long timeNanos, GroupingKey key, String reason) {
+        cell(burstAt(seconds(timeNanos)), 0, timeNanos).fail(timeNanos, key, () -> reason);
     }
 
     private static void prepend(Deque<PastRun> runs, List<PastRun> earlier) {
@@ -252,19 +285,18 @@ final class RunStrip {
 
     private void addRuns(Group group) {
         Runs runs = group.runs();
-        addRuns(runs.pings().ended());
-        addRuns(runs.pushes());
-        addRuns(runs.processes().runs());
+        addRuns(group.key(), runs.pings().ended());
+        addRuns(group.key(), runs.pushes());
+        addRuns(group.key(), runs.processes().runs());
         for (Pings.Start start : runs.pings().open()) {
             if (isUnfinished(start, group)) {
-                cell(burstAt(seconds(start.timeNanos())), 0, start.timeNanos())
-                        .fail(start.timeNanos(), () -> "the run never ended");
+                fail(start.timeNanos(), group.key(), "the run never ended");
             }
         }
     }
 
     /** Adds the pings or the pushes of one group. */
-    private void addRuns(List<Run> runs) {
+    private void addRuns(GroupingKey key, List<Run> runs) {
         if (runs.size() == Runs.KEPT) {
             horizon = Math.max(
                     horizon,
@@ -285,11 +317,12 @@ final class RunStrip {
             previous = burst.first;
             hasFailed = run.isFailure();
             Cell cell = cell(burst, position, run.timeNanos());
+            cell.group = cell.failure == null && cell.timeNanos == run.timeNanos() ? key : cell.group;
             if (run.startNanos() != 0) {
                 cell.durationNanos = Math.max(cell.durationNanos, run.timeNanos() - run.startNanos());
             }
-            if (run.isFailure() && !Processes.isOpen(run, ChronoUnit.NANOS.between(Instant.EPOCH, now))) {
-                cell.fail(run.timeNanos(), () -> Fault.reasonOf(run));
+            if (run.isFailure() && !Processes.isOpen(run, judge.nowNanos())) {
+                cell.fail(run.timeNanos(), key, () -> Fault.reasonOf(run));
             }
         }
     }
@@ -323,9 +356,14 @@ final class RunStrip {
         return cell;
     }
 
-    private static List<PastRun> runsOf(Burst burst) {
+    private List<PastRun> runsOf(Burst burst) {
         if (burst.cells.isEmpty()) {
-            return List.of(new PastRun(PastRun.Result.OK, Instant.ofEpochSecond(burst.last), Optional.empty(), ""));
+            return List.of(new PastRun(
+                    PastRun.Result.OK,
+                    Instant.ofEpochSecond(burst.last),
+                    Optional.empty(),
+                    "",
+                    Optional.ofNullable(pushers.get(burst.last))));
         }
         return burst.cells.stream()
                 .sorted(Comparator.comparingLong(cell -> cell.timeNanos))
@@ -333,20 +371,27 @@ final class RunStrip {
                         cell.failure == null ? PastRun.Result.OK : PastRun.Result.FAILED,
                         Instant.ofEpochSecond(0, cell.timeNanos),
                         cell.durationNanos < 0 ? Optional.empty() : Optional.of(Duration.ofNanos(cell.durationNanos)),
-                        cell.failure == null ? "" : cell.failure.get()))
+                        cell.failure == null ? "" : cell.failure.get(),
+                        Optional.ofNullable(cell.group)))
                 .toList();
     }
 
     /** Returns the last runs that were missed between two times. A long silence is searched from its end. */
-    private static List<PastRun> missed(Job.Expectation expectation, long after, long before) {
+    private List<PastRun> missed(Job.Expectation expectation, long after, long before) {
         long interval = Math.max(1, expectation.schedule().interval().toSeconds());
         for (long steps = 2 * LENGTH; ; steps *= 4) {
             long from = after + Math.max(0, (before - after) / interval - steps) * interval;
             List<PastRun> missed = new ArrayList<>();
             Due due = expectation.schedule().after(from).with(expectation.grace());
-            while (isMissed(expectation, due, before)
+            // After missed runs, the one that is due now is not awaited either.
+            while ((isMissed(expectation, due, before)
+                            || (!missed.isEmpty()
+                                    && !expectation.due().isOverdue(now)
+                                    && before >= now.getEpochSecond()
+                                    && due.latest() < before))
                     && missed.size() < (expectation.schedule().isRegular() ? MISSES_SEARCHED_MAX : 1)) {
-                missed.add(new PastRun(PastRun.Result.MISSED, due.expectedAt(), Optional.empty(), ""));
+                missed.add(
+                        new PastRun(PastRun.Result.MISSED, due.expectedAt(), Optional.empty(), "", Optional.empty()));
                 due = expectation.schedule().after(due.expected()).with(expectation.grace());
             }
             if (from == after || missed.size() >= LENGTH) {

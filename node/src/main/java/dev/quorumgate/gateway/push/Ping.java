@@ -6,6 +6,7 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.parse.PushBody;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.PushRules;
+import dev.quorumgate.state.rules.JobSettings;
 import dev.quorumgate.state.runs.Pings;
 import dev.quorumgate.state.runs.Run;
 import java.io.IOException;
@@ -18,8 +19,10 @@ import java.util.regex.Pattern;
  * A ping without its body.
  *
  * @param runId pairs a start with its end; empty if the client has sent none
+ * @param mistake why the settings of the client are missing; otherwise empty
  */
-public record Ping(GroupingKey key, Command.Signal signal, int exitCode, String runId) {
+public record Ping(
+        GroupingKey key, Command.Signal signal, int exitCode, String runId, JobSettings settings, String mistake) {
     /** Colours of terminals, and control characters other than the tab and the line feed. */
     private static final Pattern UNREADABLE = Pattern.compile("\\e\\[[0-9;?]{0,32}[A-Za-z]|[\\p{Cc}&&[^\\t\\n]]");
 
@@ -32,7 +35,8 @@ public record Ping(GroupingKey key, Command.Signal signal, int exitCode, String 
                         .map(Run::idOfRequest)
                         .orElse(0L)
                 : Run.idOfRun(runId);
-        return new Command.Ping(key, signal, exitCode, id, output, rules.checked(), rules.store(), client.source());
+        return new Command.Ping(
+                key, signal, exitCode, id, output, settings, mistake, rules.checked(), rules.store(), client.source());
     }
 
     /** Returns the end of a body as text, because programs report their errors last. A successful run keeps none. */

@@ -59,9 +59,12 @@ public final class IdleSettings {
                             warnings.add("resource_labels" + ofRule + "has no effect, because an export has no label "
                                     + matcher.name() + " until a rule adds it; match only the job"));
         }
-        rule.failedWhen()
-                .orElse(List.of())
+        rule.failedWhen().orElse(List.of()).stream()
+                .filter(condition -> Optional.ofNullable(view.byName().get(condition.distribution()))
+                        .filter(stored -> !stored.type().isPlain())
+                        .isEmpty())
                 .forEach(condition -> checkCondition(condition.metric(), "'" + condition.text() + "'" + ofRule));
+        rule.lastSuccess().ifPresent(metric -> checkCondition(metric, "last_success" + ofRule));
         rule.aggregation().ifPresent(aggregation -> {
             aggregation.droppedLabels().stream()
                     .filter(name -> !NameRules.LEGACY.allowsLabel(name))
@@ -121,7 +124,8 @@ public final class IdleSettings {
         } else if (stored == null) {
             warnings.add(subject + "names a metric that no group has so far; check its spelling");
         } else if (!stored.type().isPlain()) {
-            warnings.add(subject + "has no effect, because a " + stored.type().word() + " has no single value");
+            warnings.add(subject + "has no effect, because a " + stored.type().word()
+                    + " has no single value; name its _count or _sum");
         }
     }
 

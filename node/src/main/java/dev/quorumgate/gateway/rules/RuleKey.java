@@ -1,8 +1,10 @@
 package dev.quorumgate.gateway.rules;
 
 import dev.quorumgate.common.text.Quantities;
+import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.state.rules.FailureCondition;
+import dev.quorumgate.state.rules.JobSettings;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.rules.Timing;
@@ -26,7 +28,11 @@ public enum RuleKey {
     FAILED_WHEN(Rule::failedWhen),
     AGGREGATION(Rule::aggregation),
     RESOURCE_LABELS(Rule::resourceLabels),
-    LEVELS(Rule::levels);
+    LEVELS(Rule::levels),
+    MAX_DURATION(Rule::maxDuration),
+    FAIL_AFTER(Rule::failAfter),
+    LAST_SUCCESS(Rule::lastSuccess),
+    LABELS(Rule::labels);
 
     @SuppressWarnings("ImmutableEnumChecker") // an accessor has no state
     private final Function<Rule, Optional<?>> setting;
@@ -54,6 +60,16 @@ public enum RuleKey {
         return lines;
     }
 
+    /** Returns the settings of a job in the same form. */
+    public static List<String> describe(JobSettings settings) {
+        List<String> lines = new ArrayList<>(
+                settings.timing().map(timing -> describe(timing)).orElse(List.of()));
+        settings.grace().ifPresent(time -> lines.add("grace: " + Quantities.shortText(time)));
+        settings.maxDuration().ifPresent(time -> lines.add("max_duration: " + Quantities.shortText(time)));
+        settings.failAfter().ifPresent(count -> lines.add("fail_after: " + count));
+        return lines;
+    }
+
     /** Returns the key as a rule that has this setting writes it. */
     String nameIn(Rule rule) {
         return describe(rule).get(0).split(":", 2)[0];
@@ -74,6 +90,12 @@ public enum RuleKey {
                                 .toList());
             case RESOURCE_LABELS ->
                 List.of("resource_labels: " + rule.resourceLabels().orElseThrow());
+            case MAX_DURATION ->
+                List.of("max_duration: "
+                        + Quantities.shortText(rule.maxDuration().orElseThrow()));
+            case FAIL_AFTER -> List.of("fail_after: " + rule.failAfter().orElseThrow());
+            case LAST_SUCCESS -> List.of("last_success: " + rule.lastSuccess().orElseThrow());
+            case LABELS -> List.of("labels: " + Label.format(rule.labels().orElseThrow()));
             case LEVELS -> List.of("levels: " + rule.levels().orElseThrow());
             case AGGREGATION -> describe(rule.aggregation().orElseThrow());
         };

@@ -2,29 +2,34 @@ package dev.quorumgate.gateway.rules;
 
 import dev.quorumgate.common.text.Quantities;
 import dev.quorumgate.common.yaml.Section;
+import dev.quorumgate.gateway.jobs.AlertLabels;
 import dev.quorumgate.gateway.jobs.Cron;
 import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.parse.otlp.OtlpNames;
 import dev.quorumgate.state.rules.FailureCondition;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.InvalidParameterException;
 import dev.quorumgate.state.select.SelectorParser;
 import java.time.Duration;
-import java.time.ZoneId;
+import java.time.zone.ZoneRulesProvider;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Reads single values of the rules. An invalid value is reported at its place, and gives an empty result. */
 final class RuleValues {
     private static final Duration DURATION_MAX = Duration.ofDays(3650);
-    private static final String DURATIONS = "a duration from 1s to 3650d, such as 90s, 15m, 1h30m or 7d";
+    static final String FAILURES = "a number from 1 to 10";
+    static final String ZONES = "the name of a time zone, such as Europe/Berlin, America/New_York or UTC";
+    static final String DURATIONS = "a duration from 1s to 3650d, such as 90s, 15m, 1h30m or 7d";
 
     private static final Pattern CONDITION = Pattern.compile(
-            "(?U)\\s*([^\\s=!<>{}()\\[\\],\"'+*/]{1,200})\\s*(==|!=|<=|>=|<|>)\\s*([-+]?(?:[0-9]{1,30}\\.?[0-9]{0,30}|\\.[0-9]{1,30})(?:[eE][-+]?[0-9]{1,2})?)\\s*");
+            "(?U)\\s*([^\\s=!<>{}()\\[\\],\"'+*/]{1,200})\\s*(\\{.{0,500}}|)\\s*(==|!=|<=|>=|<|>)\\s*([-+]?(?:[0-9]{1,30}\\.?[0-9]{0,30}|\\.[0-9]{1,30})(?:[eE][-+]?[0-9]{1,2})?)\\s*");
 
     private RuleValues() {}
 
@@ -54,14 +59,17 @@ final class RuleValues {
         return text.parsed(RuleValues::duration, DURATIONS + ", or 0s");
     }
 
-    private static Optional<Duration> duration(String text) {
+    static Optional<Duration> duration(String text) {
         return Quantities.duration(text)
                 .filter(time -> (time.isZero() || time.toSeconds() >= 1) && time.compareTo(DURATION_MAX) <= 0);
     }
 
-    static Optional<String> cron(Section.Text text) {
+    static Optional<String> cron(List<Section.Text> lines) {
+        Section.Text text = lines.get(0);
         try {
-            return Optional.of(Cron.parse(text.value()).toString());
+            return Optional.of(
+                    Cron.parse(lines.stream().map(Section.Text::value).collect(Collectors.joining(";")))
+                            .toString());
         } catch (IllegalArgumentException e) {
             text.refuse(String.valueOf(e.getMessage()));
             return Optional.empty();
@@ -70,31 +78,61 @@ final class RuleValues {
 
     /** Offsets are refused, because they are wrong for half of the year in most places that have one. */
     static Optional<String> zone(Section.Text text) {
+        return text.parsed(RuleValues::zoneNamed, ZONES);
+    }
+
+    static Optional<String> zoneNamed(String name) {
+        return ZoneRulesProvider.getAvailableZoneIds().stream()
+                .filter(name.strip()::equalsIgnoreCase)
+                .findAny();
+    }
+
+    static Optional<Integer> failures(String text) {
+        return Optional.of(text).filter(digits -> digits.matches("[1-9]|10")).map(Integer::valueOf);
+    }
+
+    static Optional<String> metric(Section.Text text) {
         return text.parsed(
-                value -> ZoneId.getAvailableZoneIds().stream()
-                        .filter(value.strip()::equalsIgnoreCase)
-                        .findAny(),
-                "the name of a time zone, such as Europe/Berlin, America/New_York or UTC");
+                value -> Optional.of(value).filter(name -> name.matches("[^\\s=!<>{}(),]{1,200}")),
+                "the name of a gauge, such as etl_last_success_timestamp_seconds");
+    }
+
+    static Optional<Label> alertLabel(String name, Section.Text text) {
+        if (!AlertLabels.isFree(name)) {
+            text.refuse("an alert cannot get a label of this name; use letters, digits and _, and none of "
+                    + AlertLabels.TAKEN);
+            return Optional.empty();
+        }
+        return text.parsed(
+                value -> Optional.of(new Label(name, value)).filter(any -> value.length() <= AlertLabels.LENGTH_MAX),
+                "at most " + AlertLabels.LENGTH_MAX + " characters");
     }
 
     static Optional<FailureCondition> condition(Section.Text text) {
-        return text.parsed(
-                value -> Optional.of(CONDITION.matcher(value))
-                        .filter(Matcher::matches)
-                        .map(RuleValues::condition),
-                "the name of a metric without labels, one of == != < <= > >=, and a plain number, as in 'backup_success == 0'; write several as a list");
+        String expected = text.value().contains("time()")
+                ? "a comparison without functions; name a gauge with the time of the last success in the key last_success"
+                : "the name of a metric with or without matchers, one of == != < <= > >=, and a plain number, as in 'backup_success == 0'; write several as a list";
+        Optional<Matcher> parts =
+                text.parsed(value -> Optional.of(CONDITION.matcher(value)).filter(Matcher::matches), expected);
+        try {
+            return parts.isEmpty() ? Optional.empty() : Optional.of(condition(parts.get()));
+        } catch (InvalidParameterException e) {
+            text.refuse(String.valueOf(e.getMessage()));
+            return Optional.empty();
+        }
     }
 
-    private static FailureCondition condition(Matcher parts) {
+    private static FailureCondition condition(Matcher parts) throws InvalidParameterException {
         FailureCondition.Comparison comparison = Stream.of(FailureCondition.Comparison.values())
-                .filter(each -> each.symbol().equals(parts.group(2)))
+                .filter(each -> each.symbol().equals(parts.group(3)))
                 .findAny()
                 .orElseThrow();
         return new FailureCondition(
                 parts.group(1),
+                parts.group(2).isEmpty() ? GroupSelector.ALL : SelectorParser.selector(List.of(parts.group(2))),
                 comparison,
-                Double.parseDouble(parts.group(3)),
-                String.join(" ", parts.group(1), parts.group(2), parts.group(3)));
+                Double.parseDouble(parts.group(4)),
+                String.join(" ", parts.group(1) + parts.group(2), parts.group(3), parts.group(4)));
     }
 
     /** Returns the label for an attribute. Its own name is accepted too. */

@@ -1,12 +1,15 @@
 package dev.quorumgate.gateway.rules;
 
+import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.rules.Right;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.LabelMatcher;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
@@ -59,14 +62,36 @@ public final class RuleWarnings {
         }
     }
 
-    /** An earlier rule with only some of the same matchers selects at least the same groups. */
+    /** Returns whether a matcher is true for all groups of a selector, as far as that is easy to see. */
+    private static boolean follows(LabelMatcher matcher, GroupSelector selector) {
+        boolean isAnyJob =
+                matcher.name().equals(GroupingKey.JOB) && matcher.toString().matches("job(!=\"\"|=~\"\\.[*+]\")");
+        return isAnyJob
+                || selector.matchers().stream()
+                        .anyMatch(other -> other.equals(matcher)
+                                || (other.name().equals(matcher.name())
+                                        && valuesOf(other)
+                                                .filter(values ->
+                                                        values.stream().allMatch(matcher::matches))
+                                                .isPresent()));
+    }
+
+    private static Optional<List<String>> valuesOf(LabelMatcher matcher) {
+        return switch (matcher.operator()) {
+            case EQUAL -> Optional.of(List.of(matcher.value()));
+            case MATCHES ->
+                Optional.of(List.of(matcher.value().split("\\|", -1)))
+                        .filter(any -> matcher.value().matches("[-\\w|]*"));
+            default -> Optional.empty();
+        };
+    }
+
     private static void checkOrder(List<Rule> rules, int position, RuleKey key, List<String> warnings) {
         Rule rule = rules.get(position);
         IntStream.range(0, key.isIn(rule) ? position : 0)
                 .filter(i -> key.isIn(rules.get(i))
-                        && rule.selector()
-                                .matchers()
-                                .containsAll(rules.get(i).selector().matchers()))
+                        && rules.get(i).selector().matchers().stream()
+                                .allMatch(matcher -> follows(matcher, rule.selector())))
                 .findFirst()
                 .ifPresent(i -> warnings.add(key.nameIn(rule) + " of rule " + (position + 1)
                         + " never applies, because rule " + (i + 1) + " matches first; put exceptions first"));

@@ -5,6 +5,7 @@ import dev.quorumgate.common.text.Utf8Length;
 import dev.quorumgate.common.yaml.Place;
 import dev.quorumgate.common.yaml.Section;
 import dev.quorumgate.common.yaml.YamlFile;
+import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.metrics.sum.GaugeMode;
 import dev.quorumgate.state.rules.Grant;
@@ -15,6 +16,7 @@ import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.rules.Timing;
 import dev.quorumgate.state.select.GroupSelector;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +53,10 @@ public final class RulesParser {
     private static final String DROP_LABELS = "drop_labels";
     private static final String RESOURCE_LABELS = "resource_labels";
     private static final String LEVELS = "levels";
+    private static final String MAX_DURATION = "max_duration";
+    private static final String FAIL_AFTER = "fail_after";
+    private static final String LAST_SUCCESS = "last_success";
+    private static final String LABELS = "labels";
     private static final String USER = "user";
     private static final String MAY = "may";
 
@@ -71,7 +77,11 @@ public final class RulesParser {
             GAUGES,
             DROP_LABELS,
             RESOURCE_LABELS,
-            LEVELS);
+            LEVELS,
+            MAX_DURATION,
+            FAIL_AFTER,
+            LAST_SUCCESS,
+            LABELS);
 
     /** Alerts on old pushes need time to fire and to be seen. */
     static final Duration KEEP_PUSH_TIME_DEFAULT_MIN = Duration.ofDays(1);
@@ -112,7 +122,10 @@ public final class RulesParser {
     private static <T> List<T> entries(Section root, String key, Function<Section, T> reader) {
         List<Section> entries = root.sections(key);
         if (entries.size() > ENTRIES_MAX) {
-            root.refuse(key, "expected at most " + ENTRIES_MAX + " entries, got " + entries.size());
+            root.refuse(
+                    key,
+                    "expected at most " + ENTRIES_MAX + " entries, got " + entries.size()
+                            + (key.equals(RULES) ? "; jobs can also send their schedules in their pings" : ""));
             return List.of();
         }
         return entries.stream().map(reader).toList();
@@ -137,7 +150,11 @@ public final class RulesParser {
                 new StoreLimits(limit(entry, MAX_GROUPS), limit(entry, MAX_SERIES)),
                 aggregation(entry),
                 resourceLabels(entry),
-                list(entry, LEVELS, "metrics", RuleValues::metricPattern));
+                list(entry, LEVELS, "metrics", RuleValues::metricPattern),
+                entry.text(MAX_DURATION).flatMap(RuleValues::interval),
+                entry.text(FAIL_AFTER).flatMap(text -> text.parsed(RuleValues::failures, RuleValues.FAILURES)),
+                entry.text(LAST_SUCCESS).flatMap(RuleValues::metric),
+                labels(entry));
     }
 
     private static GroupSelector selector(Section entry) {
@@ -166,8 +183,12 @@ public final class RulesParser {
         if (entry.has(TIMEZONE) && !entry.has(SCHEDULE)) {
             entry.refuse(TIMEZONE, "this key needs schedule in the same rule");
         }
+        if (entry.hasList(SCHEDULE) && entry.list(SCHEDULE).isEmpty()) {
+            entry.refuse(SCHEDULE, "expected at least one line");
+        }
         String zone = entry.text(TIMEZONE).flatMap(RuleValues::zone).orElse("UTC");
-        return entry.text(SCHEDULE)
+        return Optional.of(oneOrMore(entry, SCHEDULE))
+                .filter(lines -> !lines.isEmpty())
                 .flatMap(RuleValues::cron)
                 .map(cron -> Timing.by(cron, zone))
                 .or(() -> entry.text(EXPECTED_EVERY)
@@ -185,6 +206,18 @@ public final class RulesParser {
                         .flatMap(text -> reader.apply(text).stream())
                         .toList())
                 .filter(any -> entry.has(key));
+    }
+
+    private static Optional<List<Label>> labels(Section entry) {
+        return entry.section(LABELS).map(section -> {
+            List<Label> labels = new ArrayList<>();
+            new TreeMap<>(section.texts())
+                    .forEach((name, text) -> RuleValues.alertLabel(name, text).ifPresent(labels::add));
+            if (labels.size() > LIST_LENGTH_MAX) {
+                entry.refuse(LABELS, "expected at most " + LIST_LENGTH_MAX + " labels, got " + labels.size());
+            }
+            return List.copyOf(labels);
+        });
     }
 
     private static long limit(Section entry, String key) {

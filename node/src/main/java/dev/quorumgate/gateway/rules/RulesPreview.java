@@ -81,7 +81,8 @@ public record RulesPreview(List<Match> rules, Map<Effect, List<GroupingKey>> aff
                         next,
                         Math.max(
                                 ChronoUnit.NANOS.between(Instant.EPOCH, now),
-                                view.position().timeNanos()));
+                                view.position().timeNanos()),
+                        true);
         Rules before = view.rules().document();
         List<Group> all = Search.ALL.groups(view);
         Map<Effect, List<GroupingKey>> affected = new EnumMap<>(Effect.class);

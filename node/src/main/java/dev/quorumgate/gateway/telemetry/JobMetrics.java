@@ -1,10 +1,16 @@
 package dev.quorumgate.gateway.telemetry;
 
+import dev.quorumgate.gateway.jobs.JobAlert;
 import dev.quorumgate.gateway.jobs.JobProblems;
+import dev.quorumgate.state.runs.Ledger;
 import io.prometheus.metrics.model.registry.MultiCollector;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.Map;
 import java.util.function.Supplier;
 
 /** The metrics of jobs with a problem. Their label is not {@code job}, so that queries for the metrics of a job find nothing new. */
@@ -36,7 +42,41 @@ final class JobMetrics implements MultiCollector {
         now.failing()
                 .forEach(fault -> failing.dataPoint(point(
                         Labels.of(JOB, fault.key().job(), "cause", fault.cause().word()), 1)));
-        return MetricSnapshots.of(overdue.build(), failing.build());
+        return MetricSnapshots.of(overdue.build(), failing.build(), alerts(now), counts(now));
+    }
+
+    private static GaugeSnapshot alerts(JobProblems problems) {
+        GaugeSnapshot.Builder alerts = GaugeSnapshot.builder()
+                .name("quorumgate_job_problem_time_seconds")
+                .help(
+                        "Unix time of each failure and each missing run, with the labels of its group and its rule. At most "
+                                + JobProblems.ALERTS_MAX + " series.");
+        for (JobAlert alert : problems.alerts()) {
+            Labels.Builder labels = Labels.builder()
+                    .label("cause", alert.cause())
+                    .label("reason", alert.reason())
+                    .label("problem_id", HexFormat.of().toHexDigits(alert.id()));
+            alert.labels().forEach(labels::label);
+            alerts.dataPoint(point(labels.build(), (double) alert.since().getEpochSecond()));
+        }
+        return alerts.build();
+    }
+
+    private static CounterSnapshot counts(JobProblems problems) {
+        CounterSnapshot.Builder runs = CounterSnapshot.builder()
+                .name("quorumgate_job_runs")
+                .help("Runs by result: ok, failed or unfinished. All nodes have the same counts. At most "
+                        + JobProblems.JOBS_MAX + " jobs, those that failed last.");
+        for (Map.Entry<String, Ledger> job : problems.counts()) {
+            for (Ledger.Result result : Ledger.Result.values()) {
+                runs.dataPoint(CounterSnapshot.CounterDataPointSnapshot.builder()
+                        .labels(Labels.of(
+                                JOB, job.getKey(), "result", result.name().toLowerCase(Locale.ROOT)))
+                        .value((double) job.getValue().count(result))
+                        .build());
+            }
+        }
+        return runs.build();
     }
 
     private static GaugeSnapshot.GaugeDataPointSnapshot point(Labels labels, double value) {

@@ -5,6 +5,7 @@ import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.model.ReplicationStatistics;
+import dev.quorumgate.gateway.jobs.JobJudge;
 import dev.quorumgate.gateway.jobs.JobProblems;
 import dev.quorumgate.gateway.request.Reason;
 import dev.quorumgate.metrics.model.Label;
@@ -262,6 +263,11 @@ public final class NodeMetrics {
     /** Adds the jobs that are overdue or failing. */
     public void showJobs(Supplier<JobProblems> problems) {
         registry.register(new JobMetrics(problems));
+    }
+
+    /** Returns only the metrics about jobs. They are the same on all nodes, so they have no label of this one. */
+    public static List<MetricFamily> ofJobs(JobJudge judge) {
+        return new OwnFamilies(Optional.empty()).of(new JobMetrics(() -> JobProblems.of(judge)).collect());
     }
 
     /** Counts an answered request. {@code handler} is a name of the Pushgateway, {@code method} may be in any case. */

@@ -7,6 +7,7 @@ import dev.quorumgate.gateway.jobs.Job;
 import dev.quorumgate.gateway.jobs.JobList;
 import dev.quorumgate.gateway.jobs.PastRun;
 import dev.quorumgate.gateway.query.JobQuery;
+import dev.quorumgate.gateway.rules.RuleKey;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.view.Groups;
 import java.time.ZoneOffset;
@@ -63,6 +64,7 @@ public final class JobsV2 {
         json.writeName("runs").writeStartArray();
         job.runs().forEach(run -> write(json, run, times));
         json.writeEndArray();
+        writeFlakyAndSettings(json, job, times);
         json.writeName("warnings").writeStartArray();
         job.warnings()
                 .forEach(each -> json.writeStartObject()
@@ -77,6 +79,7 @@ public final class JobsV2 {
     private static void write(JsonGenerator json, Job.Expectation expectation, Timestamps times) {
         json.writeStartObject();
         json.writeStringProperty("source", expectation.source());
+        json.writeStringProperty("origin", expectation.origin());
         expectation.cron().ifPresent(cron -> {
             json.writeStringProperty("cron", cron.cron().toString());
             json.writeStringProperty("timezone", cron.zone().getId());
@@ -97,6 +100,28 @@ public final class JobsV2 {
         json.writeStringProperty("cause", fault.cause().word());
         MetricJson.writeLabels(json, fault.key().labels());
         json.writeEndObject();
+    }
+
+    private static void writeFlakyAndSettings(JsonGenerator json, Job job, Timestamps times) {
+        json.writeName("flaky_groups").writeStartArray();
+        for (Job.Flaky group : job.flaky()) {
+            MetricJson.writeLabels(json.writeStartObject(), group.key().labels());
+            json.writeStringProperty("reason", group.reason()).writeEndObject();
+        }
+        json.writeEndArray().writeName("description");
+        job.description()
+                .ifPresentOrElse(
+                        known -> {
+                            MetricJson.writeLabels(
+                                    json.writeStartObject(), known.key().labels());
+                            json.writeStringProperty("time", times.format(known.sinceNanos()))
+                                    .writeStringProperty("source", known.source())
+                                    .writeName("settings")
+                                    .writeStartArray();
+                            RuleKey.describe(known.settings()).forEach(json::writeString);
+                            json.writeEndArray().writeEndObject();
+                        },
+                        json::writeNull);
     }
 
     private static void writeOutput(JsonGenerator json, Fault fault, Timestamps times) {
@@ -125,6 +150,7 @@ public final class JobsV2 {
         json.writeStringProperty("time", times.format(run.time()));
         json.writeStringProperty("result", run.result().word());
         run.duration().ifPresent(duration -> json.writeNumberProperty("duration_seconds", duration.toMillis() / 1e3));
+        run.group().ifPresent(key -> MetricJson.writeLabels(json, key.labels()));
         if (!run.reason().isEmpty()) {
             json.writeStringProperty("reason", run.reason());
         }

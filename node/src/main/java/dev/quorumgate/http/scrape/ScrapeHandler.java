@@ -4,6 +4,7 @@ import dev.quorumgate.cluster.log.GroupsReader;
 import dev.quorumgate.cluster.log.ReadUnavailableException;
 import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.config.NodeConfig;
+import dev.quorumgate.gateway.jobs.JobJudge;
 import dev.quorumgate.gateway.request.Access;
 import dev.quorumgate.gateway.request.Reason;
 import dev.quorumgate.gateway.request.RequestException;
@@ -28,6 +29,7 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -37,6 +39,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +51,7 @@ public final class ScrapeHandler implements Handler {
     private static final String COLLECT = "collect[]";
     private static final String PUSHED = "pushed";
     private static final String NODE = "node";
+    private static final String JOBS = "jobs";
     private static final int BUFFER_BYTES = 64 << 10;
     private static final long STALE_AFTER_MILLIS = 1000;
     /** Scrapes of the node's own metrics have slots of their own, so that an operator always gets them. */
@@ -93,7 +97,7 @@ public final class ScrapeHandler implements Handler {
 
     private CompletableFuture<Void> scrape(Context ctx, Set<String> sections) {
         long begun = System.nanoTime();
-        if (!sections.contains(PUSHED)) {
+        if (sections.equals(Set.of(NODE))) {
             // Nothing replicated is in it, and an operator needs it most when there is no majority.
             return CompletableFuture.runAsync(
                     () -> Answer.unchecked(() -> write(ctx, sections, reader.latest(), false)), Requests.pool(ctx));
@@ -131,18 +135,22 @@ public final class ScrapeHandler implements Handler {
         }
     }
 
-    /** The metrics of the node name jobs and count all groups, so they need the right to scrape everything. */
+    /** The metrics of the node name jobs and count all groups, so they need the right to scrape everything. Others get those of their jobs. */
     private void write(Context ctx, Set<String> sections, Groups groups, boolean stale) throws IOException {
         Permissions client = Requests.permissions(ctx, groups);
-        Access.refuse(
-                sections.contains(PUSHED) ? client.denialForAny(Right.SCRAPE) : client.denialForAll(Right.SCRAPE));
-        try (SendingSlots.Slot slot = (sections.contains(PUSHED) ? slots : nodeSlots).take(ctx)) {
+        boolean isOfNode = sections.equals(Set.of(NODE));
+        Access.refuse(isOfNode ? client.denialForAll(Right.SCRAPE) : client.denialForAny(Right.SCRAPE));
+        try (SendingSlots.Slot slot = (isOfNode ? nodeSlots : slots).take(ctx)) {
             memory.hold(
                     groups,
                     slot::abort,
                     () -> send(
                             ctx,
-                            client.mayAll(Right.SCRAPE) ? sections : Set.of(PUSHED),
+                            client.mayAll(Right.SCRAPE)
+                                    ? sections
+                                    : sections.stream()
+                                            .map(each -> each.equals(NODE) ? JOBS : each)
+                                            .collect(Collectors.toSet()),
                             groups.permitted(client, Right.SCRAPE),
                             stale,
                             new BufferedOutputStream(slot.out(), BUFFER_BYTES)));
@@ -157,6 +165,9 @@ public final class ScrapeHandler implements Handler {
         List<MetricFamily> own = new ArrayList<>();
         if (sections.contains(NODE)) {
             own.addAll(metrics.collect());
+            own.add(metrics.webInfo(Requests.baseUrl(ctx, web)));
+        } else if (sections.contains(JOBS)) {
+            own.addAll(NodeMetrics.ofJobs(new JobJudge(groups, Requests.permissions(ctx, groups), Instant.now())));
             own.add(metrics.webInfo(Requests.baseUrl(ctx, web)));
         }
         if (sections.contains(NODE) || stale) {
@@ -219,10 +230,10 @@ public final class ScrapeHandler implements Handler {
             return Set.of(PUSHED, NODE);
         }
         for (String half : wanted) {
-            if (!half.equals(PUSHED) && !half.equals(NODE)) {
+            if (!half.equals(PUSHED) && !half.equals(NODE) && !half.equals(JOBS)) {
                 throw new RequestException(
                         Reason.MALFORMED,
-                        "unknown " + COLLECT + " value \"" + half + "\"; expected \"pushed\" or \"node\"");
+                        "unknown " + COLLECT + " value \"" + half + "\"; expected \"pushed\", \"node\" or \"jobs\"");
             }
         }
         return new TreeSet<>(wanted);

@@ -1,5 +1,6 @@
 package dev.quorumgate.metrics.model;
 
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
@@ -38,6 +39,8 @@ public record ExportingProcess(
         UNIQUE,
         /** Its instance id and its keys prove who it is, even if another attribute has changed. */
         CERTAIN,
+        /** Its request has another resource with the same name and times, so only all attributes identify it. */
+        SIBLING,
         CUMULATIVE,
         /** Its clock is so fine that only forks and the resources of one collector share a start. */
         NANOSECONDS,
@@ -51,6 +54,12 @@ public record ExportingProcess(
 
     public PointStream streamOf(PointPlace place) {
         return PointStream.of(resource, has(Trait.NAMED), place);
+    }
+
+    public ExportingProcess asSibling() {
+        Set<Trait> more = EnumSet.of(Trait.SIBLING);
+        more.addAll(traits);
+        return new ExportingProcess(keys, resource, attributes, name, startNanos, timeNanos, more, warnings);
     }
 
     public ExportingProcess with(List<Warning> more) {

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * A doubt about the totals of a group. Its sender and the page of its job show it, and it is no failure.
+ * A doubt about what a job has sent. Its sender and the page of its job show it, and it is no failure.
  *
  * @param subject the name of a metric, or another detail; it may be empty
  */
@@ -38,7 +38,8 @@ public record Warning(Kind kind, String subject) {
                 "this counter is a level, and it has fallen; if several hosts send it, add host.name to resource_labels, and to add it up, set levels in a rule"),
         TOO_MANY_LEVELS(
                 "too many processes have a level, so the sum lacks the oldest ones; split the job with resource_labels"),
-        INVALID("correct the program");
+        INVALID("correct the program"),
+        SETTINGS("the run counts, and the settings of the job stay as they were");
 
         private final String text;
 
@@ -63,6 +64,8 @@ public record Warning(Kind kind, String subject) {
 
     /** Returns the cause and the remedy. */
     public String text() {
-        return subject.isEmpty() ? kind.text : subject + ": " + kind.text;
+        return subject.isEmpty()
+                ? kind.text
+                : subject + (kind == Kind.INVALID || kind == Kind.SETTINGS ? "; " : ": ") + kind.text;
     }
 }

@@ -15,6 +15,7 @@ import dev.quorumgate.state.select.TooMuchToMatchException;
 import dev.quorumgate.state.view.Backlog;
 import dev.quorumgate.state.view.EntryWork;
 import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.Groups;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -41,6 +42,12 @@ final class DeletionExecutor {
     Outcome one(GroupingKey key) {
         Group group = delta.group(key);
         entry.history().forgetRefusal(key);
+        entry.history().forgetGone(key);
+        if (key.labels().size() == 1) {
+            entry.history().forgetGone(key.job(), caller.rights());
+        } else if (group != null && !group.isExpired() && !group.runs().hasTrouble()) {
+            entry.history().keepRuns(group); // a container that deletes its group has still made up for an earlier one
+        }
         return group == null
                 ? new Outcome.Accepted(0, Optional.of(new Hint.NoSuchGroup(groupsOfJobOf(key))))
                 : atOnce(List.of(group));
@@ -75,7 +82,7 @@ final class DeletionExecutor {
             }
             Group group = delta.group(key);
             if (group != null && group.pushSequence() <= result.id()) {
-                remove(group);
+                retire(group, caller.rights());
             }
         }
         makeRoomInTrash(0);
@@ -86,7 +93,7 @@ final class DeletionExecutor {
 
     Outcome wipe() {
         if (entry.format().deletesInSteps()) {
-            entry.history().forgetRefusals();
+            entry.history().wipe();
             return begin(GroupSelector.ALL, Permissions.ALL, caller.sequence());
         }
         List<Group> all = new ArrayList<>(delta.byKey().size());
@@ -179,7 +186,7 @@ final class DeletionExecutor {
                         group -> group.since() <= deletion.seenSequence() && group.pushSequence() <= deletion.id(),
                         group -> {
                             if (client.may(Right.DELETE, group.key())) {
-                                remove(group);
+                                retire(group, client);
                             }
                         });
         makeRoomInTrash(deletion.soFar().deletedGroups());
@@ -224,6 +231,20 @@ final class DeletionExecutor {
         } else {
             delta.remove(group);
             entry.history().removed(group.key());
+            entry.history().keepRuns(group.toBuilder().expired().build());
+        }
+    }
+
+    /** Jobs delete their own groups by their paths. A deletion of another kind that leaves no group is meant to end the job. */
+    private void retire(Group group, Permissions client) {
+        remove(group);
+        String job = group.key().job();
+        entry.history().forgetGone(group.key());
+        if (!Groups.hasJob(delta.byKey(), job)) {
+            entry.history().forgetGone(job, client);
+            if (entry.history().ledgers().of(job).description().isPresent()) {
+                entry.history().changeLedger(job, ledger -> ledger.with(Optional.empty()));
+            }
         }
     }
 

@@ -39,7 +39,7 @@ final class ExportExecutor {
     private static final long SEARCH_STEPS_MAX = EntryWork.COMMAND_STEPS / 2;
 
     private static final String FORGOTTEN =
-            "the cluster may have forgotten their process, so they may have counted already."
+            "their process started before one that the cluster has forgotten, so they may have counted already."
                     + " Raise --otlp.sender-memory, send deltas, or check the clock of the sender";
 
     private final EntryContext entry;

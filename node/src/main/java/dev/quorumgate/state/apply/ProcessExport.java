@@ -68,7 +68,7 @@ final class ProcessExport {
         this.levels = rules.levelsOf(export.key(), matching);
         this.search = new ProcessSearch(senders, export, caller.sequence(), entry.timeNanos());
         this.points = new ProcessPoints(senders, search, entry.timeNanos(), this::warn);
-        this.values = new RunValues(senders, search.process(), rules.conditionsOf(key, matching), matching);
+        this.values = new RunValues(senders, search.process(), rules.conditionsOf(key, matching), totals::spend);
     }
 
     private void warn(Warning warning) {
@@ -176,6 +176,9 @@ final class ProcessExport {
     void finish(boolean isRefused) {
         Run run = values.run(entry.timeNanos(), export.source());
         search.remember();
+        if (search.isInDoubt()) {
+            warn(new Warning(Warning.Kind.AMBIGUOUS, ""));
+        }
         senders.endAttempt(true);
         entry.runs()
                 .exported(

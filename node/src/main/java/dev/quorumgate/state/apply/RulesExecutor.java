@@ -48,8 +48,9 @@ final class RulesExecutor {
             delta.setBacklog(delta.backlog().with(counted));
             return Outcome.Unfinished.inBacklog(change.id());
         }
-        delta.setRules(
-                delta.rules().replacedBy(change.document(), entry.timeNanos()).with(counted.usage()));
+        delta.setRules(delta.rules()
+                .replacedBy(change.document(), entry.timeNanos(), entry.format().keepsLedgers())
+                .with(counted.usage()));
         return Outcome.ACCEPTED;
     }
 

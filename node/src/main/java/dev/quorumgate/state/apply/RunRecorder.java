@@ -9,6 +9,7 @@ import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.delta.HistoryDelta;
 import dev.quorumgate.state.exports.ProcessSearch;
 import dev.quorumgate.state.rules.FailureCondition;
+import dev.quorumgate.state.runs.Ledger;
 import dev.quorumgate.state.runs.Processes;
 import dev.quorumgate.state.runs.RefusedGroups;
 import dev.quorumgate.state.runs.Run;
@@ -44,13 +45,14 @@ final class RunRecorder {
         history.ran(key);
         history.forgetRefusal(key);
         Group group = Objects.requireNonNull(delta.group(key));
-        if (delta.rules().document().recordsRuns() || !group.runs().isEmpty()) {
-            Runs runs = counted(key, group.runs());
+        Runs before = history.runsOf(group);
+        history.forgetGone(key);
+        if (delta.rules().document().recordsRuns() || !before.isEmpty()) {
+            Runs runs = counted(key, before);
             if (push.scope() == Command.Scope.GROUP && !group.hasExports()) {
                 runs = runs.with(Processes.NONE);
             }
-            delta.setRuns(
-                    group, verdict(push, key, runs.problem()).map(runs::with).orElse(runs));
+            delta.setRuns(group, verdict(push, key, runs).map(runs::with).orElse(runs));
         }
     }
 
@@ -62,8 +64,16 @@ final class RunRecorder {
     void exported(GroupingKey key, Run run, ProcessSearch process, Optional<Run.Kind> push) {
         history.forgetRefusal(key);
         Group group = Objects.requireNonNull(delta.group(key));
-        Runs runs = group.runs();
-        if (process.beginsRun()) {
+        Runs runs = history.runsOf(group);
+        history.forgetGone(key);
+        count(key, run, process.beginsRun());
+        // A function that stays warm flushes once for each call.
+        if (process.beginsRun()
+                || (process.isLatest()
+                        && runs.processes()
+                                .find(run.id())
+                                .filter(known -> timeNanos > Processes.silentAt(known))
+                                .isPresent())) {
             history.ran(key);
             runs = counted(key, runs);
         }
@@ -80,6 +90,28 @@ final class RunRecorder {
             runs = runs.with(Run.ofPush(push.get(), timeNanos, 0, "", run.source()));
         }
         delta.setRuns(group, runs);
+    }
+
+    /** Under conditions, the result of a process is known only when it is silent. */
+    private void count(GroupingKey key, Run run, boolean begins) {
+        if (!begins && !history.ledgers().of(key.job()).at(timeNanos).isOpen(run.id())) {
+            return;
+        }
+        boolean isJudged = !begins
+                || !delta.rules().document().conditionsOf(key, delta.matching()).isEmpty();
+        history.changeLedger(
+                key.job(),
+                ledger -> isJudged
+                        ? ledger.opening(new Ledger.Open(
+                                run.id(),
+                                Processes.silentAt(run),
+                                run.isFailure() ? Ledger.Result.FAILED : Ledger.Result.OK))
+                        : ledger.counting(Ledger.Result.OK, timeNanos));
+    }
+
+    private boolean isAbout(FailureCondition condition, MetricFamily family) {
+        return family.name().equals(condition.metric())
+                || (delta.format().keepsLedgers() && condition.isAbout(family.metadata()));
     }
 
     void warned(GroupingKey key, List<Warning> warnings) {
@@ -105,7 +137,9 @@ final class RunRecorder {
     }
 
     /** Looks only at the pushed values, because a total would meet its condition for ever. */
-    private Optional<Run> verdict(Command.Push push, GroupingKey key, Optional<Run> problem) {
+    private Optional<Run> verdict(Command.Push push, GroupingKey key, Runs runs) {
+        Optional<Run> problem = runs.problem();
+        boolean isJudged = false;
         List<FailureCondition> conditions = delta.rules().document().conditionsOf(key, delta.matching());
         // A POST of other metrics leaves the value that has met a condition in place.
         boolean keepsValue = false;
@@ -114,13 +148,18 @@ final class RunRecorder {
             keepsValue |= problem.filter(run -> run.kind() == Run.Kind.CONDITION_MET
                                     && run.detail().equals(condition.text()))
                             .isPresent()
-                    && push.families().stream()
-                            .noneMatch(family -> family.name().equals(condition.metric()));
+                    && push.families().stream().noneMatch(family -> isAbout(condition, family));
             for (MetricFamily family : push.families()) {
-                if (family.name().equals(condition.metric())) {
-                    delta.work().spend(EntryWork.Kind.RULES, SERIES_STEPS * family.metricCount(), 0);
+                if (isAbout(condition, family)) {
+                    isJudged = delta.format().keepsLedgers();
+                    delta.work()
+                            .spend(
+                                    EntryWork.Kind.RULES,
+                                    SERIES_STEPS * family.metricCount() + condition.stepsToMatch(family),
+                                    0);
                     Optional<FailureCondition.Match> match = condition.firstIn(family);
                     if (match.isPresent()) {
+                        history.changeLedger(key.job(), ledger -> ledger.counting(Ledger.Result.FAILED, timeNanos));
                         return Optional.of(Run.ofPush(
                                 Run.Kind.CONDITION_MET,
                                 timeNanos,
@@ -134,7 +173,13 @@ final class RunRecorder {
         boolean isOver = !keepsValue
                 || push.scope() == Command.Scope.GROUP
                 || delta.aggregationOfTotals(key).isPresent();
-        return problem.filter(any -> isOver).map(any -> Run.ofPush(Run.Kind.RECOVERED, timeNanos, 0, "", ""));
+        if (isJudged && isOver && runs.pings().ended().isEmpty()) {
+            history.changeLedger(key.job(), ledger -> ledger.counting(Ledger.Result.OK, timeNanos));
+        }
+        // The good pushes after a failure show how often the job fails.
+        boolean isNews =
+                problem.isPresent() || (isJudged && runs.pushes().stream().anyMatch(Run::isFailure));
+        return isOver && isNews ? Optional.of(Run.ofPush(Run.Kind.RECOVERED, timeNanos, 0, "", "")) : Optional.empty();
     }
 
     void refused(GroupingKey key, Run refusal, List<String> userNames) {

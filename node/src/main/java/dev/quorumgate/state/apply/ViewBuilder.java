@@ -5,6 +5,7 @@ import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.state.delta.EntryFormat;
 import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.runs.Ledger;
 import dev.quorumgate.state.runs.PushHistory;
 import dev.quorumgate.state.runs.RefusedGroups;
 import dev.quorumgate.state.senders.Sender;
@@ -116,6 +117,14 @@ public final class ViewBuilder {
 
     public void marks(int number, byte[] page) {
         history = history.with(history.senders().withMarks(number, page));
+    }
+
+    public void ledger(String job, Ledger ledger) {
+        history = history.with(history.ledgers().with(job, ledger));
+    }
+
+    public void gone(Group group) {
+        history = history.with(history.gone().with(group));
     }
 
     public void proposer(AppliedBatches.Proposer proposer) {

@@ -8,6 +8,7 @@ import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.model.PointPlace;
 import dev.quorumgate.metrics.model.PointStream;
 import dev.quorumgate.metrics.model.RefusedPoints;
+import dev.quorumgate.state.rules.JobSettings;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.select.GroupSelector;
@@ -242,6 +243,8 @@ public sealed interface Command {
             int exitCode,
             long runId,
             String output,
+            JobSettings settings,
+            String mistake,
             boolean checked,
             StoreLimits limits,
             String source)

@@ -140,6 +140,14 @@ public final class EntryFormat {
         return number >= LogFormat.FITTING_KEYS;
     }
 
+    /**
+     * Whether jobs have ledgers, and outlast their groups. In older entries, a failed ping renews the push time, a run id is trusted for longer,
+     * and a condition cannot name a part of a histogram or summary.
+     */
+    public boolean keepsLedgers() {
+        return number >= LogFormat.FITTING_KEYS;
+    }
+
     /** Returns the {@link Groups#storedFormat} after the entry. */
     public int stored() {
         return number >= LogFormat.FITTING_KEYS ? number : 0;

@@ -4,13 +4,22 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.TableRoom;
+import dev.quorumgate.state.rules.Permissions;
+import dev.quorumgate.state.rules.Right;
+import dev.quorumgate.state.rules.Rule;
+import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.runs.Ledger;
+import dev.quorumgate.state.runs.Ledgers;
 import dev.quorumgate.state.runs.PushHistory;
 import dev.quorumgate.state.runs.RefusedGroups;
 import dev.quorumgate.state.runs.Run;
+import dev.quorumgate.state.runs.Runs;
 import dev.quorumgate.state.senders.Senders;
 import dev.quorumgate.state.view.AppliedBatches;
 import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.EntryWork;
+import dev.quorumgate.state.view.GoneGroups;
+import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.state.view.History;
 import dev.quorumgate.state.view.IdempotencyKeys;
@@ -23,6 +32,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 
 /** The next {@link History} while a batch is applied. For one thread. */
 public final class HistoryDelta {
@@ -31,6 +41,7 @@ public final class HistoryDelta {
 
     private static final long KEY_STEPS = 15;
     private static final long JOB_STEPS = 10;
+    private static final long GONE_STEPS = 150;
 
     private final Groups before;
     private final GroupsDelta groups;
@@ -114,6 +125,7 @@ public final class HistoryDelta {
         if (earlier != null && earlier.refusal().kind() == Run.Kind.PING_REFUSED) {
             forgetRefusal(key);
         }
+        forgetGone(key);
         if (isEnd) {
             ran(key);
         }
@@ -130,8 +142,69 @@ public final class HistoryDelta {
         }
     }
 
-    public void forgetRefusals() {
-        history = history.with(RefusedGroups.EMPTY);
+    /** Forgets all that lets a job exist without groups, except the rules. */
+    public void wipe() {
+        work.spendExcused(history.ledgers().byJob().size(), 0);
+        history.ledgers()
+                .byJob()
+                .forEachEntry((job, ledger) -> ledger.description().ifPresent(any -> shrunkJobs.add(job)));
+        history = history.with(RefusedGroups.EMPTY).with(GoneGroups.EMPTY).with(Ledgers.EMPTY);
+    }
+
+    public Ledgers ledgers() {
+        return history.ledgers();
+    }
+
+    /** Changes the ledger of a job, if the format has ledgers. */
+    public void changeLedger(String job, UnaryOperator<Ledger> change) {
+        if (format.keepsLedgers()) {
+            Ledger old = history.ledgers().of(job);
+            work.spendExcused(JOB_STEPS + old.open().size() / 2, job.length());
+            history = history.with(history.ledgers().with(job, change.apply(old.at(timeNanos))));
+        }
+    }
+
+    /** Keeps the runs of a group that leaves the view, if they can matter for its job. */
+    public void keepRuns(Group group) {
+        GroupingKey key = group.key();
+        if (format.keepsLedgers()
+                && (!group.runs().isEmpty()
+                        || history.ledgers().byJob().get(key.job()) != null
+                        || groups.rules()
+                                .document()
+                                .first(key, Rule::timing, groups.matching())
+                                .isPresent())) {
+            work.spendExcused(GONE_STEPS, 4 * group.runs().bytes());
+            history = history.with(history.gone().admitting(group));
+        }
+    }
+
+    /** Returns the runs of a group, or those that it had before it expired. */
+    public Runs runsOf(Group group) {
+        Group gone = history.gone().byKey().isEmpty() || !group.runs().isEmpty()
+                ? null
+                : history.gone().byKey().get(group.key());
+        return gone != null && gone.isExpired() ? gone.runs() : group.runs();
+    }
+
+    public void forgetGone(GroupingKey key) {
+        if (!history.gone().byKey().isEmpty()) {
+            history = history.with(history.gone().without(key));
+        }
+    }
+
+    /** Forgets the gone groups of a job that a client may delete. */
+    public void forgetGone(String job, Permissions client) {
+        for (Group gone : history.gone().ofJob(job)) {
+            work.spendExcused(JOB_STEPS, 0);
+            if (client.may(Right.DELETE, gone.key())) {
+                forgetGone(gone.key());
+            }
+        }
+    }
+
+    private Set<String> expectedJobs(Rules rules) {
+        return format.keepsLedgers() ? rules.expectedJobs() : rules.scheduledJobs();
     }
 
     /**
@@ -203,13 +276,19 @@ public final class HistoryDelta {
     public History finish() {
         history = savepoint();
         if (groups.rules().version() != before.rules().version()) {
-            shrunkJobs.addAll(before.rules().document().scheduledJobs());
+            shrunkJobs.addAll(expectedJobs(before.rules().document()));
         }
         for (String job : shrunkJobs) {
-            if (!groups.rules().document().scheduledJobs().contains(job)
+            if (!expectedJobs(groups.rules().document()).contains(job)
+                    && history.ledgers()
+                            .of(job)
+                            .settings()
+                            .timing()
+                            .filter(timing -> !timing.isNever())
+                            .isEmpty()
                     && !Groups.hasJob(groups.byKey(), job)
                     && !Groups.hasJob(history.trash().byKey(), job)) {
-                history = history.withoutJob(job);
+                history = history.withoutJob(job).with(history.ledgers().with(job, Ledger.EMPTY));
             }
         }
         return history;

@@ -116,6 +116,9 @@ public final class ProcessPoints {
             warn.accept(Warning.Kind.UNKNOWN_START);
             return value;
         }
+        if (!search.beginsRun() && senders.peek(Hash64.mix(process.id(), LEVELS), place.series()) != null) {
+            return value; // it was a level until the rules changed
+        }
         if (process.parent() == 0) {
             return null;
         }

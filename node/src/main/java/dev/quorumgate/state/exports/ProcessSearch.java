@@ -15,6 +15,9 @@ public final class ProcessSearch {
     /** A process with deltas exports nothing while it counts nothing. After a longer gap, its name is taken for that of a new run. */
     private static final long GAP_NANOS_MAX = Duration.ofMinutes(30).toNanos();
 
+    /** The next container may have the same host name and process id. */
+    private static final long PID_GAP_NANOS_MAX = Duration.ofSeconds(150).toNanos();
+
     /** An earlier start is that of a host, or comes from a wrong clock. */
     private static final long FIRST_EXPORT_NANOS_MAX = Duration.ofDays(1).toNanos();
 
@@ -22,6 +25,7 @@ public final class ProcessSearch {
 
     private final SendersDelta senders;
     private final ExportingProcess sent;
+    private final boolean isContinuation;
     private final Slot byTime;
     private final Slot previous;
     private final Slot byName;
@@ -39,6 +43,7 @@ public final class ProcessSearch {
     public ProcessSearch(SendersDelta senders, Command.Export export, long sequence, long nowNanos) {
         this.senders = senders;
         this.sent = export.process().orElseThrow();
+        this.isContinuation = export.isContinuation();
         this.byTime = slot(sent.keys().byTime());
         this.previous = slot(sent.keys().previous());
         this.byName = slot(sent.keys().byName());
@@ -58,7 +63,14 @@ public final class ProcessSearch {
             return new Slot(aside, second, null);
         }
         KnownProcess first = read(key);
-        return first == null || first.isSenderOf(sent) ? new Slot(key, first, null) : new Slot(aside, null, first);
+        if (first == null || first.isSenderOf(sent)) {
+            return new Slot(key, first, null);
+        }
+        long named = Hash64.mix(key, sent.name());
+        KnownProcess namesake = first.name() == sent.name() ? first : read(named);
+        return namesake == null || namesake.isSenderOf(sent)
+                ? new Slot(named, namesake, first)
+                : new Slot(aside, null, first);
     }
 
     private @Nullable KnownProcess read(long id) {
@@ -68,7 +80,8 @@ public final class ProcessSearch {
 
     private boolean continues(KnownProcess namesake, Command.Export export) {
         if (sent.has(Trait.UNIQUE)) {
-            return sent.startNanos() - namesake.timeNanos() <= (sent.has(Trait.CUMULATIVE) ? 0 : GAP_NANOS_MAX);
+            return sent.startNanos() - namesake.timeNanos()
+                    <= (sent.has(Trait.CUMULATIVE) ? 0 : sent.has(Trait.CERTAIN) ? GAP_NANOS_MAX : PID_GAP_NANOS_MAX);
         }
         // Deltas that come this far are no retry.
         return byTime.id == 0
@@ -85,7 +98,7 @@ public final class ProcessSearch {
         long age = sent.timeNanos() - sent.startNanos();
         boolean hasAge = byTime.id != 0 || sent.has(Trait.UNIQUE);
         return new KnownProcess(
-                byTime.id != 0 ? byTime.id : byName.id,
+                byTime.id != 0 && !sent.has(Trait.UNIQUE) ? byTime.id : byName.id,
                 namesake != null && isPart ? namesake.resource() : sent.resource(),
                 namesake != null && isPart ? namesake.isNamed() : sent.has(Trait.NAMED),
                 sent.name(),
@@ -105,6 +118,16 @@ public final class ProcessSearch {
         return process;
     }
 
+    /** Returns whether a new process is perhaps a known one with other attributes, because it has the exact start of one and comes later. */
+    public boolean isInDoubt() {
+        return before == null
+                && process.parent() == 0
+                && sent.has(Trait.CUMULATIVE)
+                && sent.has(Trait.NANOSECONDS)
+                && byTime.other != null
+                && byTime.other.timeNanos() != sent.timeNanos();
+    }
+
     public boolean beginsRun() {
         return before == null;
     }
@@ -117,7 +140,8 @@ public final class ProcessSearch {
     /** Returns whether a point is known to be later than the remembered value of its stream. A large export has parts with one time. */
     boolean follows(PointPlace place) {
         KnownProcess last = before != null ? before : byName.own;
-        return last != null && place.timeNanos() > last.timeNanos();
+        return last != null
+                && (place.timeNanos() > last.timeNanos() || (isContinuation && sent.timeNanos() == last.timeNanos()));
     }
 
     /** Remembers the process, with the next {@link SendersDelta#endAttempt}. */

@@ -9,7 +9,6 @@ import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.state.delta.SendersDelta;
 import dev.quorumgate.state.rules.FailureCondition;
 import dev.quorumgate.state.runs.Run;
-import dev.quorumgate.state.select.Matching;
 import dev.quorumgate.state.senders.KnownProcess;
 import dev.quorumgate.state.senders.StreamValues;
 import java.nio.ByteBuffer;
@@ -18,10 +17,11 @@ import java.util.List;
 import java.util.OptionalDouble;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
 
 /** The values that {@code failed_when} names, as one process has counted them in all its exports. */
 public record RunValues(
-        SendersDelta senders, KnownProcess process, List<FailureCondition> conditions, Matching matching) {
+        SendersDelta senders, KnownProcess process, List<FailureCondition> conditions, LongConsumer work) {
     /** Adds points as they were sent. */
     public void add(ProcessPoints.Placed points, Temporality temporality) {
         MetricFamily family = points.family();
@@ -31,11 +31,12 @@ public record RunValues(
                 continue;
             }
             StreamValues before = valuesOf(condition);
+            work.accept(condition.stepsToMatch(family));
             SortedMap<Long, byte[]> changed = new TreeMap<>();
             MetricCursor point = family.cursor();
             for (int i = 0; point.nextMetric(); i++) {
                 long series = points.places().get(i).series();
-                OptionalDouble sent = condition.valueAt(point, matching);
+                OptionalDouble sent = condition.valueAt(point);
                 if (sent.isPresent() && !Arrays.equals(point.value(), ExportedFamily.noValue())) {
                     byte[] known = changed.getOrDefault(series, before.get(series));
                     double old = known == null ? 0 : ByteBuffer.wrap(known).getDouble();

@@ -6,7 +6,8 @@ import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.proto.client.Metric;
-import dev.quorumgate.state.select.Matching;
+import dev.quorumgate.state.select.GroupSelector;
+import dev.quorumgate.state.select.LabelMatcher;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
@@ -14,9 +15,11 @@ import java.util.OptionalDouble;
 /**
  * A comparison of a pushed metric with a number, from {@code failed_when}. It is met if it is true for any series.
  *
+ * @param metric a name, which may end in the {@code _count} or {@code _sum} of a histogram or summary
+ * @param labels selects the series
  * @param text the comparison for people, with the number as it was written
  */
-public record FailureCondition(String metric, Comparison comparison, double number, String text) {
+public record FailureCondition(String metric, GroupSelector labels, Comparison comparison, double number, String text) {
     /** As in PromQL, only {@code !=} is true for NaN. */
     public enum Comparison {
         EQUAL("=="),
@@ -40,22 +43,44 @@ public record FailureCondition(String metric, Comparison comparison, double numb
     /** A series that meets a condition, with all its labels. */
     public record Match(FailureCondition condition, List<Label> labels, double value) {}
 
-    /** Returns the first series of the metric that meets the condition. A histogram or summary has no single value, and meets none. */
+    /** Returns the first series of a family that meets the condition. */
     public Optional<Match> firstIn(MetricFamily family) {
-        for (MetricCursor series = family.cursor(); family.type().isPlain() && series.nextMetric(); ) {
-            double value = valueOf(series);
-            if (isMetBy(value)) {
-                return Optional.of(new Match(this, series.labels(), value));
+        boolean isAbout = isAbout(family.metadata());
+        for (MetricCursor series = family.cursor(); isAbout && series.nextMetric(); ) {
+            OptionalDouble value = valueAt(series);
+            if (value.isPresent() && isMetBy(value.getAsDouble())) {
+                return Optional.of(new Match(this, series.labels(), value.getAsDouble()));
             }
         }
         return Optional.empty();
     }
 
-    public boolean isAbout(FamilyMetadata family) {
-        return family.type().isPlain() && family.name().equals(metric);
+    /** Returns the name of the histogram or summary that has the metric as a part; an empty text if there can be none. */
+    public String distribution() {
+        return metric.endsWith("_count") || metric.endsWith("_sum") ? metric.substring(0, metric.lastIndexOf('_')) : "";
     }
 
-    public OptionalDouble valueAt(MetricCursor series, Matching matching) {
+    public boolean isAbout(FamilyMetadata family) {
+        return family.name().equals(family.type().isPlain() ? metric : distribution());
+    }
+
+    /** Returns the work to match the labels of a family, which belongs to the format of the log. */
+    public long stepsToMatch(MetricFamily family) {
+        return labels.matchers().isEmpty() ? 0 : family.byteCount() * (1 + labels.programSize() / 8) / 8;
+    }
+
+    /** Returns the value of the current series; empty if its labels do not match. */
+    public OptionalDouble valueAt(MetricCursor series) {
+        List<Label> own = labels.matchers().isEmpty() ? List.of() : series.labels();
+        for (LabelMatcher matcher : labels.cheapestFirst()) {
+            if (!matcher.matches(own.stream()
+                    .filter(label -> label.name().equals(matcher.name()))
+                    .map(Label::value)
+                    .findFirst()
+                    .orElse(""))) {
+                return OptionalDouble.empty();
+            }
+        }
         return OptionalDouble.of(valueOf(series));
     }
 
@@ -75,10 +100,18 @@ public record FailureCondition(String metric, Comparison comparison, double numb
         };
     }
 
-    private static double valueOf(MetricCursor series) {
+    private double valueOf(MetricCursor series) {
         try {
             Metric value = Metric.parser()
                     .parseFrom(series.bytes(), series.valueStart(), series.metricEnd() - series.valueStart());
+            if (value.hasHistogram() || value.hasSummary()) {
+                return metric.endsWith("_sum")
+                        ? value.getHistogram().getSampleSum()
+                                + value.getSummary().getSampleSum()
+                        : Math.max(value.getHistogram().getSampleCountFloat(), (double)
+                                (value.getHistogram().getSampleCount()
+                                        + value.getSummary().getSampleCount()));
+            }
             return value.hasCounter()
                     ? value.getCounter().getValue()
                     : value.hasGauge()

@@ -40,6 +40,7 @@ public final class Rules {
     private final boolean hasLimits;
     private final boolean recordsRuns;
     private final Set<String> scheduledJobs;
+    private final Set<String> expectedJobs;
 
     /**
      * @param text as the operator wrote it
@@ -64,6 +65,8 @@ public final class Rules {
         this.recordsRuns = rules.stream()
                 .anyMatch(rule ->
                         rule.failedWhen().isPresent() || rule.eachGroup().isPresent());
+        this.expectedJobs = Collections.unmodifiableSet(new TreeSet<>(
+                rules.stream().flatMap(rule -> rule.expectedJob().stream()).toList()));
         this.scheduledJobs = Collections.unmodifiableSet(new TreeSet<>(
                 rules.stream().flatMap(rule -> rule.scheduledJob().stream()).toList()));
     }
@@ -113,7 +116,12 @@ public final class Rules {
         return recordsRuns;
     }
 
-    /** Returns the jobs that a rule with a schedule names. */
+    /** See {@link Rule#expectedJob}. */
+    public Set<String> expectedJobs() {
+        return expectedJobs;
+    }
+
+    /** See {@link Rule#scheduledJob}. */
     public Set<String> scheduledJobs() {
         return scheduledJobs;
     }
@@ -177,7 +185,8 @@ public final class Rules {
         return -1;
     }
 
-    private <T> Optional<T> first(GroupingKey key, Function<Rule, Optional<T>> setting, Matching matching) {
+    /** Returns a setting from the first matching rule that has it. */
+    public <T> Optional<T> first(GroupingKey key, Function<Rule, Optional<T>> setting, Matching matching) {
         int position = positionOf(key, setting, matching);
         return position < 0 ? Optional.empty() : setting.apply(rules.get(position));
     }

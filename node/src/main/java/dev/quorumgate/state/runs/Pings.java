@@ -6,6 +6,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * What the pings of one group have reported. Runs can overlap. The limits here belong to the format of the log.
@@ -25,6 +28,13 @@ public record Pings(List<Run> ended, List<Start> open, String log, String output
     private static final long RETRY_NANOS = Duration.ofSeconds(2).toNanos();
 
     private static final long END_RETRY_NANOS = Duration.ofMinutes(10).toNanos();
+
+    /** A shell has the same process id in each container, so these ids come back with the next run. */
+    private static final Set<Long> SMALL_IDS = IntStream.range(0, 100)
+            .mapToObj(pid -> Run.idOfRun(Integer.toString(pid)))
+            .collect(Collectors.toUnmodifiableSet());
+
+    private static final long SMALL_ID_RETRY_NANOS = Duration.ofSeconds(20).toNanos();
 
     /** A start, with the hash of its id; 0 for none. */
     public record Start(long timeNanos, long id) {}
@@ -62,6 +72,29 @@ public record Pings(List<Run> ended, List<Start> open, String log, String output
         return open.stream()
                 .anyMatch(known ->
                         known.id == start.id && (start.id != 0 || start.timeNanos - known.timeNanos < RETRY_NANOS));
+    }
+
+    /** Returns whether a ping that repeats an earlier one belongs to a new run with the same id nevertheless. */
+    public boolean reusesId(Run ping, boolean isEnd) {
+        long since = ping.timeNanos() - (SMALL_IDS.contains(ping.id()) ? SMALL_ID_RETRY_NANOS : END_RETRY_NANOS);
+        return isEnd
+                ? ended.stream()
+                        .filter(run -> run.id() == ping.id())
+                        .reduce((earlier, later) -> later)
+                        .filter(run -> run.value() == ping.value() && run.timeNanos() > since)
+                        .isEmpty()
+                : open.stream().noneMatch(start -> start.id == ping.id() && start.timeNanos > since);
+    }
+
+    /** Takes the id from the open starts that have it, so that no later end belongs to them. */
+    public Pings releasing(long id) {
+        return new Pings(
+                ended,
+                open.stream()
+                        .map(start -> id != 0 && start.id == id ? new Start(start.timeNanos, id - 1) : start)
+                        .toList(),
+                log,
+                output);
     }
 
     public Pings started(Start start) {

@@ -51,12 +51,12 @@ public record Processes(List<Run> runs) {
     /** Adds a run, in place of its earlier state. */
     public Processes with(Run run) {
         List<Run> next = new ArrayList<>(runs);
-        next.removeIf(other -> other.id() == run.id());
+        boolean isKnown = next.removeIf(other -> other.id() == run.id());
         // A process that was running beside a failed one does not make up for it.
-        boolean isBesideFailure = !next.isEmpty()
-                && !run.isFailure()
-                && next.get(next.size() - 1).kind() == Run.Kind.EXPORTED_FAILURE
-                && run.id() < next.get(next.size() - 1).id();
+        Run last = next.isEmpty() ? run : next.get(next.size() - 1);
+        boolean isBesideFailure = !run.isFailure()
+                && last.kind() == Run.Kind.EXPORTED_FAILURE
+                && (run.id() < last.id() || (isKnown && run.beginNanos() < last.timeNanos()));
         next.add(next.size() - (isBesideFailure ? 1 : 0), run);
         if (next.size() > Runs.KEPT) {
             // If each run has too little, one must stay until it is silent.

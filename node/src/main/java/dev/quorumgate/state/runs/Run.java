@@ -66,7 +66,7 @@ public record Run(Kind kind, long timeNanos, long startNanos, long id, double va
         return key.getMostSignificantBits() << 1;
     }
 
-    static boolean isIdOfRun(long id) {
+    public static boolean isIdOfRun(long id) {
         return (id & 1) == 1;
     }
 

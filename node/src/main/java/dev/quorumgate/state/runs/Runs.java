@@ -52,6 +52,14 @@ public record Runs(
                 : Optional.of(pushes.get(pushes.size() - 1)).filter(Run::isFailure);
     }
 
+    /** Returns whether the last run has failed, or has not ended. */
+    public boolean hasTrouble() {
+        return pings.running().isPresent()
+                || pings.last().filter(Run::isFailure).isPresent()
+                || problem().filter(run -> run.kind() == Run.Kind.CONDITION_MET).isPresent()
+                || processes.last(Long.MAX_VALUE).filter(Run::isFailure).isPresent();
+    }
+
     public Runs with(Pings next) {
         return new Runs(next, pushes, times, processes, warnings);
     }
@@ -62,6 +70,15 @@ public record Runs(
 
     public Runs with(Processes next) {
         return new Runs(pings, pushes, times, next, warnings);
+    }
+
+    public Runs without(Warning.Kind kind) {
+        return new Runs(
+                pings,
+                pushes,
+                times,
+                processes,
+                warnings.stream().filter(each -> each.warning.kind() != kind).toList());
     }
 
     public Runs warned(List<Warning> more, long timeNanos) {

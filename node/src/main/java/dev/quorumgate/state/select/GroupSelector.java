@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -86,6 +87,16 @@ public final class GroupSelector {
                 .map(LabelMatcher::value)
                 .filter(job -> !job.isEmpty())
                 .findFirst();
+    }
+
+    /** Returns the labels that all selected groups have. It must name a job. */
+    public GroupingKey commonKey() {
+        Map<String, String> labels = new TreeMap<>();
+        matchers.stream()
+                .filter(matcher -> matcher.operator() == LabelMatcher.Operator.EQUAL
+                        && !matcher.value().isEmpty())
+                .forEach(matcher -> labels.put(matcher.name(), matcher.value()));
+        return GroupingKey.of(labels);
     }
 
     public int programSize() {

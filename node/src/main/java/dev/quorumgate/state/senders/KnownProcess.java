@@ -71,8 +71,8 @@ public record KnownProcess(
 
     /** Returns whether an export with the same key is from this process. Attributes may come and go, but another value needs a proof. */
     public boolean isSenderOf(ExportingProcess sent) {
-        if (sent.resource() == resource) {
-            return true;
+        if (sent.resource() == resource || sent.has(Trait.SIBLING)) {
+            return sent.resource() == resource;
         }
         if (name != 0 && sent.name() != 0 && name != sent.name()) {
             return attributes.size() != sent.attributes().size() && !contradicts(sent.attributes());

@@ -6,7 +6,6 @@ import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.rules.StoreLimits;
-import dev.quorumgate.state.rules.Timing;
 import dev.quorumgate.state.select.Matching;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,22 +40,28 @@ public record ActiveRules(
         return Collections.nCopies(document.list().size(), new Usage(0, 0));
     }
 
-    /** Returns the next version, whose usage is still to be counted. */
-    public ActiveRules replacedBy(Rules next, long timeNanos) {
+    /**
+     * Returns the next version, whose usage is still to be counted.
+     *
+     * @param datesIntervals whether an interval counts as a schedule
+     */
+    public ActiveRules replacedBy(Rules next, long timeNanos, boolean datesIntervals) {
         boolean startsExpiry =
                 document.shortestExpiry().isEmpty() && next.shortestExpiry().isPresent();
         return new ActiveRules(
                 next,
                 version + 1,
                 startsExpiry ? clock.restarted(timeNanos) : clock,
-                scheduledSince(next, timeNanos),
+                scheduledSince(next, timeNanos, datesIntervals),
                 noUsage(next));
     }
 
     /** A schedule keeps its time. Otherwise frequent changes of other rules would hide a job that has never run. */
-    private List<Long> scheduledSince(Rules next, long timeNanos) {
+    private List<Long> scheduledSince(Rules next, long timeNanos, boolean datesIntervals) {
         if (next.list().stream()
-                .noneMatch(rule -> rule.timing().filter(Timing::hasCron).isPresent())) {
+                .noneMatch(rule -> rule.timing()
+                        .filter(timing -> datesIntervals || timing.hasCron())
+                        .isPresent())) {
             return List.of();
         }
         Map<List<?>, Long> known = new HashMap<>();

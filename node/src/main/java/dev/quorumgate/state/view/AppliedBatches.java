@@ -113,7 +113,8 @@ public final class AppliedBatches {
                         i,
                         new Outcome.Rejected(
                                 rejected.cause(), shortened(rejected.reason(), reasons++), rejected.position()));
-            } else if (kept.get(i) instanceof Outcome.Exported exported) {
+            } else if (kept.get(i) instanceof Outcome.Exported exported
+                    && !exported.refused().isEmpty()) {
                 String reason = shortened(exported.refused().reasons().get(0), reasons++);
                 kept.set(
                         i,

@@ -7,10 +7,13 @@ import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.TimeFamilies;
 import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.runs.Pings;
 import dev.quorumgate.state.runs.Run;
 import dev.quorumgate.state.runs.Runs;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -117,6 +120,15 @@ public record Group(
                 ? pushTimeNanos
                 : Math.max(
                         pushTimeNanos, runs.pings().last().map(Run::timeNanos).orElse(0L));
+    }
+
+    /** Returns when the oldest run began that its pings still show, or else the time of its last push. */
+    public long firstRunNanos() {
+        return Stream.concat(
+                        runs.pings().ended().stream().map(Run::beginNanos),
+                        runs.pings().open().stream().map(Pings.Start::timeNanos))
+                .min(Comparator.naturalOrder())
+                .orElse(Math.max(pushTimeNanos, failure.timeNanos));
     }
 
     /** Returns whether the values of this group are totals, because of a rule or of exports. Not for the state machine, which counts its work. */

@@ -4,6 +4,7 @@ import dev.quorumgate.common.text.CodePointOrder;
 import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.state.command.TableRoom;
+import dev.quorumgate.state.runs.Ledgers;
 import dev.quorumgate.state.runs.PushHistory;
 import dev.quorumgate.state.runs.RefusedGroups;
 import dev.quorumgate.state.senders.Senders;
@@ -18,7 +19,9 @@ public final class History {
             AppliedBatches.EMPTY,
             ImportedKeys.EMPTY,
             RefusedGroups.EMPTY,
-            Senders.EMPTY);
+            Senders.EMPTY,
+            Ledgers.EMPTY,
+            GoneGroups.EMPTY);
 
     private final SortedTree<String, PushHistory> jobs;
     private final long jobsHash;
@@ -28,6 +31,8 @@ public final class History {
     private final ImportedKeys imports;
     private final RefusedGroups refused;
     private final Senders senders;
+    private final Ledgers ledgers;
+    private final GoneGroups gone;
 
     private History(
             SortedTree<String, PushHistory> jobs,
@@ -37,7 +42,9 @@ public final class History {
             AppliedBatches batches,
             ImportedKeys imports,
             RefusedGroups refused,
-            Senders senders) {
+            Senders senders,
+            Ledgers ledgers,
+            GoneGroups gone) {
         this.jobs = jobs;
         this.jobsHash = jobsHash;
         this.trash = trash;
@@ -46,6 +53,8 @@ public final class History {
         this.imports = imports;
         this.refused = refused;
         this.senders = senders;
+        this.ledgers = ledgers;
+        this.gone = gone;
     }
 
     /** Returns the pushes by job. A job is forgotten when it has no groups any more, not even in the trash, and no schedule names it. */
@@ -77,6 +86,14 @@ public final class History {
         return senders;
     }
 
+    public Ledgers ledgers() {
+        return ledgers;
+    }
+
+    public GoneGroups gone() {
+        return gone;
+    }
+
     /** Returns the room that the tables take now. */
     public TableRoom usedRoom() {
         return new TableRoom(trash.bytes(), senders.bytes(), keys.byId().size());
@@ -95,31 +112,41 @@ public final class History {
                 + batches.hash()
                 + imports.hash()
                 + refused.hash()
-                + senders.hash();
+                + senders.hash()
+                + ledgers.hash()
+                + gone.hash();
     }
 
     public History with(Trash next) {
-        return new History(jobs, jobsHash, next, keys, batches, imports, refused, senders);
+        return new History(jobs, jobsHash, next, keys, batches, imports, refused, senders, ledgers, gone);
     }
 
     public History with(IdempotencyKeys next) {
-        return new History(jobs, jobsHash, trash, next, batches, imports, refused, senders);
+        return new History(jobs, jobsHash, trash, next, batches, imports, refused, senders, ledgers, gone);
     }
 
     public History with(AppliedBatches next) {
-        return new History(jobs, jobsHash, trash, keys, next, imports, refused, senders);
+        return new History(jobs, jobsHash, trash, keys, next, imports, refused, senders, ledgers, gone);
     }
 
     public History with(ImportedKeys next) {
-        return new History(jobs, jobsHash, trash, keys, batches, next, refused, senders);
+        return new History(jobs, jobsHash, trash, keys, batches, next, refused, senders, ledgers, gone);
     }
 
     public History with(RefusedGroups next) {
-        return new History(jobs, jobsHash, trash, keys, batches, imports, next, senders);
+        return new History(jobs, jobsHash, trash, keys, batches, imports, next, senders, ledgers, gone);
     }
 
     public History with(Senders next) {
-        return new History(jobs, jobsHash, trash, keys, batches, imports, refused, next);
+        return new History(jobs, jobsHash, trash, keys, batches, imports, refused, next, ledgers, gone);
+    }
+
+    public History with(Ledgers next) {
+        return new History(jobs, jobsHash, trash, keys, batches, imports, refused, senders, next, gone);
+    }
+
+    public History with(GoneGroups next) {
+        return new History(jobs, jobsHash, trash, keys, batches, imports, refused, senders, ledgers, next);
     }
 
     public History withJob(String job, PushHistory pushes) {
@@ -131,11 +158,14 @@ public final class History {
                 batches,
                 imports,
                 refused,
-                senders);
+                senders,
+                ledgers,
+                gone);
     }
 
     public History withoutJob(String job) {
-        return new History(jobs.without(job), hashWithout(job), trash, keys, batches, imports, refused, senders);
+        return new History(
+                jobs.without(job), hashWithout(job), trash, keys, batches, imports, refused, senders, ledgers, gone);
     }
 
     private long hashWithout(String job) {

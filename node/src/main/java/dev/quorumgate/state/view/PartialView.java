@@ -23,7 +23,8 @@ final class PartialView {
         }
         History history = view.history()
                 .with(view.history().trash().filter(isKept))
-                .with(view.history().refused().filter(isKept));
+                .with(view.history().refused().filter(isKept))
+                .with(view.history().gone().filter(isKept));
         return new Groups(
                 view.position(),
                 series,

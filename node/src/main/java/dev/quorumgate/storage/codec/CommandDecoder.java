@@ -146,6 +146,8 @@ final class CommandDecoder {
                 ping.getExitCode(),
                 ping.getRunId(),
                 ping.getOutput(),
+                RulesCodec.decodeSettings(ping.getSettings()),
+                ping.getMistake(),
                 ping.getChecked(),
                 decode(ping.getLimits()),
                 ping.getSource());

@@ -72,6 +72,8 @@ final class CommandEncoder implements Command.Cases<dev.quorumgate.proto.log.Com
                         .setExitCode(ping.exitCode())
                         .setRunId(ping.runId())
                         .setOutput(ping.output())
+                        .setSettings(RulesCodec.encodeSettings(ping.settings()))
+                        .setMistake(ping.mistake())
                         .setChecked(ping.checked())
                         .setLimits(encode(ping.limits()))
                         .setSource(ping.source()))

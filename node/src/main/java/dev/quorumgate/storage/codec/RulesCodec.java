@@ -1,5 +1,6 @@
 package dev.quorumgate.storage.codec;
 
+import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.metrics.sum.GaugeMode;
 import dev.quorumgate.proto.log.Rules.Condition;
@@ -7,6 +8,7 @@ import dev.quorumgate.proto.log.Rules.Conditions;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.rules.FailureCondition;
 import dev.quorumgate.state.rules.Grant;
+import dev.quorumgate.state.rules.JobSettings;
 import dev.quorumgate.state.rules.Right;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
@@ -20,9 +22,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /** Encodes and decodes the rules document. */
 public final class RulesCodec {
+    /** None, a nickname, or one line of a crontab without the day L. */
+    private static final Pattern SCHEDULE_OF_FORMAT_7 = Pattern.compile("|@\\w+|([^ ;]+ ){2}[^ ;lL]+( [^ ;]+){2}");
+
     private RulesCodec() {}
 
     public static dev.quorumgate.proto.log.Rules encode(Rules rules) {
@@ -59,6 +65,13 @@ public final class RulesCodec {
         rule.resourceLabels()
                 .ifPresent(names -> encoded.getResourceLabelsBuilder().addAllNames(names));
         rule.levels().ifPresent(names -> encoded.getLevelsBuilder().addAllNames(names));
+        rule.maxDuration().map(Duration::toNanos).ifPresent(encoded::setMaxDurationNanos);
+        rule.failAfter().ifPresent(encoded::setFailAfter);
+        rule.lastSuccess().ifPresent(encoded::setLastSuccess);
+        rule.labels().ifPresent(labels -> {
+            var all = encoded.getLabelsBuilder();
+            labels.forEach(label -> all.addLabelsBuilder().setName(label.name()).setValue(label.value()));
+        });
         if (rule.hasLimits()) {
             encoded.setMaxGroups(rule.limits().groups())
                     .setMaxSeries(rule.limits().series());
@@ -95,7 +108,7 @@ public final class RulesCodec {
 
     /** Returns the lowest format in which all settings have their effect. */
     static int formatOf(dev.quorumgate.proto.log.Rules encoded) {
-        if (encoded.getRulesList().stream().anyMatch(rule -> rule.hasLevels())) {
+        if (encoded.getRulesList().stream().anyMatch(RulesCodec::needsFormat8)) {
             return LogFormat.FITTING_KEYS;
         }
         boolean isBeyondRules = encoded.getRulesList().stream()
@@ -111,38 +124,85 @@ public final class RulesCodec {
         return isBeyondRules ? LogFormat.BOUNDED_WORK : LogFormat.RULES;
     }
 
+    private static boolean needsFormat8(dev.quorumgate.proto.log.Rules.Rule rule) {
+        return rule.hasLevels()
+                || rule.hasMaxDurationNanos()
+                || rule.hasFailAfter()
+                || rule.hasLastSuccess()
+                || rule.hasLabels()
+                || !SCHEDULE_OF_FORMAT_7.matcher(rule.getSchedule()).matches()
+                || rule.getFailedWhen().getConditionsList().stream()
+                        .anyMatch(condition -> condition.getMatchersCount() > 0);
+    }
+
+    public static dev.quorumgate.proto.log.JobSettings encodeSettings(JobSettings settings) {
+        var encoded = dev.quorumgate.proto.log.JobSettings.newBuilder().setWithdraws(settings.withdraws());
+        settings.timing()
+                .ifPresent(timing -> encoded.setExpectedEveryNanos(
+                                timing.interval().toNanos())
+                        .setSchedule(timing.cron())
+                        .setTimezone(timing.zone()));
+        settings.grace().map(Duration::toNanos).ifPresent(encoded::setGraceNanos);
+        settings.maxDuration().map(Duration::toNanos).ifPresent(encoded::setMaxDurationNanos);
+        settings.failAfter().ifPresent(encoded::setFailAfter);
+        return encoded.build();
+    }
+
+    public static JobSettings decodeSettings(dev.quorumgate.proto.log.JobSettings settings) {
+        return new JobSettings(
+                settings.getWithdraws(),
+                optional(
+                        settings.hasExpectedEveryNanos(),
+                        new Timing(
+                                Duration.ofNanos(settings.getExpectedEveryNanos()),
+                                settings.getSchedule(),
+                                settings.getTimezone())),
+                optional(settings.hasGraceNanos(), Duration.ofNanos(settings.getGraceNanos())),
+                optional(settings.hasMaxDurationNanos(), Duration.ofNanos(settings.getMaxDurationNanos())),
+                optional(settings.hasFailAfter(), settings.getFailAfter()));
+    }
+
+    private static <T> Optional<T> optional(boolean isPresent, T value) {
+        return isPresent ? Optional.of(value) : Optional.empty();
+    }
+
     private static Rule decode(dev.quorumgate.proto.log.Rules.Rule rule) throws InvalidSelectorException {
         Map<String, GaugeMode> gauges = new TreeMap<>();
         rule.getGaugesMap().forEach((name, mode) -> gauges.put(name, GaugeMode.valueOf(mode)));
+        List<FailureCondition> conditions = new ArrayList<>();
+        for (Condition condition : rule.getFailedWhen().getConditionsList()) {
+            conditions.add(decode(condition));
+        }
         return new Rule(
                 SelectorCodec.decode(rule.getMatchersList()),
-                rule.hasExpireAfterNanos()
-                        ? Optional.of(new Rule.Expiry(
+                optional(
+                        rule.hasExpireAfterNanos(),
+                        new Rule.Expiry(
                                 Duration.ofNanos(rule.getExpireAfterNanos()),
-                                Duration.ofNanos(rule.getKeepPushTimeNanos())))
-                        : Optional.empty(),
-                rule.hasExpireSeriesAfterNanos()
-                        ? Optional.of(Duration.ofNanos(rule.getExpireSeriesAfterNanos()))
-                        : Optional.empty(),
+                                Duration.ofNanos(rule.getKeepPushTimeNanos()))),
+                optional(rule.hasExpireSeriesAfterNanos(), Duration.ofNanos(rule.getExpireSeriesAfterNanos())),
                 timing(rule),
-                rule.hasGraceNanos() ? Optional.of(Duration.ofNanos(rule.getGraceNanos())) : Optional.empty(),
-                rule.hasEachGroup() ? Optional.of(rule.getEachGroup()) : Optional.empty(),
-                rule.hasFailedWhen()
-                        ? Optional.of(rule.getFailedWhen().getConditionsList().stream()
-                                .map(RulesCodec::decode)
-                                .toList())
-                        : Optional.empty(),
+                optional(rule.hasGraceNanos(), Duration.ofNanos(rule.getGraceNanos())),
+                optional(rule.hasEachGroup(), rule.getEachGroup()),
+                optional(rule.hasFailedWhen(), List.copyOf(conditions)),
                 new StoreLimits(
                         rule.hasMaxGroups() ? rule.getMaxGroups() : StoreLimits.NONE,
                         rule.hasMaxSeries() ? rule.getMaxSeries() : StoreLimits.NONE),
-                rule.hasAggregate()
-                        ? Optional.of(
-                                new Aggregation(rule.getAggregate(), gauges, Set.copyOf(rule.getDropLabelsList())))
-                        : Optional.empty(),
-                rule.hasResourceLabels()
-                        ? Optional.of(List.copyOf(rule.getResourceLabels().getNamesList()))
-                        : Optional.empty(),
-                rule.hasLevels() ? Optional.of(List.copyOf(rule.getLevels().getNamesList())) : Optional.empty());
+                optional(
+                        rule.hasAggregate(),
+                        new Aggregation(rule.getAggregate(), gauges, Set.copyOf(rule.getDropLabelsList()))),
+                optional(
+                        rule.hasResourceLabels(),
+                        List.copyOf(rule.getResourceLabels().getNamesList())),
+                optional(rule.hasLevels(), List.copyOf(rule.getLevels().getNamesList())),
+                optional(rule.hasMaxDurationNanos(), Duration.ofNanos(rule.getMaxDurationNanos())),
+                optional(rule.hasFailAfter(), rule.getFailAfter()),
+                optional(rule.hasLastSuccess(), rule.getLastSuccess()),
+                optional(
+                        rule.hasLabels(),
+                        rule.getLabels().getLabelsList().stream()
+                                .map(label -> new Label(label.getName(), label.getValue()))
+                                .toList()));
     }
 
     private static Optional<Timing> timing(dev.quorumgate.proto.log.Rules.Rule rule) {
@@ -157,15 +217,17 @@ public final class RulesCodec {
     private static Condition encode(FailureCondition condition) {
         return Condition.newBuilder()
                 .setMetric(condition.metric())
+                .addAllMatchers(SelectorCodec.encode(condition.labels()))
                 .setComparison(condition.comparison().name())
                 .setNumber(condition.number())
                 .setText(condition.text())
                 .build();
     }
 
-    private static FailureCondition decode(Condition condition) {
+    private static FailureCondition decode(Condition condition) throws InvalidSelectorException {
         return new FailureCondition(
                 condition.getMetric(),
+                SelectorCodec.decode(condition.getMatchersList()),
                 FailureCondition.Comparison.valueOf(condition.getComparison()),
                 condition.getNumber(),
                 condition.getText());

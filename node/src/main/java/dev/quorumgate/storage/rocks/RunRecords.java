@@ -1,11 +1,14 @@
 package dev.quorumgate.storage.rocks;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.proto.store.JobRecord;
+import dev.quorumgate.proto.store.LedgerRecord;
 import dev.quorumgate.proto.store.RefusedRecord;
 import dev.quorumgate.proto.store.RunRecord;
 import dev.quorumgate.proto.store.RunsRecord;
+import dev.quorumgate.state.runs.Ledger;
 import dev.quorumgate.state.runs.Pings;
 import dev.quorumgate.state.runs.Processes;
 import dev.quorumgate.state.runs.PushHistory;
@@ -13,6 +16,9 @@ import dev.quorumgate.state.runs.RefusedGroups;
 import dev.quorumgate.state.runs.Run;
 import dev.quorumgate.state.runs.Runs;
 import dev.quorumgate.storage.codec.PointsCodec;
+import dev.quorumgate.storage.codec.RulesCodec;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /** Converts the records of the runs of jobs and groups. */
@@ -76,6 +82,46 @@ final class RunRecords {
                 record.getWarningsList().stream()
                         .map(each -> new Runs.Warned(PointsCodec.decodeWarning(each.getWarning()), each.getTimeNanos()))
                         .toList());
+    }
+
+    static byte[] ledger(Ledger ledger) {
+        LedgerRecord.Builder record = LedgerRecord.newBuilder()
+                .addAllCounts(ledger.counts())
+                .setLongestSeconds(ledger.longestSeconds())
+                .setFailedAtNanos(ledger.failedAtNanos());
+        ledger.open()
+                .forEach(run -> record.addOpen(run.id())
+                        .addOpen(run.dueNanos())
+                        .addOpen(run.result().position()));
+        ledger.description()
+                .ifPresent(known -> record.setSettings(RulesCodec.encodeSettings(known.settings()))
+                        .setGroup(ByteString.copyFrom(known.key().encoded()))
+                        .setSource(known.source())
+                        .setSinceNanos(known.sinceNanos()));
+        return record.build().toByteArray();
+    }
+
+    static Ledger ledgerOf(byte[] value) throws InvalidProtocolBufferException {
+        LedgerRecord record = LedgerRecord.parseFrom(value);
+        List<Ledger.Open> open = new ArrayList<>();
+        for (int i = 0; i < record.getOpenCount(); i += 3) {
+            open.add(new Ledger.Open(
+                    record.getOpen(i),
+                    record.getOpen(i + 1),
+                    List.of(Ledger.Result.values()).get((int) record.getOpen(i + 2))));
+        }
+        return new Ledger(
+                List.copyOf(record.getCountsList()),
+                List.copyOf(open),
+                record.getLongestSeconds(),
+                record.getFailedAtNanos(),
+                record.hasSettings()
+                        ? Optional.of(new Ledger.Description(
+                                RulesCodec.decodeSettings(record.getSettings()),
+                                GroupingKey.decode(record.getGroup().toByteArray()),
+                                record.getSource(),
+                                record.getSinceNanos()))
+                        : Optional.empty());
     }
 
     static byte[] refused(RefusedGroups.Entry entry) {

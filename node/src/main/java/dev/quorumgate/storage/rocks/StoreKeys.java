@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keys of the records. The first byte is the kind, in the order in which a start needs them: meta, names, groups, deleted groups, jobs,
- * rules, idempotency keys, proposers, backlog, imported keys, deleted series, refused groups, exporters, forgotten exporters, their marks.
+ * rules, idempotency keys, proposers, backlog, imported keys, deleted series, refused groups, exporters, forgotten exporters, their marks, ledgers, gone groups.
  *
  * <p>The families of a group follow its record: {@code 03 <grouping key> 00 00} and {@code 03 <grouping key> 00 00 <name>}. {@code 00 00} sorts
  * before anything that can follow in a longer grouping key. A single series has the key of its family, {@code FF}, and its labels.
@@ -30,6 +30,8 @@ final class StoreKeys {
     static final byte EXPORTER = 13;
     static final byte FORGOTTEN = 14;
     static final byte MARKS = 15;
+    static final byte LEDGER = 16;
+    static final byte GONE = 17;
 
     /** Ends the name of a family, in which UTF-8 never has it. */
     private static final byte LABELS = (byte) 0xFF;
@@ -92,6 +94,14 @@ final class StoreKeys {
 
     static byte[] marks(int page) {
         return named(MARKS, Integer.toString(page));
+    }
+
+    static byte[] ledger(String job) {
+        return named(LEDGER, job);
+    }
+
+    static byte[] gone(GroupingKey group) {
+        return keyed(GONE, group);
     }
 
     private static byte[] named(byte kind, String name) {

@@ -175,6 +175,12 @@ public final class StoreLoader {
                 case StoreKeys.EXPORTER -> builder.exporter(ExporterRecords.exporterOf(id, records.value()));
                 case StoreKeys.FORGOTTEN -> ExporterRecords.restoreForgotten(id, records.value(), builder);
                 case StoreKeys.MARKS -> builder.marks(Integer.parseInt(id), records.value());
+                case StoreKeys.LEDGER -> builder.ledger(id, RunRecords.ledgerOf(records.value()));
+                case StoreKeys.GONE ->
+                    builder.gone(StoreRecords.groupOf(
+                            StoreKeys.groupOf(records.key()),
+                            GroupRecord.parseFrom(records.value()),
+                            GroupFamilies.none()));
                 case StoreKeys.BACKLOG -> builder.backlog(BacklogRecords.backlogOf(records.value()));
                 case StoreKeys.IMPORTED ->
                     builder.imported(Long.parseLong(id), StoreRecords.importedOf(records.value()));

@@ -46,6 +46,7 @@ final class ViewWriter {
             }
             writeChanges(base, after);
             writeHistory(before.history(), after.history());
+            writeLedgers(before.history(), after.history());
             writeSenders(before.history().senders(), after.history().senders());
             if (!after.rules().equals(before.rules())) {
                 put(StoreKeys.rules(), RuleRecords.rules(after.rules()));
@@ -111,6 +112,19 @@ final class ViewWriter {
             GroupingKey group = Objects.requireNonNull(now == null ? old : now).key();
             writeDeleted(StoreKeys.deletedSeries(id, group), old, now);
         });
+    }
+
+    private void writeLedgers(History before, History after) {
+        after.ledgers()
+                .byJob()
+                .visitDifferences(
+                        before.ledgers().byJob(),
+                        (job, old, now) -> put(StoreKeys.ledger(job), now == null ? null : RunRecords.ledger(now)));
+        after.gone()
+                .byKey()
+                .visitDifferences(
+                        before.gone().byKey(),
+                        (group, old, now) -> put(StoreKeys.gone(group), now == null ? null : StoreRecords.group(now)));
     }
 
     private void writeSenders(Senders before, Senders after) {

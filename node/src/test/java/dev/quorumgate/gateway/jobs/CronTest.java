@@ -36,6 +36,9 @@ class CronTest {
             @monthly           | 2027-02-01T00:00 | 2027-03-01T00:00
             @yearly            | 2028-01-01T00:00 | 2029-01-01T00:00
             @ANNUALLY          | 2028-01-01T00:00 | 2029-01-01T00:00
+            55 23 L * * | 2027-01-31T23:55 | 2027-02-28T23:55
+            0 0 15,L 2 * | 2027-02-15T00:00 | 2027-02-28T00:00
+            0 12 * * *; 17:30 | 2027-01-01T17:30 | 2027-01-02T12:00
             # One of two restricted fields of days is enough.
             0 0 5 * mon        | 2027-01-04T00:00 | 2027-01-05T00:00
             0 0 30 2 mon       | 2027-02-01T00:00 | 2027-02-08T00:00
@@ -54,7 +57,16 @@ class CronTest {
     @ParameterizedTest(name = "[{0}]")
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             ""                     | expected five fields
-            0 0 3 * * *            | got 6
+            0 0 3 * * *            | Quartz or Spring
+            0 0 3 ? * 2-6 | 2-6 there is mon-fri here
+            cron(0 12 ? * 2 *) | AWS counts Sunday as 1
+            0 12 ? * 2 * | the cron of AWS
+            H 2 * * * | Jenkins, whose H is a hash
+            @every 1h | expected_every: 1h
+            0 3 * * * backup.sh | got 6
+            daily Europe/Berlin | with the key timezone
+            2027-*-* 03:00 | its year must be *
+            *:*/15 | a step such as 0/5
             @reboot                | or @daily
             CRON_TZ=UTC 0 3 * * *  | with the key timezone
             60 * * * *             | '60' is no minute; write 0 to 59
@@ -65,7 +77,7 @@ class CronTest {
             0 24 * * *             | '24' is no hour
             0 22-2 * * *           | a rising range
             0 0 0 * *              | '0' is no day of the month; write 1 to 31
-            0 0 L * *              | is no day of the month
+            0 0 15W * *               | is no day of the month
             0 0 * 13 *             | '13' is no month
             0 0 * * 8              | '8' is no day of the week
             0 0 * * monday         | a name such as mon

@@ -44,7 +44,7 @@ class PingTest {
             GET  |                          | backup new
             HEAD | /                        | backup new
             POST | /0?create=1              | backup new
-            PUT  | /instance/fail           | backup new
+            PUT  | /instance/fail/0           | backup new
             GET  | /instance/1/             | backup new
             GET  | /instance/db-1/2         | backup failing, exit_code: exit code 2
             GET  | /path@base64/L3Zhcg/137  | backup failing, exit_code: exit code 137

@@ -132,7 +132,7 @@ class JobRulesApiTest {
 
     @Test
     void theStripShowsAnOutageThatIsShorterThanTheGrace() throws IOException {
-        Instant hour = Instant.now().truncatedTo(ChronoUnit.HOURS).minus(Duration.ofHours(1));
+        Instant hour = Instant.ofEpochSecond(Instant.now().getEpochSecond() / 300 * 300 - 1500);
         scene.at(hour);
         rule("schedule: '*/5 * * * *', grace: 3h");
         for (int minute : new int[] {0, 5, 20, 25}) {

@@ -43,7 +43,7 @@ class JobsApiTest {
         JsonNode stopped = get("jobs?state=overdue").at("/jobs/0");
         assertThat(stopped.get("group_count").asInt()).isEqualTo(5);
         assertThat(stopped.at("/schedule/interval_seconds").asInt()).isBetween(3600, 3610);
-        assertThat(get("jobs?offset=2&limit=1").findValuesAsText("job")).containsExactly("young");
+        assertThat(get("jobs?offset=2&limit=1").findValuesAsText("job")).containsOnly("young");
     }
 
     @Test

@@ -18,6 +18,7 @@ import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.rules.JobSettings;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.runs.Pings;
 import dev.quorumgate.state.runs.Run;
@@ -333,8 +334,17 @@ class BackupImportTest {
     }
 
     private Groups ping(int exitCode, String output) {
-        return run(
-                new Command.Ping(KEY, Command.Signal.EXIT, exitCode, 0, output, true, StoreLimits.UNLIMITED, "host:1"));
+        return run(new Command.Ping(
+                KEY,
+                Command.Signal.EXIT,
+                exitCode,
+                0,
+                output,
+                JobSettings.NONE,
+                "",
+                true,
+                StoreLimits.UNLIMITED,
+                "host:1"));
     }
 
     private void wipe() {

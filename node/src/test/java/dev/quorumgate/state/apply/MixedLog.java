@@ -2,6 +2,7 @@ package dev.quorumgate.state.apply;
 
 import dev.quorumgate.admin.cli.importing.BackupCommands;
 import dev.quorumgate.common.tree.SortedTree;
+import dev.quorumgate.gateway.rules.JobSettingsParser;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.metrics.model.PushedFamily;
@@ -265,6 +266,11 @@ public final class MixedLog {
                 random.nextInt(2),
                 random.nextInt(3),
                 pick(List.of("", "output")),
+                JobSettingsParser.parse(pick(List.of(
+                        Map.of(),
+                        Map.of("schedule", List.of("@daily"), "grace", List.of("1m")),
+                        Map.of("schedule", List.of("none"))))),
+                pick(List.of("", "", "a mistake")),
                 flags.checked(),
                 flags.store(),
                 "test");

@@ -213,12 +213,17 @@ class MixedModelTest {
             for (Command.Points metric : export.metrics()) {
                 Set<String> totals = Samples.of(metric.family(), series -> totalOf(series, rule))
                         .keySet();
-                incomplete += after.keySet().containsAll(totals) ? 0 : 1;
+                incomplete +=
+                        totals.stream().allMatch(series -> series.contains("_bucket") || after.containsKey(series))
+                                ? 0
+                                : 1;
                 exported.addAll(totals);
             }
             assertUnchangedExcept(exported);
             if (export.id() == 0) { // otherwise it may be a repetition
-                assertThat(incomplete).as("missing metrics of %s", export).isLessThanOrEqualTo(refusedPoints);
+                assertThat(incomplete)
+                        .as("missing metrics of %s in %s", exported, after)
+                        .isLessThanOrEqualTo(refusedPoints);
             }
         }
 

@@ -4,6 +4,7 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.LogFormat;
+import dev.quorumgate.state.rules.JobSettings;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.view.Groups;
 import java.util.ArrayList;
@@ -79,6 +80,8 @@ public final class RandomRunLog {
                         pick(List.of(0, 0, 1, -1)),
                         random.nextInt(3) == 0 ? random.nextInt(50) : 0,
                         pick(List.of("", "Grüße\n", "x".repeat(1500))),
+                        JobSettings.NONE,
+                        "",
                         true,
                         StoreLimits.UNLIMITED,
                         "test");

@@ -7,12 +7,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricCursor;
+import dev.quorumgate.metrics.model.RefusedPoints;
 import dev.quorumgate.metrics.model.Warning;
+import dev.quorumgate.metrics.parse.otlp.TestExports;
 import dev.quorumgate.metrics.sum.Gains;
 import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.LogFormat;
+import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.view.Groups;
+import io.opentelemetry.proto.metrics.v1.Metric;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.stream.IntStream;
@@ -166,5 +170,29 @@ class ProcessIdentityTest {
                 .cursor();
         assertThat(total.nextMetric()).isTrue();
         assertThat(Gains.decode(total.value()).getCounter().getValue()).isEqualTo(1002);
+    }
+
+    @Test
+    void aNewResourceBesideAKnownOneIsNotTakenForIt() {
+        rows("id=db table=a", 5);
+        Metric.Builder seven = counter(
+                "rows",
+                CUMULATIVE,
+                TestExports.point(7, "").setStartTimeUnixNano(start).setTimeUnixNano(etl.after(60)));
+        String process = "service.name=etl service.instance.id=db table=";
+        etl.node.export(TestExports.request(
+                TestExports.resource(process + "b", seven), TestExports.resource(process + "a", seven)));
+
+        assertThat(etl.value("rows_total")).isEqualTo(14);
+    }
+
+    @Test
+    void aBatchThatIsSentAgainKeepsItsWarning() {
+        Batch.Origin origin = new Batch.Origin("node", 1, 1);
+        List<Outcome> warned = List.of(new Outcome.Exported(
+                RefusedPoints.NONE, Outcome.Cause.LIMIT, 0, List.of(new Warning(Warning.Kind.FELL, "rows"))));
+
+        assertThat(Groups.EMPTY.history().batches().with(origin, warned, 1).outcomesOf(origin))
+                .contains(warned);
     }
 }

@@ -125,6 +125,8 @@ public final class Views {
         view.history().refused().byKey().forEachEntry((key, entry) -> builder.refused(entry));
         view.history().senders().byId().forEachEntry((id, sender) -> builder.exporter(sender));
         view.history().senders().marks().pages().forEachEntry(builder::marks);
+        view.history().ledgers().byJob().forEachEntry(builder::ledger);
+        view.history().gone().byKey().forEachEntry((key, group) -> builder.gone(group));
         view.history()
                 .senders()
                 .shares()

@@ -193,7 +193,7 @@ public final class Prometheus {
                 .map(alert -> {
                     Map<String, String> labels = new TreeMap<>(alert.labels());
                     String name = labels.remove("alertname");
-                    labels.keySet().removeAll(List.of("__name__", "alertstate", "severity"));
+                    labels.keySet().removeAll(List.of("__name__", "alertstate", "severity", "problem_id"));
                     return name + labels;
                 })
                 .collect(Collectors.toCollection(TreeSet::new));

@@ -143,6 +143,9 @@ public final class JobListVerb extends OnlineVerb {
 
     private void sayDetails(JobSummary job) {
         job.getWarningsList().forEach(warning -> say("warning: " + warning));
+        if (!job.getDescription().isEmpty()) {
+            say(job.getDescription());
+        }
         if (job.getNextNanos() != 0) {
             say("the next run is expected at " + Instant.ofEpochSecond(0, job.getNextNanos()));
         }

@@ -3,6 +3,7 @@ package dev.quorumgate.http.pages.view;
 import dev.quorumgate.gateway.jobs.Due;
 import dev.quorumgate.gateway.jobs.Job;
 import dev.quorumgate.gateway.jobs.PastRun;
+import dev.quorumgate.gateway.rules.RuleKey;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.Label;
@@ -57,12 +58,42 @@ public record JobRow(Job job) {
         return GroupRow.firstLabels(key).stream().skip(1).toList();
     }
 
-    /** When the run was expected that is overdue. */
+    /** When the run was expected that is overdue, unless a failure says why. */
     public Optional<Instant> missed(Instant now) {
-        return job.expectation()
-                .map(Job.Expectation::due)
-                .filter(due -> due.isOverdue(now))
-                .map(Due::expectedAt);
+        return awaited().filter(due -> due.isOverdue(now)).map(Due::expectedAt);
+    }
+
+    /** The run that should have come, and is within its grace. */
+    public Optional<Due> late(Instant now) {
+        return awaited()
+                .filter(due -> isPast(due, now)
+                        && !due.isOverdue(now)
+                        && job.runningSince().isEmpty());
+    }
+
+    /** Whether the next run should have come already. */
+    public boolean isPast(Due due, Instant now) {
+        return now.isAfter(due.expectedAt())
+                && job.expectation().orElseThrow().schedule().isRegular();
+    }
+
+    private Optional<Due> awaited() {
+        return job.expectation().filter(known -> !known.isExplained()).map(Job.Expectation::due);
+    }
+
+    public List<PastRun> latestFirst() {
+        List<PastRun> runs = new ArrayList<>(job.runs());
+        Collections.reverse(runs);
+        return runs;
+    }
+
+    public static String durationOf(PastRun run) {
+        return run.duration().map(Units::duration).orElse("");
+    }
+
+    public String settings() {
+        return String.join(
+                ", ", RuleKey.describe(job.description().orElseThrow().settings()));
     }
 
     public String schedule() {
@@ -80,8 +111,9 @@ public record JobRow(Job job) {
 
     public String dueText() {
         return job.expectation()
-                .map(known -> (known.source().equals("learned") ? "Learned from its runs" : "Set by a rule")
-                        + ". Overdue after " + Format.second(known.due().overdueAt()))
+                .map(known ->
+                        (known.source().equals("learned") ? "Learned from its runs" : "Set by a " + known.origin())
+                                + ". Overdue after " + Format.second(known.due().overdueAt()))
                 .orElse("It takes five runs to learn the interval");
     }
 

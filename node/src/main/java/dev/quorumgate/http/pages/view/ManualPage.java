@@ -67,7 +67,9 @@ public record ManualPage(String html) {
                 .filter(move -> path.startsWith(move.getKey()))
                 .map(move -> move.getValue() + path.substring(move.getKey().length()))
                 .findFirst()
-                .orElse(path);
+                .orElse(path)
+                .replace("QuorumgateGroupOld", "QuorumgateJobOverdue")
+                .replace("QuorumgateGroupFails", "QuorumgateJobFailing");
     }
 
     private static Optional<URL> find(String name) {

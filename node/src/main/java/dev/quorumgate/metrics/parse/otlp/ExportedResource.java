@@ -8,6 +8,9 @@ import dev.quorumgate.metrics.model.RefusedPoints;
 import io.opentelemetry.proto.common.v1.KeyValue;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The metrics of one process in an export.
@@ -26,6 +29,33 @@ public record ExportedResource(
         RefusedPoints refused,
         long fingerprint,
         boolean isDistinct) {
+    /** Returns the resources of one request. Those that a collector has made together must not be taken for one changing process. */
+    static List<ExportedResource> markingSiblings(List<ExportedResource> all) {
+        if (all.size() < 2) {
+            return all;
+        }
+        Map<List<?>, Set<Long>> alike = all.stream()
+                .collect(Collectors.groupingBy(
+                        ExportedResource::moment,
+                        Collectors.mapping(each -> each.process.resource(), Collectors.toSet())));
+        return all.stream()
+                .map(each -> alike.getOrDefault(each.moment(), Set.of()).size() < 2
+                        ? each
+                        : new ExportedResource(
+                                each.job,
+                                each.attributes,
+                                each.process.asSibling(),
+                                each.families,
+                                each.refused,
+                                each.fingerprint,
+                                each.isDistinct))
+                .toList();
+    }
+
+    private List<?> moment() {
+        return List.of(job, process.name(), process.timeNanos());
+    }
+
     /** Returns the job, with those of these labels that the resource has. */
     public GroupingKey key(List<String> labelNames) {
         List<Label> labels = new ArrayList<>(List.of(new Label(GroupingKey.JOB, job)));

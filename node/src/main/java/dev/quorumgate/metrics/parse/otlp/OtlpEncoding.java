@@ -47,10 +47,10 @@ public enum OtlpEncoding {
                             + RESOURCES_MAX,
                     "send smaller batches");
         }
-        return request.getResourceMetricsList().stream()
+        return ExportedResource.markingSiblings(request.getResourceMetricsList().stream()
                 .map(ResourceReader::read)
                 .filter(resource -> resource.points() > 0)
-                .toList();
+                .toList());
     }
 
     private static ExportMetricsServiceRequest protobuf(InputStream body) throws MalformedPushException {

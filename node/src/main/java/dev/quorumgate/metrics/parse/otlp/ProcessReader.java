@@ -17,6 +17,7 @@ final class ProcessReader {
     static final long SECOND = 1_000_000_000;
 
     private static final long MILLISECOND = 1_000_000;
+    private static final long MICROSECOND = 1000;
 
     /** The clock of Windows has this unit, and stands still for up to 16 ms. */
     private static final long TICK = 100;
@@ -126,7 +127,8 @@ final class ProcessReader {
             case UNIQUE -> isUnique;
             case CERTAIN -> isRandom || (!id.isEmpty() && unit < MILLISECOND && has(Trait.CUMULATIVE));
             case CUMULATIVE -> cumulativeStart != Long.MAX_VALUE;
-            case NANOSECONDS -> unit == 1;
+            case SIBLING -> false;
+            case NANOSECONDS -> unit == 1 && cumulativeStart % MICROSECOND != 0;
             case MARKS_UNKNOWN_STARTS ->
                 unit == 1 || (unit == TICK && value("telemetry.sdk.name").isEmpty());
         };
@@ -136,7 +138,8 @@ final class ProcessReader {
         long byName = Hash64.mix(job, name);
         long ifNamed = name == 0 ? 0 : byName;
         if (has(Trait.CUMULATIVE)) {
-            return new ExportingProcess.Keys(Hash64.mix(unit == 1 ? job : byName, cumulativeStart), 0, ifNamed);
+            return new ExportingProcess.Keys(
+                    Hash64.mix(has(Trait.NANOSECONDS) ? job : byName, cumulativeStart), 0, ifNamed);
         }
         // Rounded deltas of two runs in a row would look like those of one process.
         return isUnique || hasRoundedDeltas

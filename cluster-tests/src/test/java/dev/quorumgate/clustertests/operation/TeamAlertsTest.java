@@ -1,0 +1,145 @@
+package dev.quorumgate.clustertests.operation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import com.sun.net.httpserver.HttpServer;
+import dev.quorumgate.clustertests.harness.Build;
+import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.FreePorts;
+import dev.quorumgate.clustertests.harness.Gateway;
+import dev.quorumgate.clustertests.harness.Shell;
+import dev.quorumgate.clustertests.harness.TestCluster;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.programs.ClientTools;
+import dev.quorumgate.clustertests.harness.programs.Prometheus;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Goal: with the shipped alerts and the route of the manual, each team hears of its own failures and missed runs. */
+@ClusterTest
+@Tag("long")
+class TeamAlertsTest {
+    /** The receiver, the summary and the description of each alert, with its link. */
+    private final Map<String, String> messages = new ConcurrentHashMap<>();
+
+    @Test
+    void eachTeamGetsItsOwnMessages(TestRun run) throws Exception {
+        TestCluster cluster = run.cluster().start();
+        cluster.cli()
+                .applyRules(
+                        "rules: [{match: '{job=\"index\"}', expected_every: 1s, grace: 1s, labels: {team: search}}]");
+        startPrometheus(run, cluster, startAlertmanager(run, startWebhook(run)));
+        String ping = cluster.followers().get(0).gateway().url() + "/ping/job/";
+
+        curl(ping + "dump/team/payments/instance/db-1/113");
+        Waiting.until("two messages have arrived", () -> messages.size() >= 2);
+        cluster.cli().require("leader", "transfer", cluster.followers().get(0).name());
+        curl(ping + "dump/team/payments/instance/db-2/KILL");
+        curl(ping + "dump/team/search/instance/db-3/114");
+        curl(ping + "dump/team/search/instance/db-4/0");
+        curl(ping + "invoices/team/payments?expected_every=1s&grace=1s");
+
+        Waiting.untilAsserted(
+                "each team has its messages",
+                () -> assertThat(messages)
+                        .containsOnlyKeys(
+                                "/payments The job dump is failing on db-1. exit code 113 on {instance=\"db-1\",team=\"payments\"}",
+                                "/payments The job dump is failing on db-2. exit code 137 on {instance=\"db-2\",team=\"payments\"}",
+                                "/payments The job invoices is overdue. a run was due at TIME on {team=\"payments\"}",
+                                "/search The job dump is failing on db-3. exit code 114 on {instance=\"db-3\",team=\"search\"}",
+                                "/search The job index is overdue. a run was due at TIME"));
+        for (Map.Entry<String, String> message : messages.entrySet()) {
+            assertThat(curl(message.getValue()))
+                    .contains(">" + message.getKey().split(" ", -1)[3] + "</a>", "Last runs, latest first");
+        }
+    }
+
+    private static String curl(String url) throws Exception {
+        return Shell.require(List.of("curl", "-fsS", "--retry", "3", url));
+    }
+
+    private String startWebhook(TestRun run) throws IOException {
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/", exchange -> {
+            String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+            for (JsonElement alert :
+                    JsonParser.parseString(body).getAsJsonObject().getAsJsonArray("alerts")) {
+                JsonObject texts = alert.getAsJsonObject().getAsJsonObject("annotations");
+                if (texts.has("job_url")) {
+                    messages.put(
+                            exchange.getRequestURI() + " "
+                                    + texts.get("summary").getAsString() + " "
+                                    + texts.get("description").getAsString().replaceFirst("\\S+T\\S+Z", "TIME"),
+                            texts.get("job_url").getAsString());
+                }
+            }
+            exchange.sendResponseHeaders(200, -1);
+            exchange.close();
+        });
+        server.start();
+        run.atEnd(() -> server.stop(0));
+        return "http://127.0.0.1:" + server.getAddress().getPort();
+    }
+
+    private static String startAlertmanager(TestRun run, String webhook) throws Exception {
+        String manual = Files.readString(Build.root().resolve("docs/alerts.md"));
+        String route = manual.substring(manual.indexOf("route:\n"))
+                .split("```", 2)[0]
+                .replace("https://chat.example.org", webhook)
+                .replace("route:\n", "route:\n  group_wait: 1s\n");
+        Path folder = run.folder("alertmanager");
+        String address = "127.0.0.1:" + FreePorts.take();
+        run.process(
+                        "alertmanager",
+                        List.of(
+                                ClientTools.peer("alertmanager").toString(),
+                                "--config.file=" + Files.writeString(folder.resolve("alertmanager.yml"), route),
+                                "--storage.path=" + folder,
+                                "--cluster.listen-address=",
+                                "--web.listen-address=" + address))
+                .start();
+        Waiting.until("Alertmanager is ready", new Gateway(URI.create("http://" + address))::isReady);
+        return address;
+    }
+
+    private static void startPrometheus(TestRun run, TestCluster cluster, String alertmanager) throws Exception {
+        Path folder = run.folder("prometheus");
+        Files.writeString(
+                folder.resolve("alerts.yml"),
+                Files.readString(Build.root().resolve("docker/monitoring/alerts.yml"))
+                        .replace("for: 1m", "for: 2s")
+                        .replace("> 300 unless", "> 1 unless"));
+        Path configuration = Files.writeString(folder.resolve("prometheus.yml"), """
+    global: {scrape_interval: 2s, evaluation_interval: 2s}
+    rule_files: [alerts.yml]
+    alerting: {alertmanagers: [{static_configs: [{targets: ['%s']}]}]}
+    scrape_configs:
+      - {job_name: quorumgate, honor_labels: true, params: {'collect[]': [node]}, static_configs: [{targets: %s}]}
+    """.formatted(
+                        alertmanager,
+                        cluster.all().stream()
+                                .map(node -> "'" + node.gateway().url().replace("http://", "") + "'")
+                                .toList()));
+        Prometheus.start(
+                run,
+                "prometheus",
+                List.of(),
+                configuration,
+                "127.0.0.1:" + FreePorts.take(),
+                List.of("--rules.alert.resend-delay=2s"));
+    }
+}

@@ -1,0 +1,57 @@
+package dev.quorumgate.gateway.jobs;
+
+import dev.quorumgate.common.text.Utf16;
+import dev.quorumgate.metrics.format.NameRules;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.parse.otlp.OtlpNames;
+import dev.quorumgate.state.rules.Rule;
+import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.select.Matching;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** The labels by which people route and silence the alerts about a group: its own, and those of a rule. */
+public final class AlertLabels {
+    /** The scrape or the alert sets these. A grouping label of such a name gets the prefix {@code pushed_}. */
+    public static final List<String> TAKEN =
+            List.of("job", "instance", "pod", "node", "cause", "reason", "problem_id", "alertname");
+
+    public static final int LENGTH_MAX = 200;
+
+    private static final String PREFIX = "pushed_";
+    private static final int OF_GROUP_MAX = 20;
+
+    private AlertLabels() {}
+
+    /** Returns whether a rule may set a label of this name. */
+    public static boolean isFree(String name) {
+        return NameRules.LEGACY.allowsLabel(name)
+                && name.length() <= LENGTH_MAX
+                && !name.startsWith("__")
+                && !name.startsWith(PREFIX)
+                && !TAKEN.contains(name);
+    }
+
+    /**
+     * Returns the labels, of which those of the rule win.
+     *
+     * @param subject the labels of the group that belong into the alert
+     */
+    static SortedMap<String, String> of(GroupingKey subject, GroupingKey group, Rules rules) {
+        SortedMap<String, String> labels = new TreeMap<>();
+        labels.put(PREFIX + GroupingKey.JOB, subject.job());
+        subject.labels().stream()
+                .filter(label -> !label.value().isEmpty() && label.name().length() <= LENGTH_MAX)
+                .limit(OF_GROUP_MAX)
+                .forEach(label -> {
+                    String name = OtlpNames.label(label.name());
+                    labels.putIfAbsent(isFree(name) ? name : PREFIX + name, Utf16.cut(label.value(), LENGTH_MAX));
+                });
+        rules.first(group, Rule::labels, Matching.DIRECT)
+                .orElse(List.of())
+                .forEach(label -> labels.put(label.name(), label.value()));
+        labels.values().removeIf(String::isEmpty);
+        return labels;
+    }
+}

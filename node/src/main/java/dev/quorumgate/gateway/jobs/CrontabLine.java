@@ -1,0 +1,146 @@
+package dev.quorumgate.gateway.jobs;
+
+import dev.quorumgate.common.text.Utf16;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Reads five fields as Debian's cron does, and the last day of a month. It explains the dialects that look alike and mean something else. */
+final class CrontabLine {
+    private static final Map<String, String> NICKNAMES = Map.of(
+            "@hourly",
+            "0 * * * *",
+            "@daily",
+            "0 0 * * *",
+            "@midnight",
+            "0 0 * * *",
+            "@weekly",
+            "0 0 * * 0",
+            "@monthly",
+            "0 0 1 * *",
+            "@yearly",
+            "0 0 1 1 *",
+            "@annually",
+            "0 0 1 1 *");
+
+    private static final Pattern PART = Pattern.compile("(?:[*?]|(\\w{1,9})(?:-(\\w{1,9}))?)(?:/(\\d{1,4}))?");
+    private static final int SUNDAY = 7;
+
+    private enum Field {
+        MINUTE("minute", 0, 59, ""),
+        HOUR("hour", 0, 23, ""),
+        DAY("day of the month", 1, 31, ""),
+        MONTH("month", 1, 12, "jan feb mar apr may jun jul aug sep oct nov dec"),
+        WEEKDAY("day of the week", 0, SUNDAY, "sun mon tue wed thu fri sat");
+
+        private final String title;
+        private final int min;
+        private final int max;
+        private final String names;
+
+        Field(String title, int min, int max, String names) {
+            this.title = title;
+            this.min = min;
+            this.max = max;
+            this.names = names;
+        }
+
+        /** Returns one bit for each value. */
+        long parse(String text) {
+            long bits = 0;
+            for (String part : text.split(",", -1)) {
+                Matcher range = PART.matcher(part);
+                if (!range.matches()) {
+                    throw invalid(part);
+                }
+                String step = range.group(3);
+                int from = range.group(1) == null ? min : number(range.group(1));
+                int to = range.group(2) != null
+                        ? number(range.group(2))
+                        : range.group(1) == null || step != null ? max : from;
+                to = this == WEEKDAY && to == 0 && from > 0 ? SUNDAY : to;
+                int by = step == null ? 1 : Integer.parseInt(step);
+                if (to < from || by == 0 || by > max + 1) {
+                    throw invalid(part);
+                }
+                for (int value = from; value <= to; value += by) {
+                    bits |= 1L << value;
+                }
+            }
+            return bits;
+        }
+
+        private int number(String word) {
+            int position = List.of(names.split(" ", -1)).indexOf(word);
+            int value = position >= 0 ? min + position : word.matches("\\d+") ? Integer.parseInt(word) : -1;
+            if (value < min || value > max) {
+                throw invalid(word);
+            }
+            return value;
+        }
+
+        private IllegalArgumentException invalid(String part) {
+            return new IllegalArgumentException("'" + Utf16.cut(part, 20) + "' is no " + title + "; write " + min
+                    + " to " + max + (names.isEmpty() ? "" : ", a name such as " + names.substring(4, 7))
+                    + ", a rising range, a list, or a step up to */" + (max + 1));
+        }
+    }
+
+    private CrontabLine() {}
+
+    /** @param text in lower case, with single blanks */
+    static CalendarLine parse(String text) {
+        String[] fields = NICKNAMES.getOrDefault(text, text).split(" ", -1);
+        otherDialect(text, fields.length).ifPresent(reason -> {
+            throw new IllegalArgumentException(reason);
+        });
+        long minutes = Field.MINUTE.parse(fields[0]);
+        long hours = Field.HOUR.parse(fields[1]);
+        List<String> listed = new ArrayList<>(List.of(fields[2].split(",", -1)));
+        boolean hasLast = listed.removeIf("l"::equals);
+        long days = listed.isEmpty() ? 0 : Field.DAY.parse(String.join(",", listed));
+        long written = Field.WEEKDAY.parse(fields[4]);
+        // If neither field of days begins with a star, one of them is enough.
+        return new CalendarLine(
+                minutes,
+                hours,
+                days,
+                hasLast ? 1L << 1 : 0,
+                Field.MONTH.parse(fields[3]),
+                written | ((written & 1) << SUNDAY),
+                !fields[2].matches("[*?].*") && !fields[4].matches("[*?].*"));
+    }
+
+    private static Optional<String> otherDialect(String text, int fields) {
+        String sunday = "Sunday as 1, so 2-6 there is mon-fri here; write the days as names";
+        if (text.matches("(cron_)?tz=.*")) {
+            return Optional.of("set the time zone with the key timezone");
+        }
+        if (text.startsWith("@every") || text.startsWith("rate(")) {
+            return Optional.of(
+                    "this is an interval as in Go's cron or AWS, which has no fixed times; write it as in expected_every: 1h");
+        }
+        if (text.startsWith("cron(") || text.matches("(\\S+ ){2}(\\? \\S+ \\S+|\\S+ \\S+ \\?) \\S+")) {
+            return Optional.of(
+                    "this is the cron of AWS. Write its first five fields, without cron() and the year. AWS counts "
+                            + sunday);
+        }
+        if (text.matches(".*\\bh\\b.*")) {
+            return Optional.of(
+                    "this is the cron of Jenkins, whose H is a hash of the job's name. Write the first value of its range, such as '0 2 * * *' for 'H 2 * * *', and a grace that covers the range and the run");
+        }
+        if (text.matches("([-\\d*/,]+ ){3}(\\S+ ){2}([-\\d*?,#l]|sun|mon|tue|wed|thu|fri|sat){1,30}( [-\\d*/,]+)?")) {
+            return Optional.of(
+                    "this is the cron of Quartz or Spring. Leave out the seconds in its first field, and the year. Quartz counts "
+                            + sunday);
+        }
+        return fields == Field.values().length
+                ? Optional.empty()
+                : Optional.of(
+                        "expected five fields as in a crontab (minute, hour, day of the month, month, day of the week), such as '0 3 * * 1-5', or @daily, or systemd's 'Mon..Fri 03:00'; got "
+                                + fields);
+    }
+}

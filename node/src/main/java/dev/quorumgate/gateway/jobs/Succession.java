@@ -1,0 +1,86 @@
+package dev.quorumgate.gateway.jobs;
+
+import dev.quorumgate.state.runs.HostName;
+import dev.quorumgate.state.runs.Runs;
+import dev.quorumgate.state.view.Group;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The groups of a job that differ only in their hosts. They may be a fleet, in which each host counts. Or each run has a new container, and the
+ * latest one speaks for all. In doubt they are a fleet, because a false "ok" is worse than a false alarm.
+ */
+final class Succession {
+    private static final long GENERATED_GAP_NANOS = Duration.ofMinutes(5).toNanos();
+
+    /** The hosts of a new fleet look like containers in their first run, which may be spread over this time. */
+    private static final long PLAIN_GAP_NANOS = Duration.ofHours(1).toNanos();
+
+    private final List<JudgedGroup> settled;
+    private final boolean hasLastingHost;
+    private final Optional<Schedule> schedule;
+
+    Succession(List<JudgedGroup> groups, Optional<Schedule> schedule) {
+        this.settled = groups.stream()
+                .filter(JudgedGroup::isSettled)
+                .sorted(Comparator.comparingLong(each -> each.group().since()))
+                .toList();
+        this.hasLastingHost = !groups.stream().allMatch(JudgedGroup::isOneOff);
+        this.schedule = schedule;
+    }
+
+    /** Returns whether a later container has done the work of this group again. */
+    boolean replaces(Group group, HostName host) {
+        int needed = host.isGenerated() ? 1 : 2;
+        if (settled.size() < needed || (hasLastingHost && !host.isGenerated())) {
+            return false;
+        }
+        if (settled.get(settled.size() - needed).group().since()
+                <= (host.cronJob().isEmpty() ? Math.max(group.since(), group.pushSequence()) : group.since())) {
+            return false;
+        }
+        return !host.cronJob().isEmpty()
+                || latest().group().firstRunNanos() - Math.max(group.firstRunNanos(), group.lastRunNanos())
+                        >= gapNanos(host);
+    }
+
+    /** Returns the time from which another container belongs to a later run. */
+    private long gapNanos(HostName host) {
+        long half = schedule.map(known -> known.interval().toNanos() / 2).orElse(GENERATED_GAP_NANOS);
+        return host.isGenerated()
+                        || schedule.filter(known -> !(known instanceof LearnedSchedule))
+                                .isPresent()
+                ? half
+                : Math.max(half, PLAIN_GAP_NANOS);
+    }
+
+    /** Returns whether any group was replaced. */
+    boolean isOfContainers() {
+        return !settled.isEmpty()
+                && replaces(
+                        settled.get(0).group(),
+                        HostName.of(settled.get(0).group().key()));
+    }
+
+    JudgedGroup latest() {
+        return settled.get(settled.size() - 1);
+    }
+
+    /**
+     * Returns whether each of the latest containers has failed, the oldest one first.
+     *
+     * @param countsRetries false if only the last attempt of a run counts
+     */
+    List<Boolean> results(boolean countsRetries) {
+        Map<Object, Boolean> byRun = new LinkedHashMap<>();
+        for (JudgedGroup each : settled.subList(Math.max(0, settled.size() - Runs.KEPT), settled.size())) {
+            String slot = countsRetries ? "" : HostName.of(each.group().key()).slot();
+            byRun.put(slot.isEmpty() ? each.group().key() : slot, each.fault() != null);
+        }
+        return List.copyOf(byRun.values());
+    }
+}

@@ -1,0 +1,98 @@
+package dev.quorumgate.gateway.rules;
+
+import dev.quorumgate.common.text.Utf16;
+import dev.quorumgate.gateway.jobs.Cron;
+import dev.quorumgate.metrics.format.GoQuote;
+import dev.quorumgate.state.rules.JobSettings;
+import dev.quorumgate.state.rules.Timing;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Reads what a job says about itself in the parameters of a ping. Other parameters have no effect, because tools send their own. */
+public final class JobSettingsParser {
+    private static final String NONE = "none";
+    private static final int SCHEDULE_LENGTH_MAX = 300;
+
+    /** Names that users of other tools write, and ours for them. */
+    private static final List<Map.Entry<String, String>> LOOK_ALIKES = List.of(
+            Map.entry("tz", "timezone"),
+            Map.entry("time_zone", "timezone"),
+            Map.entry("cron", "schedule"),
+            Map.entry("every", "expected_every"),
+            Map.entry("max_runtime", "max_duration"));
+
+    private final Map<String, List<String>> parameters;
+
+    private JobSettingsParser(Map<String, List<String>> parameters) {
+        this.parameters = parameters;
+    }
+
+    /**
+     * Reads the settings.
+     *
+     * @throws IllegalArgumentException with a sentence about the first mistake
+     */
+    public static JobSettings parse(Map<String, List<String>> parameters) {
+        for (Map.Entry<String, String> each : LOOK_ALIKES) {
+            if (parameters.containsKey(each.getKey())) {
+                throw new IllegalArgumentException("write " + each.getValue() + " instead of " + each.getKey());
+            }
+        }
+        JobSettingsParser parser = new JobSettingsParser(parameters);
+        boolean withdraws = parser.text("schedule").equals(NONE)
+                || parser.text("expected_every").equals(NONE);
+        return new JobSettings(
+                withdraws,
+                withdraws ? Optional.empty() : parser.timing(),
+                parser.duration("grace", NONE),
+                parser.duration("max_duration", NONE),
+                parser.value(
+                        "fail_after",
+                        text -> text.equals(NONE) ? Optional.of(0) : RuleValues.failures(text),
+                        RuleValues.FAILURES));
+    }
+
+    private Optional<Timing> timing() {
+        Optional<String> zone = value("timezone", RuleValues::zoneNamed, RuleValues.ZONES);
+        Optional<Timing> every = duration("expected_every", "never").map(Timing::every);
+        if (!parameters.containsKey("schedule")) {
+            if (zone.isPresent()) {
+                throw new IllegalArgumentException("timezone needs schedule in the same ping");
+            }
+            return every;
+        }
+        if (every.isPresent() || text("schedule").length() > SCHEDULE_LENGTH_MAX) {
+            throw new IllegalArgumentException("a ping takes either a schedule of up to " + SCHEDULE_LENGTH_MAX
+                    + " characters, or expected_every");
+        }
+        try {
+            return Optional.of(Timing.by(Cron.parse(text("schedule")).toString(), zone.orElse("UTC")));
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("schedule: " + e.getMessage(), e);
+        }
+    }
+
+    private Optional<Duration> duration(String name, String zero) {
+        return value(
+                name,
+                text -> text.equals(zero)
+                        ? Optional.of(Duration.ZERO)
+                        : RuleValues.duration(text).filter(time -> !time.isZero()),
+                RuleValues.DURATIONS + ", or " + zero);
+    }
+
+    private <T> Optional<T> value(String name, Function<String, Optional<T>> reader, String expected) {
+        return !parameters.containsKey(name)
+                ? Optional.empty()
+                : Optional.of(reader.apply(text(name))
+                        .orElseThrow(() -> new IllegalArgumentException(name + ": expected " + expected + "; got "
+                                + GoQuote.quote(Utf16.cut(text(name), 50)))));
+    }
+
+    private String text(String name) {
+        return String.join(";", parameters.getOrDefault(name, List.of())).strip();
+    }
+}

@@ -1,0 +1,65 @@
+package dev.quorumgate.state.runs;
+
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Label;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * What the labels of a group say about the machine that it runs on. The patterns belong to the format of the log.
+ *
+ * @param role the other labels, which the next container of the same work has too
+ * @param isGenerated whether a label has a value that is made for one container or one run
+ * @param cronJob for the pod of a CronJob in Kubernetes, its name and index; otherwise empty
+ * @param slot for such a pod, its scheduled time, which its retries share
+ */
+public record HostName(GroupingKey role, boolean isGenerated, String cronJob, String slot) {
+    private static final Set<String> LABELS = Set.of(
+            "instance",
+            "host",
+            "hostname",
+            "host_name",
+            "pod",
+            "pod_name",
+            "k8s_pod_name",
+            "container_id",
+            "run",
+            "run_id",
+            "build",
+            "build_id",
+            "pid");
+
+    /** A container of Docker, a UUID, or a pod, whose suffix has no vowels. */
+    private static final Pattern GENERATED = Pattern.compile("[0-9a-f]{12}|-[bcdfghj-np-tv-xz24-9]{5}$");
+
+    private static final Pattern CRON_POD = Pattern.compile("(.+)-([2-9]\\d{7})(-\\d+|)-[a-z0-9]{5}");
+    private static final int LENGTH_MAX = 253;
+
+    public static HostName of(GroupingKey key) {
+        List<Label> role = new ArrayList<>();
+        boolean isGenerated = false;
+        String cronJob = "";
+        String slot = "";
+        for (Label label : key.labels()) {
+            String value =
+                    label.name().equals(GroupingKey.JOB) || label.value().length() > LENGTH_MAX ? "" : label.value();
+            Matcher pod = CRON_POD.matcher(value);
+            if (pod.matches()) {
+                cronJob = pod.group(1) + pod.group(3);
+                slot = pod.group(2);
+                isGenerated = true;
+            } else if (LABELS.contains(label.name())) {
+                isGenerated |= GENERATED.matcher(value).find();
+            } else {
+                role.add(label);
+            }
+        }
+        // Each pod may land on another node.
+        boolean hasPod = !cronJob.isEmpty();
+        role.removeIf(label -> hasPod && label.name().matches("node(_name)?"));
+        return new HostName(GroupingKey.of(role), isGenerated, cronJob, slot);
+    }
+}

@@ -1,0 +1,170 @@
+package dev.quorumgate.state.runs;
+
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Hash64;
+import dev.quorumgate.state.rules.JobSettings;
+import dev.quorumgate.state.rules.Rule;
+import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.select.Matching;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * What is known about a job as a whole: the counts of its runs, and what it says about itself. The constants belong to the format of the log.
+ *
+ * @param counts for each {@link Result}
+ * @param open runs whose result counts once its time has come, unless they report again. So a counter grows without a log entry, and never falls
+ * @param longestSeconds about the longest recent duration, plus one; 0 if none is known
+ * @param failedAtNanos the latest time at which a run has counted as other than ok
+ */
+public record Ledger(
+        List<Long> counts,
+        List<Open> open,
+        long longestSeconds,
+        long failedAtNanos,
+        Optional<Description> description) {
+    public static final Ledger EMPTY = new Ledger(List.of(0L, 0L, 0L), List.of(), 0, 0, Optional.empty());
+
+    private static final int OPEN_MAX = 1000;
+    private static final Duration RUN_LIMIT_MIN = Duration.ofHours(1);
+    private static final Duration FIRST_RUN_LIMIT = Duration.ofHours(12);
+
+    /** What became of a run. */
+    public enum Result {
+        OK(0),
+        FAILED(1),
+        UNFINISHED(2);
+
+        private final int position;
+
+        Result(int position) {
+            this.position = position;
+        }
+
+        public int position() {
+            return position;
+        }
+    }
+
+    /** A run that counts at this time, in Unix nanoseconds. */
+    public record Open(long id, long dueNanos, Result result) {}
+
+    /** The settings, with the group, the client and the time of the ping that has changed them. */
+    public record Description(JobSettings settings, GroupingKey key, String source, long sinceNanos) {
+        private static final int OWN_BYTES = 400;
+
+        long bytes() {
+            return OWN_BYTES
+                    + 2L * key.encoded().length
+                    + settings.timing().map(timing -> timing.cron().length()).orElse(0);
+        }
+    }
+
+    public JobSettings settings() {
+        return description.map(Description::settings).orElse(JobSettings.NONE);
+    }
+
+    public long count(Result result) {
+        return counts.get(result.position);
+    }
+
+    /** Returns the ledger in which the open runs count whose time has come. */
+    public Ledger at(long nowNanos) {
+        Ledger next = this;
+        boolean hasDue = false;
+        for (Open run : open) {
+            if (run.dueNanos < nowNanos) {
+                next = next.counting(run.result, run.dueNanos);
+                hasDue = true;
+            }
+        }
+        return hasDue
+                ? next.withOpen(
+                        open.stream().filter(run -> run.dueNanos >= nowNanos).toList())
+                : this;
+    }
+
+    public Ledger counting(Result result, long timeNanos) {
+        List<Long> next = new ArrayList<>(counts);
+        next.set(result.position, count(result) + 1);
+        return new Ledger(
+                List.copyOf(next),
+                open,
+                longestSeconds,
+                result == Result.OK ? failedAtNanos : Math.max(failedAtNanos, timeNanos),
+                description);
+    }
+
+    public boolean isOpen(long id) {
+        return open.stream().anyMatch(run -> run.id == id);
+    }
+
+    /** Without room, a start is not watched, and another result counts at once. */
+    public Ledger opening(Open run) {
+        Ledger rest = closing(run.id);
+        if (rest.open.size() >= OPEN_MAX) {
+            return run.result == Result.UNFINISHED ? this : counting(run.result, run.dueNanos);
+        }
+        return withOpen(Stream.concat(rest.open.stream(), Stream.of(run)).toList());
+    }
+
+    public Ledger closing(long id) {
+        return isOpen(id) ? withOpen(open.stream().filter(run -> run.id != id).toList()) : this;
+    }
+
+    private Ledger withOpen(List<Open> next) {
+        return new Ledger(counts, next, longestSeconds, failedAtNanos, description);
+    }
+
+    /** Each run makes an earlier long one count a little less. */
+    public Ledger took(Duration duration) {
+        return new Ledger(
+                counts,
+                open,
+                Math.max(duration.toSeconds() + 1, longestSeconds - longestSeconds / 50),
+                failedAtNanos,
+                description);
+    }
+
+    public Ledger with(Optional<Description> next) {
+        return new Ledger(counts, open, longestSeconds, failedAtNanos, next);
+    }
+
+    /** Returns the time that a run of a group may take. A new container has no durations of its own, so those of its job count. */
+    public Duration runLimit(GroupingKey key, Pings pings, Rules rules, Matching matching) {
+        return rules.first(key, Rule::maxDuration, matching)
+                .or(settings()::maxDuration)
+                .or(() -> rules.first(key, Rule::grace, matching))
+                .or(settings()::grace)
+                .orElseGet(() -> pings.ended().stream()
+                        .flatMap(run -> run.duration().stream())
+                        .max(Comparator.naturalOrder())
+                        .or(() ->
+                                Optional.of(Duration.ofSeconds(longestSeconds)).filter(known -> !known.isZero()))
+                        .map(longest ->
+                                Collections.max(List.of(RUN_LIMIT_MIN, Duration.ofMinutes(2 * longest.toMinutes()))))
+                        .orElse(FIRST_RUN_LIMIT));
+    }
+
+    long hash(String job) {
+        long hash = Hash64.mix(Hash64.mix(Hash64.of(job), longestSeconds), failedAtNanos);
+        for (long count : counts) {
+            hash = Hash64.mix(hash, count);
+        }
+        for (Open run : open) {
+            hash = Hash64.mix(Hash64.mix(hash, run.id), run.dueNanos + run.result.position);
+        }
+        return Hash64.mix(
+                hash,
+                description
+                        .map(known -> Hash64.mix(
+                                Hash64.mix(known.settings.hash(), known.key.hash64()),
+                                known.sinceNanos + Hash64.of(known.source)))
+                        .orElse(0L));
+    }
+}

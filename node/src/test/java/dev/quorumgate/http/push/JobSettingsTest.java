@@ -1,0 +1,133 @@
+package dev.quorumgate.http.push;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.gateway.jobs.Job;
+import dev.quorumgate.gateway.jobs.JobJudge;
+import dev.quorumgate.gateway.jobs.JobList;
+import dev.quorumgate.gateway.jobs.JobProblems;
+import dev.quorumgate.gateway.rules.JobSettingsParser;
+import dev.quorumgate.gateway.rules.LostSettings;
+import dev.quorumgate.gateway.rules.RuleWarnings;
+import dev.quorumgate.gateway.rules.RulesParser;
+import dev.quorumgate.http.JobScene;
+import dev.quorumgate.http.TestServer;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.apply.TestReplica;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.rules.JobSettings;
+import dev.quorumgate.state.rules.Permissions;
+import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.rules.StoreLimits;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Goal: a job states its own schedule in a ping. */
+class JobSettingsTest {
+    private JobScene scene;
+    private TestServer server;
+
+    @BeforeEach
+    void start() throws IOException {
+        scene = new JobScene(TestServer.with());
+        server = scene.ago("999H");
+    }
+
+    @AfterEach
+    void stop() {
+        scene.close();
+    }
+
+    private String ping(String ago, String path) throws IOException {
+        return scene.ago(ago).get("/ping/job/" + path).text();
+    }
+
+    @Test
+    void aScheduleOutlastsItsGroupUntilItIsWithdrawn() throws IOException {
+        ping("30H", "a/0?schedule=0+3+*+*+*&schedule=Sat%2012:00&timezone=europe/berlin");
+        ping("30H", "a/log?grace=2h");
+        server.delete("/metrics/job/a");
+
+        assertThat(scene.states()).containsExactly("a overdue");
+        assertThat(scene.job("a").at("/schedule/origin").asText()).isEqualTo("ping");
+        assertThat(scene.job("a").at("/description/settings").toString())
+                .contains("0 3 * * *; Sat 12:00", "Europe/Berlin", "grace: 2h");
+
+        ping("29H", "a?schedule=none");
+        assertThat(scene.states()).containsExactly("a new");
+    }
+
+    @Test
+    void aRuleWins() throws IOException {
+        server.rules("rules: [{match: '{}', expected_every: never, fail_after: 1}]");
+        ping("30H", "a?expected_every=1h");
+        ping("30H", "b/1?fail_after=3");
+
+        assertThat(scene.states()).containsExactly("b failing, exit_code: exit code 1", "a ok");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "schedule=H+2+*+*+*, Jenkins",
+        "schedule=, five fields",
+        "grace=90, such as 90s",
+        "tz=UTC, write timezone",
+        "schedule=daily&timezone=Mars, Europe/Berlin"
+    })
+    void aMistakeIsReportedAndLosesNothing(String query, String advice) throws IOException {
+        ping("2M", "a?expected_every=1h");
+
+        assertThat(ping("1M", "a/7?" + query)).startsWith("OK\nwarning: ").contains(advice);
+        assertThat(scene.states()).containsExactly("a failing, exit_code: exit code 7");
+        assertThat(scene.job("a").at("/schedule/interval_seconds").asInt()).isEqualTo(3600);
+        assertThat(server.get("/").text()).contains(advice);
+    }
+
+    @Test
+    void tenThousandJobsFitAndTheirSeriesAreBounded() {
+        TestReplica replica = new TestReplica();
+        JobSettings daily = JobSettingsParser.parse(Map.of("schedule", List.of("0 3 * * *")));
+        replica.store(IntStream.range(0, 21_000)
+                .mapToObj(i -> new Command.Ping(
+                        GroupingKey.ofJob("nightly-" + i),
+                        Command.Signal.LOG,
+                        0,
+                        0,
+                        "",
+                        daily,
+                        "",
+                        true,
+                        StoreLimits.UNLIMITED,
+                        "host:1"))
+                .toList());
+
+        assertThat(JobList.of(new JobJudge(replica.view(), Permissions.ALL, Instant.now()), any -> true)
+                        .count(Job.State.OVERDUE))
+                .isBetween(15_000, 20_000);
+        assertThat(JobProblems.of(replica.view(), Instant.now()).alerts()).hasSize(JobProblems.ALERTS_MAX);
+    }
+
+    @Test
+    void newRulesNameWhatIsLostOrHidden() throws Exception {
+        String text =
+                "rules: [{match: '{job=~\"etl-.*\"}', expected_every: 7d, failed_when: 'ok == 0'}, {match: '{job=\"etl-orders\"}', schedule: [daily, '12:00']}]";
+        server.rules(text);
+        ping("1M", "etl-users");
+
+        assertThat(RuleWarnings.of(Rules.NONE, RulesParser.parse(text), Map.of()))
+                .singleElement()
+                .asString()
+                .startsWith("schedule of rule 2 never applies");
+        assertThat(LostSettings.of(Rules.NONE, server.log.latest()))
+                .hasSize(2)
+                .allMatch(line -> line.endsWith("\"etl-orders\", \"etl-users\""));
+    }
+}
