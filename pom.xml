@@ -6,7 +6,7 @@
 
   <groupId>dev.quorumgate</groupId>
   <artifactId>quorumgate</artifactId>
-  <version>0.1.0</version>
+  <version>${revision}</version>
   <packaging>pom</packaging>
 
   <name>Quorumgate</name>
@@ -26,6 +26,8 @@
   </modules>
 
   <properties>
+    <!-- The version of the jar, the packages, the image and the chart. Change it with scripts/version. -->
+    <revision>0.2.0</revision>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- What is built from; told by who builds, as scripts/quorumgate does. -->
@@ -40,48 +42,45 @@
     <!-- protoc may be older than the run time, never newer; 4.36.2 has no aarch64 executable. -->
     <protoc.version>4.36.1</protoc.version>
     <grpc.version>1.85.1</grpc.version>
-    <!-- The newest code generator with a Linux executable; its output runs on grpc.version. -->
-    <grpc.codegen.version>1.83.1</grpc.codegen.version>
     <opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
-    <javalin.version>7.2.3</javalin.version>
-    <jetty.version>12.1.14</jetty.version>
-    <prometheus-metrics.version>1.8.0</prometheus-metrics.version>
-    <prometheus-metrics-jvm.version>1.5.0</prometheus-metrics-jvm.version>
+    <javalin.version>7.3.0</javalin.version>
+    <jetty.version>12.1.15</jetty.version>
+    <prometheus-metrics.version>1.10.0</prometheus-metrics.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <bcrypt.version>0.10.2</bcrypt.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <jackson.version>3.2.4</jackson.version>
+    <jackson.version>3.3.0</jackson.version>
     <picocli.version>4.7.7</picocli.version>
     <snappy.version>1.1.10.12</snappy.version>
-    <zstd.version>1.5.7-28</zstd.version>
+    <zstd.version>1.6.0-1</zstd.version>
     <!-- Decides what a log entry deletes: another version may only come with another log format. -->
     <re2j.version>1.8</re2j.version>
-    <jte.version>3.2.4</jte.version>
-    <jte-maven-plugin.version>3.2.3</jte-maven-plugin.version>
+    <jte.version>3.2.5</jte.version>
     <commonmark.version>0.33.0</commonmark.version>
     <java-diff-utils.version>4.18</java-diff-utils.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.6</logback.version>
+    <logback.version>1.6.8</logback.version>
     <jspecify.version>1.0.1</jspecify.version>
 
-    <junit.version>5.14.4</junit.version>
-    <awaitility.version>4.3.0</awaitility.version>
+    <junit.version>5.14.5</junit.version>
+    <awaitility.version>4.4.0</awaitility.version>
     <assertj.version>3.27.7</assertj.version>
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <json-schema-validator.version>1.5.9</json-schema-validator.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <selenium.version>4.52.0</selenium.version>
+    <selenium.version>4.53.0</selenium.version>
     <jazzer.version>0.30.0</jazzer.version>
 
     <error-prone.version>2.42.0</error-prone.version>
     <!-- What gRPC asks for; annotations only, so it need not be the compiler plugin's version. -->
-    <error-prone-annotations.version>2.50.0</error-prone-annotations.version>
+    <error-prone-annotations.version>2.53.0</error-prone-annotations.version>
     <nullaway.version>0.13.8</nullaway.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <!-- To run what fuzzing found needs no instrumentation, which would slow down all tests after it. -->
     <jazzer.hooks>false</jazzer.hooks>
     <!-- Tags of the tests to leave out; empty for none. -->
     <tests.excluded>long</tests.excluded>
+    <coverage.agent/>
   </properties>
 
   <dependencyManagement>
@@ -184,11 +183,6 @@
         </exclusions>
       </dependency>
       <dependency>
-        <groupId>io.prometheus</groupId>
-        <artifactId>prometheus-metrics-instrumentation-jvm</artifactId>
-        <version>${prometheus-metrics-jvm.version}</version>
-      </dependency>
-      <dependency>
         <groupId>org.yaml</groupId>
         <artifactId>snakeyaml</artifactId>
         <version>${snakeyaml.version}</version>
@@ -271,13 +265,13 @@
       <dependency>
         <groupId>com.google.guava</groupId>
         <artifactId>guava</artifactId>
-        <version>33.7.2-jre</version>
+        <version>33.8.0-jre</version>
       </dependency>
       <dependency>
         <!-- gRPC's, whose health and reflection bring an older one along. -->
         <groupId>com.google.code.gson</groupId>
         <artifactId>gson</artifactId>
-        <version>2.14.0</version>
+        <version>2.15.0</version>
       </dependency>
       <dependency>
         <groupId>com.google.errorprone</groupId>
@@ -418,7 +412,7 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>license-maven-plugin</artifactId>
-          <version>2.7.0</version>
+          <version>2.7.1</version>
         </plugin>
         <plugin>
           <groupId>io.github.ascopes</groupId>
@@ -428,12 +422,12 @@
         <plugin>
           <groupId>gg.jte</groupId>
           <artifactId>jte-maven-plugin</artifactId>
-          <version>${jte-maven-plugin.version}</version>
+          <version>${jte.version}</version>
           <dependencies>
             <dependency>
               <groupId>gg.jte</groupId>
               <artifactId>jte-kotlin</artifactId>
-              <version>${jte-maven-plugin.version}</version>
+              <version>${jte.version}</version>
               <exclusions>
                 <!-- 57 MB for templates in Kotlin, of which there are none. -->
                 <exclusion>
@@ -586,6 +580,58 @@
               <execution>
                 <id>default-test</id>
                 <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Writes node/target/site/jacoco, for the tests that run in one process with the node. -->
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>0.8.16</version>
+            <configuration>
+              <propertyName>coverage.agent</propertyName>
+              <includes>
+                <include>dev/quorumgate/**</include>
+              </includes>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>prepare-agent</goal>
+                  <goal>report</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Writes node/target/bom.json, for scripts/release. -->
+      <id>sbom</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>2.9.3</version>
+            <configuration>
+              <outputFormat>json</outputFormat>
+              <projectType>application</projectType>
+              <includeProvidedScope>false</includeProvidedScope>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
               </execution>
             </executions>
           </plugin>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>dev.quorumgate</groupId>
     <artifactId>quorumgate</artifactId>
-    <version>0.1.0</version>
+    <version>${revision}</version>
   </parent>
 
   <artifactId>quorumgate-cluster-tests</artifactId>
@@ -83,7 +83,7 @@
   </dependencies>
 
   <properties>
-    <gson.version>2.14.0</gson.version>
+    <gson.version>2.15.0</gson.version>
     <client.exporter.version>1.5.1</client.exporter.version>
     <client.simpleclient.version>0.16.0</client.simpleclient.version>
     <!-- Two classes at a time. Not for the long tests, many of which need all cores. -->

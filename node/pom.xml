@@ -6,7 +6,7 @@
   <parent>
     <groupId>dev.quorumgate</groupId>
     <artifactId>quorumgate</artifactId>
-    <version>0.1.0</version>
+    <version>${revision}</version>
   </parent>
 
   <artifactId>quorumgate-node</artifactId>
@@ -227,7 +227,7 @@
           <!-- Many of these tests wait for elections and time-outs of nodes in their own JVM. -->
           <forkCount>3</forkCount>
           <!-- The tests are too short for the optimizing compiler to pay off. The serial collector takes the least processor time. -->
-          <argLine>${test.jvm.args} -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC</argLine>
+          <argLine>@{coverage.agent} ${test.jvm.args} -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC</argLine>
         </configuration>
       </plugin>
       <plugin>

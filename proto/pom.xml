@@ -6,7 +6,7 @@
   <parent>
     <groupId>dev.quorumgate</groupId>
     <artifactId>quorumgate</artifactId>
-    <version>0.1.0</version>
+    <version>${revision}</version>
   </parent>
 
   <artifactId>quorumgate-proto</artifactId>
@@ -47,7 +47,7 @@
             <binaryMavenPlugin>
               <groupId>io.grpc</groupId>
               <artifactId>protoc-gen-grpc-java</artifactId>
-              <version>${grpc.codegen.version}</version>
+              <version>${grpc.version}</version>
               <options>@generated=omit</options>
             </binaryMavenPlugin>
           </binaryMavenPlugins>

@@ -6,8 +6,8 @@
 #
 # The machines of your cluster must be able to fetch the image: push it to your registry, and write its name there below, too:
 #
-#   docker tag quorumgate registry.example.org/quorumgate:0.1.0 && docker push registry.example.org/quorumgate:0.1.0
-#   sed 's|image: quorumgate:latest|image: registry.example.org/quorumgate:0.1.0|' docker/kubernetes/quorumgate.yaml | kubectl apply -f -
+#   docker tag quorumgate registry.example.org/quorumgate:0.2.0 && docker push registry.example.org/quorumgate:0.2.0
+#   sed 's|image: quorumgate:latest|image: registry.example.org/quorumgate:0.2.0|' docker/kubernetes/quorumgate.yaml | kubectl apply -f -
 #
 # Clients and Prometheus go to the service "quorumgate", port 9091; nobody but the nodes can reach 9191 and 9192, if the network of
 # your Kubernetes heeds policies. Any namespace will do.

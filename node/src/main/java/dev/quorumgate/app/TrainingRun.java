@@ -30,7 +30,7 @@ import java.util.stream.IntStream;
 
 /**
  * Runs a cluster under load in one JVM, on loopback. The launcher records this run in its class archive. Later starts then find the classes of
- * leaders and followers loaded, and from Java 25 on they compile the hot methods before the first push.
+ * leaders and followers loaded.
  */
 public final class TrainingRun {
     private static final String HOST = "127.0.0.1";

@@ -104,4 +104,11 @@ class DeploymentFilesTest {
                 .getSchema(schema)
                 .validate(json, InputFormat.JSON);
     }
+
+    @Test
+    void theChartHasTheVersionOfTheProgram() {
+        assertThat(Build.root().resolve("docker/helm/quorumgate/Chart.yaml"))
+                .content()
+                .contains("\nversion: " + Build.version() + "\nappVersion: " + Build.version() + "\n");
+    }
 }

@@ -44,6 +44,7 @@ class LauncherTest {
         home = Files.createDirectories(parent.resolve("quorumgate-0.1.0"));
         Files.createDirectories(home.resolve("bin"));
         Files.copy(Build.root().resolve("scripts/launcher"), home.resolve("bin/quorumgate"));
+        Files.createSymbolicLink(home.resolve("bin/launcher.d"), Build.root().resolve("scripts/launcher.d"));
         Path java = Files.createDirectories(parent.resolve("java/bin")).resolve("java");
         assertThat(Files.writeString(java, JAVA).toFile().setExecutable(true)).isTrue();
     }

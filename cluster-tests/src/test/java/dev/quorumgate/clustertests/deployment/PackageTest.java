@@ -60,13 +60,15 @@ class PackageTest {
                 "linux-aarch64",
                 "--output",
                 folder.toString()));
-        String debian = folder.resolve("quorumgate_0.1.0_arm64.deb").toString();
+        String debian =
+                folder.resolve("quorumgate_" + Build.version() + "_arm64.deb").toString();
         Path unpacked = run.folder("unpacked");
         Path installed = run.folder("installed");
         Shell.require(List.of(
                 "tar",
                 "-xzf",
-                folder.resolve("quorumgate-0.1.0-linux-aarch64.tar.gz").toString(),
+                folder.resolve("quorumgate-" + Build.version() + "-linux-aarch64.tar.gz")
+                        .toString(),
                 "-C",
                 unpacked.toString()));
         Shell.require(List.of("dpkg-deb", "-x", debian, installed.toString()));
@@ -80,7 +82,7 @@ class PackageTest {
             assertThat(DocumentsTest.brokenLinks(documents)).isEmpty();
         }
         assertThat(Shell.require(List.of("dpkg-deb", "-f", debian, "Architecture", "Version", "Depends")))
-                .contains("Architecture: arm64", "Version: 0.1.0", "java17-runtime-headless");
+                .contains("Architecture: arm64", "Version: " + Build.version(), "java17-runtime-headless");
         assertThat(Shell.require(List.of("dpkg-deb", "-I", debian, "conffiles")))
                 .isEqualTo("/etc/default/quorumgate\n");
         assertThat(Shell.require(List.of("dpkg-deb", "-c", debian)).lines())
@@ -129,10 +131,10 @@ class PackageTest {
         assertThat(tried.exitCode()).as(tried.output()).isZero();
         assertThat(tried.output()).contains("unpacked elsewhere, pushed to, scraped and stopped");
         assertThat(again.exitCode()).as(again.output()).isZero();
-        String name = "quorumgate-0.1.0-linux-x86_64";
+        String name = "quorumgate-" + Build.version() + "-linux-x86_64";
         Path archive = folder.resolve(name + ".tar.gz");
         assertThat(archive).hasSameBinaryContentAs(run.folder("again").resolve(name + ".tar.gz"));
-        String debian = "quorumgate_0.1.0_amd64.deb";
+        String debian = "quorumgate_" + Build.version() + "_amd64.deb";
         assertThat(folder.resolve(debian))
                 .hasSameBinaryContentAs(run.folder("again").resolve(debian));
         Shell.require(List.of("tar", "-xzf", archive.toString(), "-C", folder.toString()));

@@ -35,11 +35,20 @@ class PlatformsTest {
 
     /** A newer bash accepts all of this even in its mode for 3.2. */
     @ParameterizedTest
-    @ValueSource(strings = {"quorumgate", "launcher", "cluster", "test"})
+    @ValueSource(
+            strings = {
+                "quorumgate",
+                "launcher",
+                "cluster",
+                "test",
+                "launcher.d/java.sh",
+                "launcher.d/memory.sh",
+                "launcher.d/archive.sh"
+            })
     void usesNoSyntaxThatMacOsLacks(String script) {
         assertThat(Build.root().resolve("scripts").resolve(script))
                 .content()
-                .contains("((BASH_VERSINFO[0] >= 5)) || set +u")
+                .contains(script.endsWith(".sh") ? "shell=bash" : "((BASH_VERSINFO[0] >= 5)) || set +u")
                 .doesNotContain(
                         "mapfile", "readarray", "coproc", "&>>", "|&", ";&", "[[ -v", "wait -n", "[-1]", "(|", "|)")
                 .doesNotContainPattern("(declare|local) -[Agnlu]|\\{\\w+}[<>]|\\$\\{\\w+(\\[[^]]*])?[,^@]");

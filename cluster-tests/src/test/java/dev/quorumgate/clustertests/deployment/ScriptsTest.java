@@ -56,7 +56,7 @@ class ScriptsTest {
         assertThat(serve(run, "QUORUMGATE_JAVA_OPTS=")).noneMatch(line -> line.contains("preparing fast starts"));
     }
 
-    /** The run that makes the archive takes half a minute. */
+    /** The run that makes the archive starts a whole cluster. */
     @Tag("long")
     @Test
     void servesWithAClassArchive(TestRun run) throws Exception {

@@ -11,6 +11,7 @@ import dev.quorumgate.clustertests.harness.machine.NamespaceNetwork;
 import dev.quorumgate.clustertests.harness.machine.SmallDisk;
 import dev.quorumgate.clustertests.history.PushLoad;
 import dev.quorumgate.clustertests.history.Scenario;
+import dev.quorumgate.clustertests.history.ShortRuns;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumMap;
@@ -62,6 +63,9 @@ class ChaosTest {
         Faults faults = new Faults(run, cluster, network, disks, scenario.watch(), random);
         PushLoad safe = scenario.load(cluster.all());
         PushLoad reckless = scenario.recklessLoad(cluster.all());
+        ShortRuns shortRuns =
+                new ShortRuns(cluster.all().stream().map(ClusterNode::gateway).toList());
+        run.atEnd(shortRuns::close);
         Map<Faults.Kind, Integer> counts = new EnumMap<>(Faults.Kind.class);
 
         while (Instant.now().isBefore(end)) {
@@ -85,7 +89,7 @@ class ChaosTest {
         }
         reckless.awaitMore(1);
 
-        run.note("faults: " + counts);
+        run.note("faults: " + counts + "; runs with an export and a ping: " + shortRuns.finish());
         scenario.endAndCheck();
     }
 }

@@ -20,6 +20,11 @@ public final class Build {
         return ROOT;
     }
 
+    /** The version of the packaged node. */
+    public static String version() {
+        return nodeJar().getFileName().toString().replaceAll("^quorumgate-node-|\\.jar$", "");
+    }
+
     /** This module's folder for what a build makes. */
     public static Path target() {
         return ROOT.resolve("cluster-tests/target");

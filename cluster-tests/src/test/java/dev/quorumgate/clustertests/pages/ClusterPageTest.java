@@ -2,6 +2,7 @@ package dev.quorumgate.clustertests.pages;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.TestCluster;
@@ -30,7 +31,7 @@ class ClusterPageTest {
         browser.await("#answering", "3 of 3");
         for (ClusterNode node : cluster.all()) {
             browser.await(member(node), "ready");
-            browser.await(member(node), "0.1.0");
+            browser.await(member(node), Build.version());
         }
 
         leader.kill();

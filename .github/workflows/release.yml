@@ -1,0 +1,30 @@
+name: release
+on:
+  push: {tags: ['v*']}
+permissions: {contents: read}
+jobs:
+  build:
+    strategy:
+      matrix:
+        include:
+          - {part: files, machine: ubuntu-24.04}
+          - {part: image, machine: ubuntu-24.04}
+          - {part: image, machine: ubuntu-24.04-arm}
+    runs-on: ${{ matrix.machine }}
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+      - run: scripts/release ${{ matrix.part }} "$GITHUB_REF_NAME"
+      - uses: actions/upload-artifact@v4
+        with: {name: '${{ matrix.part }}-${{ matrix.machine }}', path: target/release}
+  draft:
+    needs: build
+    runs-on: ubuntu-24.04
+    permissions: {contents: write}
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/download-artifact@v5
+        with: {path: target/release, merge-multiple: true}
+      - run: scripts/release checksums
+      - run: gh release create "$GITHUB_REF_NAME" --draft --verify-tag --notes 'See docs/operating/upgrades.md.' target/release/*
+        env: {GH_TOKEN: '${{ github.token }}'}

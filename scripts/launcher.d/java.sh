@@ -1,0 +1,45 @@
+# shellcheck shell=bash disable=SC2034,SC2154 # it shares its variables with the launcher
+# Finds a Java, and sets $java and $java_version.
+minimum=17
+
+# The feature version of a JDK or JRE, or 0 for another folder. Most have it in a file, and running them takes longer than some commands.
+version_of() {
+  local line release text
+  release=$(resolve "$1") && release=${release%/bin/java}/release
+  if [[ -x $1 && -r $release ]]; then
+    while IFS= read -r line; do
+      if [[ $line =~ ^JAVA_VERSION=\"([0-9]+) ]]; then
+        printf '%s' "${BASH_REMATCH[1]}"
+        return
+      fi
+    done <"$release"
+  fi
+  text=$("$1" -version 2>&1 | sed -n 's/.* version "\([0-9]*\)[."].*/\1/p; s/.* version "\([0-9]*\)".*/\1/p' | head -n 1) || true
+  printf '%s' "${text:-0}"
+}
+
+find_java() {
+  local candidate best='' best_version=0 version
+  if [[ -n ${JAVA_HOME:-} ]]; then
+    version=$(version_of "$JAVA_HOME/bin/java")
+    ((version >= minimum)) || die "JAVA_HOME='$JAVA_HOME' is not a Java of version $minimum or newer; unset or correct it"
+    java=$JAVA_HOME/bin/java java_version=$version
+    return
+  fi
+  if [[ -x $home/jre/bin/java ]]; then
+    java=$home/jre/bin/java java_version=$(version_of "$home/jre/bin/java")
+    return
+  fi
+  for candidate in "$(command -v java || true)" /usr/lib/jvm/*/bin/java \
+    {"${HOME:-}",}/Library/Java/JavaVirtualMachines/*/Contents/Home/bin/java {/opt/homebrew,/usr/local}/opt/openjdk*/bin/java; do
+    [[ -x $candidate ]] || continue
+    # On macOS, this is a stub that runs one of the others, or asks the user to install Java.
+    [[ $OSTYPE != darwin* || $candidate != /usr/bin/java ]] || continue
+    version=$(version_of "$candidate")
+    if ((version > best_version)); then
+      best=$candidate best_version=$version
+    fi
+  done
+  ((best_version >= minimum)) || die "no Java of version $minimum or newer found; install one (Debian: apt-get install openjdk-17-jdk-headless; macOS: brew install openjdk) or set JAVA_HOME"
+  java=$best java_version=$best_version
+}
