@@ -13,6 +13,7 @@ import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.PushCommands;
 import dev.quorumgate.state.command.PushRules;
+import dev.quorumgate.state.rules.JobSettings;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.storage.backup.BackupManifest;
@@ -139,10 +140,32 @@ public final class SampleJobs {
     private void ping(int hoursAgo, String job, int minutes, int exitCode, String output) {
         GroupingKey key = GroupingKey.ofJob(job);
         Duration start = Duration.ofHours(hoursAgo);
-        add(start, new Command.Ping(key, Command.Signal.START, 0, 0, "", true, StoreLimits.UNLIMITED, SOURCE));
+        add(
+                start,
+                new Command.Ping(
+                        key,
+                        Command.Signal.START,
+                        0,
+                        0,
+                        "",
+                        JobSettings.NONE,
+                        "",
+                        true,
+                        StoreLimits.UNLIMITED,
+                        SOURCE));
         add(
                 start.minusMinutes(minutes),
-                new Command.Ping(key, Command.Signal.EXIT, exitCode, 0, output, true, StoreLimits.UNLIMITED, SOURCE));
+                new Command.Ping(
+                        key,
+                        Command.Signal.EXIT,
+                        exitCode,
+                        0,
+                        output,
+                        JobSettings.NONE,
+                        "",
+                        true,
+                        StoreLimits.UNLIMITED,
+                        SOURCE));
     }
 
     private void push(int hoursAgo, String job, String instance, String text) throws Exception {

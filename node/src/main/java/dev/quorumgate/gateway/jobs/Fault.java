@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param output the end of the output of the run; empty if there is none
  */
 public record Fault(Cause cause, GroupingKey key, long timeNanos, String reason, String source, String output) {
+    private static final String OF_GAUGE = " (last_success)";
+
     /** The kinds of faults. */
     public enum Cause {
         REFUSED,
@@ -61,7 +63,12 @@ public record Fault(Cause cause, GroupingKey key, long timeNanos, String reason,
     }
 
     static Fault ofGauge(Group group, String reason) {
-        return new Fault(Cause.CONDITION, group.key(), group.pushTimeNanos(), reason, "", "");
+        return new Fault(Cause.CONDITION, group.key(), group.pushTimeNanos(), reason + OF_GAUGE, "", "");
+    }
+
+    /** Returns whether it is the failure of one run, which {@code fail_after} counts. */
+    boolean isOfRun() {
+        return cause != Cause.REFUSED && !reason.endsWith(OF_GAUGE);
     }
 
     static Fault unfinished(GroupingKey key, Pings.Start start, Duration limit, String log) {

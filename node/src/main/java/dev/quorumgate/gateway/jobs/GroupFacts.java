@@ -2,14 +2,13 @@ package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.common.tree.Leaf;
 import dev.quorumgate.metrics.model.GroupingKey;
-import dev.quorumgate.metrics.model.MetricCursor;
-import dev.quorumgate.metrics.sum.Gains;
 import dev.quorumgate.state.rules.FailureCondition;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.runs.Pings;
 import dev.quorumgate.state.runs.Processes;
 import dev.quorumgate.state.runs.Run;
+import dev.quorumgate.state.select.LastSuccess;
 import dev.quorumgate.state.select.Matching;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamily;
@@ -47,9 +46,6 @@ record GroupFacts(
         List<FailureCondition> ofProcesses) {
     /** The facts of nearly all groups. */
     private static final GroupFacts PLAIN = new GroupFacts(null, -1, false, null, null, false, 0, 0, List.of());
-
-    /** A higher Unix time is in milliseconds. */
-    private static final double SECONDS_MAX = 1e11;
 
     /** The facts of a leaf under one version of the rules. A leaf with only plain groups has an empty list. */
     private record OfLeaf(long rulesVersion, List<GroupFacts> facts) {}
@@ -91,15 +87,13 @@ record GroupFacts(
                         .orElse(null)
                 : null;
         List<Run> processes = group.runs().processes().runs();
-        Optional<String> gauge = document.first(group.key(), Rule::lastSuccess, Matching.DIRECT)
-                .filter(any -> !group.isExpired()
-                        && group.pushTimeNanos() != 0
-                        && group.families().size() > 0);
-        long lastSuccess = gauge.map(name -> timeIn(group, name)).orElse(0L);
+        Optional<String> gauge = document.first(group.key(), Rule::lastSuccess, Matching.DIRECT);
+        Optional<Long> success = gauge.flatMap(name -> LastSuccess.of(group, name));
+        long lastSuccess = success.orElse(0L);
         Fault fault = fault(group, document);
         GroupFacts facts = new GroupFacts(
-                fault == null && gauge.isPresent() && lastSuccess == 0
-                        ? Fault.ofGauge(group, gauge.get() + " has no time of a success (last_success)")
+                fault == null && success.isPresent() && lastSuccess == 0
+                        ? Fault.ofGauge(group, gauge.orElseThrow() + " has no time of a success")
                         : fault,
                 rule,
                 isAlone,
@@ -119,21 +113,6 @@ record GroupFacts(
                         ? document.conditionsOf(group.key(), Matching.DIRECT)
                         : List.of());
         return facts.equals(PLAIN) ? PLAIN : facts;
-    }
-
-    /** Returns the earliest time in a gauge; 0 if there is none. */
-    private static long timeIn(Group group, String name) {
-        GroupFamily held = group.families().get(name);
-        double earliest = held == null ? 0 : Double.MAX_VALUE;
-        for (MetricCursor series =
-                        held == null ? new MetricCursor() : held.family().cursor();
-                series.nextMetric(); ) {
-            var value = Gains.decode(series.value());
-            earliest = Math.min(
-                    earliest, value.getGauge().getValue() + value.getUntyped().getValue());
-        }
-        double seconds = earliest > SECONDS_MAX ? earliest / 1000 : earliest;
-        return seconds > 0 && seconds <= SECONDS_MAX ? (long) seconds : 0;
     }
 
     /** Returns whether the group may be failing at some time without a further push. */

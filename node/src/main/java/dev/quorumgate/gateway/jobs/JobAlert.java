@@ -4,7 +4,7 @@ import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.Label;
-import dev.quorumgate.state.runs.HostName;
+import dev.quorumgate.state.select.HostName;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,7 +1,7 @@
 package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.metrics.model.GroupingKey;
-import dev.quorumgate.state.runs.HostName;
+import dev.quorumgate.state.select.HostName;
 import dev.quorumgate.state.view.Group;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -60,19 +60,20 @@ final class JobFaults {
                         : judge.nowNanos() - judge.runLimit(group).toNanos()));
         GroupingKey subject = group.key();
         HostName host = fault == null || judged.facts().isAlone() ? null : HostName.of(group.key());
-        if (host != null && (judged.isOneOff() || host.isGenerated())) {
+        if (host != null
+                && (judged.isOneOff() || !host.cronJob().isEmpty() || (host.isGenerated() && !judged.hasSucceeded()))) {
             Succession succession = successionOf(judged, host, needed);
             if (succession.replaces(group, host)) {
                 return;
             }
-            if (!judged.hasSucceeded() && (host.isGenerated() || succession.isOfContainers())) {
+            if (host.isGenerated() || succession.isOfContainers()) {
                 subject = host.role();
                 results.add(needed > 1 ? succession.results(true) : List.of());
             }
         }
         if (fault != null
                 && (needed == 1
-                        || fault.cause() == Fault.Cause.REFUSED
+                        || !fault.isOfRun()
                         || results.stream().anyMatch(each -> each.size() - 1 - each.lastIndexOf(false) >= needed))) {
             failing.add(new Counted(fault, subject));
         } else if (needed == 1) {

@@ -109,7 +109,10 @@ public final class JobJudge {
 
     Optional<Duration> graceOf(GroupingKey key) {
         return (rules.judgesAny() ? rules.document().graceOf(key) : Optional.<Duration>empty())
-                .or(() -> ledger(key.job()).settings().grace());
+                .or(() -> ledger(key.job())
+                        .settings()
+                        .grace()
+                        .filter(any -> rules.document().positionOf(key, Rule::timing) < 0));
     }
 
     int failAfter(GroupingKey key) {
@@ -207,9 +210,7 @@ public final class JobJudge {
                 ? fault
                 : unmetBySuccess(group, facts)
                         .map(any -> Fault.ofGauge(
-                                group,
-                                "its last success was at " + Instant.ofEpochSecond(facts.lastSuccess())
-                                        + " (last_success)"))
+                                group, "its last success was at " + Instant.ofEpochSecond(facts.lastSuccess())))
                         .orElse(null);
     }
 

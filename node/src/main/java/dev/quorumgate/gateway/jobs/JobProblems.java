@@ -22,7 +22,8 @@ public record JobProblems(
         List<Map.Entry<String, Duration>> overdue,
         List<Fault> failing,
         List<JobAlert> alerts,
-        List<Map.Entry<String, Ledger>> counts) {
+        List<Map.Entry<String, Ledger>> counts,
+        long nowNanos) {
     /** The length of each list, which bounds the series of a scrape. */
     public static final int JOBS_MAX = 1000;
 
@@ -52,7 +53,7 @@ public record JobProblems(
             }
             missed.ifPresent(due -> overdue.offer(Map.entry(job.name(), Duration.between(due.overdueAt(), now))));
         });
-        return new JobProblems(overdue.sorted(), failing.sorted(), alerts.sorted(), counts(judge));
+        return new JobProblems(overdue.sorted(), failing.sorted(), alerts.sorted(), counts(judge), judge.nowNanos());
     }
 
     private static List<Map.Entry<String, Ledger>> counts(JobJudge judge) {
@@ -63,7 +64,7 @@ public record JobProblems(
                 JOBS_MAX);
         judge.view().history().ledgers().byJob().forEachEntry((job, ledger) -> {
             if (judge.seesAllOf(job)) {
-                first.offer(Map.entry(job, ledger.at(judge.nowNanos())));
+                first.offer(Map.entry(job, ledger));
             }
         });
         return first.sorted();

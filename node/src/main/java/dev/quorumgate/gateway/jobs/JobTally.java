@@ -7,6 +7,7 @@ import dev.quorumgate.state.rules.Timing;
 import dev.quorumgate.state.runs.Ledger;
 import dev.quorumgate.state.runs.PushHistory;
 import dev.quorumgate.state.view.Group;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -23,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 /** Adds up the groups of one job to its state. For one thread, and for one use. */
 final class JobTally {
     private static final int SILENT_NAMED_MAX = 20;
+
+    /** A weekly job has run again by then. */
+    private static final long UNEXPECTED_NANOS = Duration.ofDays(8).toNanos();
 
     private final JobJudge judge;
     private final String name;
@@ -103,22 +107,26 @@ final class JobTally {
         faults().add(refusal);
     }
 
-    /** Adds the groups that have expired, after all stored ones. A job that no rule expects ends with its history. */
+    /** Adds the groups that have expired, after all stored ones. Those of a job that nothing expects count only for a while. */
     JobTally withGone() {
         for (JudgedGroup gone : judge.goneGroups(name)) {
             Group group = gone.group();
             int rule = gone.facts().rule();
             boolean isExpected = rule >= 0 && judge.rules().schedule(rule).isPresent();
-            if (group.isExpired()
-                    && (isExpected
-                            || judge.history(name).isPresent()
-                            || !judge.ledger(name).equals(Ledger.EMPTY))) {
+            boolean counts = isExpected
+                    || judge.history(name).isPresent()
+                    || stated.isPresent()
+                    || judge.nowNanos() - Math.max(group.firstRunNanos(), group.lastRunNanos()) < UNEXPECTED_NANOS;
+            if (counts && (group.isExpired() || groups > 0)) {
                 faults().add(gone);
                 lastRunNanos = Math.max(lastRunNanos, group.lastRunNanos());
                 runEndsBy = Math.max(runEndsBy, judge.runEndsBy(group, gone.facts()));
                 if (isExpected
                         && (groups == 0 || !gone.facts().isAlone())
-                        && !(groups == 0 && unmatched.contains(rule))) {
+                        && !(groups == 0
+                                && unmatched.equals(List.of(rule))
+                                && judge.rules().naming(name).size() == 1)
+                        && (group.isExpired() || (lastByRule != null && lastByRule.containsKey(rule)))) {
                     ranBy(rule, group);
                     unmatched =
                             unmatched.stream().filter(other -> other != rule).toList();
@@ -215,27 +223,28 @@ final class JobTally {
 
     /** Returns the missing runs for which no failure is the reason. */
     List<Expected> missing() {
-        Map<GroupingKey, Long> silencing = silencingFailures();
+        Map<Object, Long> silencing = silencingFailures();
         return expectations().stream()
                 .filter(expected -> expected.due.isOverdue(judge.now()) && !isExplained(expected, silencing))
                 .toList();
     }
 
-    /** Returns the times of runs that hang and of refused pushes. The job's own key has the latest one. */
-    private Map<GroupingKey, Long> silencingFailures() {
-        Map<GroupingKey, Long> times = new HashMap<>();
+    /** Returns the times of runs that hang and of refused pushes. They are listed by their groups, and by the positions of their rules. */
+    private Map<Object, Long> silencingFailures() {
+        Map<Object, Long> times = new HashMap<>();
         failing().stream()
                 .map(JobFaults.Counted::fault)
                 .filter(fault -> fault.cause() == Fault.Cause.UNFINISHED || fault.cause() == Fault.Cause.REFUSED)
-                .forEach(fault -> List.of(fault.key(), GroupingKey.ofJob(name))
+                .forEach(fault -> List.of(fault.key(), judge.rules().document().positionOf(fault.key(), Rule::timing))
                         .forEach(key -> times.merge(key, fault.timeNanos(), Math::max)));
         return times;
     }
 
-    private boolean isExplained(Expected expected, Map<GroupingKey, Long> silencing) {
+    private boolean isExplained(Expected expected, Map<Object, Long> silencing) {
+        Group last = expected.rule < 0 ? lastUnruled : lastByRule == null ? null : lastByRule.get(expected.rule);
         return expected.isAlone
                 ? silencing.containsKey(expected.key)
-                : silencing.getOrDefault(GroupingKey.ofJob(name), -1L) >= lastRunNanos;
+                : silencing.getOrDefault(expected.rule, -1L) >= (last == null ? lastRunNanos : last.lastRunNanos());
     }
 
     private List<Expected> expectations() {
@@ -293,7 +302,7 @@ final class JobTally {
     /** A job that deletes its groups after each run has run nevertheless. */
     private Optional<Expected> withoutGroup(int rule) {
         JobRules rules = judge.rules();
-        long last = groups == 0
+        long last = groups == 0 && rules.naming(name).size() == 1
                 ? judge.history(name).map(PushHistory::last).orElse(0L)
                 : judge.deletedGroups(name).stream()
                         .filter(group -> rules.selector(rule).matches(group.key()))
@@ -394,7 +403,7 @@ final class JobTally {
         FirstFew<Job.Silent> first = new FirstFew<>(
                 Comparator.comparingLong(Job.Silent::lastRunNanos).thenComparing(Job.Silent::key), SILENT_NAMED_MAX);
         int[] count = {0};
-        Map<GroupingKey, Long> silencing = silencingFailures();
+        Map<Object, Long> silencing = silencingFailures();
         forEachAlone((group, expected) -> {
             if (expected.due.isOverdue(judge.now()) && !isExplained(expected, silencing)) {
                 count[0]++;

@@ -5,9 +5,8 @@ import dev.quorumgate.state.runs.Processes;
 import dev.quorumgate.state.runs.Run;
 import dev.quorumgate.state.runs.Runs;
 import dev.quorumgate.state.view.Group;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -42,17 +41,22 @@ record JudgedGroup(Group group, GroupFacts facts, @Nullable Fault fault) {
      */
     List<List<Boolean>> results(long startedBeforeNanos) {
         Runs runs = group.runs();
-        List<Run> pings = new ArrayList<>(runs.pings().ended());
-        runs.pings().open().stream()
-                .filter(start -> start.timeNanos() < startedBeforeNanos)
-                .forEach(start -> pings.add(Run.ofPush(Run.Kind.FAILED, start.timeNanos(), 0, "", "")));
-        pings.sort(Comparator.comparingLong(Run::timeNanos));
-        return Stream.of(pings, runs.pushes(), runs.processes().runs())
-                .map(list -> list.stream()
-                        .filter(run -> run.kind() != Run.Kind.REFUSED
-                                && !Processes.isOpen(run, fault == null ? group.pushTimeNanos() : Long.MAX_VALUE))
-                        .map(Run::isFailure)
-                        .toList())
+        List<Boolean> pings = Stream.concat(
+                        runs.pings().ended().stream().map(run -> Map.entry(run.timeNanos(), run.isFailure())),
+                        runs.pings().open().stream()
+                                .filter(start -> start.timeNanos() < startedBeforeNanos)
+                                .map(start -> Map.entry(start.timeNanos(), true)))
+                .sorted(Map.Entry.comparingByKey())
+                .map(Map.Entry::getValue)
+                .toList();
+        return List.of(pings, results(runs.pushes()), results(runs.processes().runs()));
+    }
+
+    private List<Boolean> results(List<Run> list) {
+        return list.stream()
+                .filter(run -> run.kind() != Run.Kind.REFUSED
+                        && !Processes.isOpen(run, fault == null ? group.pushTimeNanos() : Long.MAX_VALUE))
+                .map(Run::isFailure)
                 .toList();
     }
 }

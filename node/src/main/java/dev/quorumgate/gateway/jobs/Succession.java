@@ -1,7 +1,7 @@
 package dev.quorumgate.gateway.jobs;
 
-import dev.quorumgate.state.runs.HostName;
 import dev.quorumgate.state.runs.Runs;
+import dev.quorumgate.state.select.HostName;
 import dev.quorumgate.state.view.Group;
 import java.time.Duration;
 import java.util.Comparator;

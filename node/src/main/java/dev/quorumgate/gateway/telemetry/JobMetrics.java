@@ -72,7 +72,7 @@ final class JobMetrics implements MultiCollector {
                 runs.dataPoint(CounterSnapshot.CounterDataPointSnapshot.builder()
                         .labels(Labels.of(
                                 JOB, job.getKey(), "result", result.name().toLowerCase(Locale.ROOT)))
-                        .value((double) job.getValue().count(result))
+                        .value((double) job.getValue().count(result, problems.nowNanos()))
                         .build());
             }
         }

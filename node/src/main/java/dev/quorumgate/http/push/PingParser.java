@@ -15,11 +15,13 @@ import dev.quorumgate.state.rules.JobSettings;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -31,7 +33,11 @@ final class PingParser {
     private static final String FORM =
             "a path is /ping/job/JOB, then /NAME/VALUE for each label, and then /start, /fail, /log or an exit code";
     private static final Pattern EXIT_CODE = Pattern.compile("-?[0-9]{1,10}");
-    private static final Pattern APPENDED = Pattern.compile("/(start|fail|log)$");
+
+    /** A tool appends its suffix to an address that has parameters already. Cron has no use for a step in the days of the week, except 7. */
+    private static final Pattern APPENDED = Pattern.compile(
+            "(?:(?:rid|schedule)=.{0,300}(?=/[a-z])|schedule=(?:\\S+ ){4}[^/ ]+(?!/7$)|(?:create|grace|max_duration|expected_every|fail_after|timezone)=.{0,50})/(start|fail|log|[0-9]{1,3})");
+
     private static final Set<String> SUCCESSES =
             Set.of("up", "ok", "success", "succeeded", "complete", "completed", "done", "finish", "finished");
     private static final Set<String> FAILURES =
@@ -76,12 +82,18 @@ final class PingParser {
             } else if (parts.size() > 3) {
                 requireLabel(parts.get(parts.size() - 2), parts.get(parts.size() - 1), userAgent);
             }
-            parameters.forEach((name, values) ->
-                    values.forEach(value -> ofParameter(name, value, hasSuffix).ifPresent(results::add)));
+            Map<String, List<String>> plain = new HashMap<>();
+            parameters.forEach((name, values) -> values.forEach(value -> {
+                Matcher appended = APPENDED.matcher(name + "=" + value);
+                boolean isAppended = !hasSuffix && appended.matches();
+                (isAppended ? result(appended.group(1)) : ofParameter(name, value, hasSuffix)).ifPresent(results::add);
+                plain.computeIfAbsent(name, any -> new ArrayList<>())
+                        .add(isAppended ? value.substring(0, value.lastIndexOf('/')) : value);
+            }));
             return ping(
                     key(parts.subList(0, parts.size() - (hasSuffix ? 1 : 0)), names),
                     Collections.max(results, Comparator.comparingInt(Result::weight)),
-                    parameters);
+                    plain);
         } catch (RequestException e) {
             throw e.about(job);
         }
@@ -92,9 +104,7 @@ final class PingParser {
     }
 
     private static Ping ping(GroupingKey key, Result result, Map<String, List<String>> parameters) {
-        String runId = APPENDED.matcher(
-                        parameters.getOrDefault("rid", List.of("")).get(0))
-                .replaceFirst("");
+        String runId = parameters.getOrDefault("rid", List.of("")).get(0);
         try {
             return new Ping(key, result.signal, result.exitCode, runId, JobSettingsParser.parse(parameters), "");
         } catch (IllegalArgumentException e) {
@@ -133,23 +143,15 @@ final class PingParser {
     }
 
     private static Optional<Result> ofParameter(String name, String value, boolean hasSuffix) {
-        // A tool appends its suffix to an address that has parameters already.
-        if (APPENDED.matcher(value).find() && !hasSuffix && !name.matches("m|msg|message")) {
-            return result(value.substring(value.lastIndexOf('/') + 1));
-        }
-        if (name.matches("create|grace|max_duration|expected_every|fail_after|timezone")
-                && value.matches(".*/[0-9]+")) {
-            return result(value.substring(value.lastIndexOf('/') + 1));
-        }
         if (!RESULT_PARAMETERS.contains(name.toLowerCase(Locale.ROOT))) {
-            return Optional.empty();
+            return !hasSuffix && value.endsWith("/fail") ? result("fail") : Optional.empty();
         }
         Optional<Result> result = result(value);
         if (result.isEmpty() && !hasSuffix) {
             throw malformed("the parameter " + quoted(name + "=" + value)
                     + " is no known result; put the result into the path");
         }
-        return result;
+        return result.filter(known -> !hasSuffix || known.signal == Command.Signal.FAIL);
     }
 
     private static Optional<Result> result(String text) {

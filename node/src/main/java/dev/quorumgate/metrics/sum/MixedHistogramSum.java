@@ -65,6 +65,7 @@ record MixedHistogramSum(Leniency leniency, long timeNanos, int nativeBucketsMax
         if (HistogramSum.count(pushed) == 0) {
             return stored.toBuilder(); // an idle sender says nothing about buckets
         }
+        leniency.work().accept(stepsToConvert(stored) + stepsToConvert(pushed));
         UnsentBuckets before = UnsentBuckets.of(stored);
         Histogram.Builder total =
                 HistogramSum.within(HistogramSum.ofAlike(alike(withHidden(stored, before), pushed)), nativeBucketsMax);
@@ -77,6 +78,11 @@ record MixedHistogramSum(Leniency leniency, long timeNanos, int nativeBucketsMax
             leniency.warnings().accept(Warning.Kind.OTHER_BUCKETS);
         }
         return total;
+    }
+
+    /** The work for a usual number of buckets is part of that to decode them. */
+    private static long stepsToConvert(Histogram part) {
+        return 4L * Math.max(0, part.getPositiveDeltaCount() + part.getNegativeDeltaCount() - UNSENT_MAX);
     }
 
     private static Histogram withHidden(Histogram stored, UnsentBuckets unsent) {

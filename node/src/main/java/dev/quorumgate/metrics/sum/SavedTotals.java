@@ -28,7 +28,11 @@ public record SavedTotals(MetricFamily changed, boolean hasStored, boolean hasAd
             MetricFamily saved, MetricFamily present, GaugeMode mode, long savedAtNanos, boolean isPushedSince)
             throws NotAddableException {
         SeriesSum sum = new SeriesSum(
-                saved.type(), mode, Increment.Origin.PUSH, savedAtNanos, Optional.of(Leniency.FOR_TOTALS));
+                saved.type(),
+                mode,
+                Increment.Origin.PUSH,
+                savedAtNanos,
+                Optional.of(new Leniency(false, kind -> {}, steps -> {})));
         boolean isExtreme = saved.type().isPlain()
                 && !GaugeMode.isIgnoredFor(saved.type())
                 && (mode == GaugeMode.MAX || mode == GaugeMode.MIN);

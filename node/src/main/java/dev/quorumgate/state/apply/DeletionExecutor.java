@@ -10,6 +10,7 @@ import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Right;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.select.GroupSelector;
+import dev.quorumgate.state.select.LastSuccess;
 import dev.quorumgate.state.select.Selection;
 import dev.quorumgate.state.select.TooMuchToMatchException;
 import dev.quorumgate.state.view.Backlog;
@@ -18,6 +19,7 @@ import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.Groups;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -212,7 +214,11 @@ final class DeletionExecutor {
             // A key that occurs twice has been renewed by its first expiry.
             if (group != null && delta.rules().isDue(group, delta.matching())) {
                 leftovers += group.isExpired() ? 1 : 0;
-                expire(group);
+                expire(delta.rules()
+                        .document()
+                        .first(key, Rule::lastSuccess, delta.matching())
+                        .map(gauge -> LastSuccess.kept(group, gauge))
+                        .orElse(group));
             }
         }
         makeRoomInTrash(0);
@@ -229,7 +235,7 @@ final class DeletionExecutor {
         if (group.wasPushed() && !expiry.keepPushTime().isZero()) {
             delta.expire(group, delta.rules().renewal());
         } else {
-            delta.remove(group);
+            delta.remove(Objects.requireNonNull(delta.group(group.key())));
             entry.history().removed(group.key());
             entry.history().keepRuns(group.toBuilder().expired().build());
         }

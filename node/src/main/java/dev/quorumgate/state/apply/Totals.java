@@ -126,7 +126,9 @@ final class Totals {
                 series.among(pushed, this::spend).family(stored == null ? pushed.metadata() : stored.metadata());
         Optional<Leniency> leniency = leniency()
                 .map(any -> new Leniency(
-                        origin != Increment.Origin.TOTALS, kind -> warnings.accept(new Warning(kind, pushed.name()))));
+                        origin != Increment.Origin.TOTALS,
+                        kind -> warnings.accept(new Warning(kind, pushed.name())),
+                        this::spend));
         MetricFamily after = increment.addTo(before.joined(), origin, timeNanos, leniency, this::spend);
         boolean isPush = stored == null || origin != Increment.Origin.TOTALS;
         return compact(new GroupFamily(
@@ -138,7 +140,8 @@ final class Totals {
     }
 
     Optional<Leniency> leniency() {
-        return Optional.of(Leniency.FOR_TOTALS).filter(any -> delta.format().mixesBuckets());
+        return Optional.of(new Leniency(false, kind -> {}, this::spend))
+                .filter(any -> delta.format().mixesBuckets());
     }
 
     /** Returns series that count as pushed now. */

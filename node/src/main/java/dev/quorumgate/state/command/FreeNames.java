@@ -47,7 +47,9 @@ final class FreeNames {
             case "quantile" -> type == MetricType.SUMMARY;
             default ->
                 label.name().startsWith("__")
-                        || (key.has(label.name()) && !key.labels().contains(label));
+                        || (key.has(label.name())
+                                && !label.value().isEmpty()
+                                && !key.labels().contains(label));
         };
     }
 }

@@ -69,8 +69,12 @@ public record Ledger(
         return description.map(Description::settings).orElse(JobSettings.NONE);
     }
 
-    public long count(Result result) {
-        return counts.get(result.position);
+    /** Returns a count at a time, with the open runs whose time has come. */
+    public long count(Result result, long nowNanos) {
+        return counts.get(result.position)
+                + open.stream()
+                        .filter(run -> run.result == result && run.dueNanos < nowNanos)
+                        .count();
     }
 
     /** Returns the ledger in which the open runs count whose time has come. */
@@ -91,7 +95,7 @@ public record Ledger(
 
     public Ledger counting(Result result, long timeNanos) {
         List<Long> next = new ArrayList<>(counts);
-        next.set(result.position, count(result) + 1);
+        next.set(result.position, counts.get(result.position) + 1);
         return new Ledger(
                 List.copyOf(next),
                 open,

@@ -3,7 +3,7 @@ package dev.quorumgate.state.view;
 import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
-import dev.quorumgate.state.runs.HostName;
+import dev.quorumgate.state.select.HostName;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -82,11 +82,15 @@ public record GoneGroups(
                 .sorted(OLDEST_FIRST)
                 .toList();
         if (alike.size() > EACH_MAX) {
-            // Containers that die one after the other are noticed by the oldest start.
-            boolean isStillBad = all.stream()
-                    .allMatch(each -> each.runs().hasTrouble()
-                            || each.pushSequence() < alike.get(0).pushSequence());
-            next = next.dropping(alike.get(isStillBad ? 1 : 0));
+            // Containers that die one after the other are noticed by the oldest starts.
+            boolean isStillBad = group.runs().hasTrouble()
+                    && all.stream()
+                            .allMatch(each -> each.runs().hasTrouble()
+                                    || each.pushSequence() < alike.get(0).pushSequence()
+                                    || !HostName.of(each.key())
+                                            .doesTheWorkOf(
+                                                    HostName.of(alike.get(0).key())));
+            next = next.dropping(alike.get(isStillBad ? EACH_MAX - 1 : 0));
         }
         while (next.bytes > BYTES_MAX) {
             next = next.dropping(Objects.requireNonNull(next.byWorth.firstKey()));
@@ -111,8 +115,7 @@ public record GoneGroups(
         HostName later = HostName.of(good.key());
         HostName earlier = HostName.of(bad.key());
         return earlier.isGenerated()
-                && later.role().equals(earlier.role())
-                && later.cronJob().equals(earlier.cronJob())
+                && later.doesTheWorkOf(earlier)
                 && (!earlier.cronJob().isEmpty() || good.firstRunNanos() - bad.firstRunNanos() >= LATER_RUN_NANOS);
     }
 

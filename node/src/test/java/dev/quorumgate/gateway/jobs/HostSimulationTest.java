@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Goal: without any rule for it, a nightly job is failing at noon if, and only if, its night was bad.
@@ -86,6 +87,25 @@ class HostSimulationTest {
         assertThat(badNights).isPositive();
         assertThat(falseOks).as("nights with a false ok").isEmpty();
         assertThat(falseAlarms).as("nights with a false alarm").isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0s", "1d"})
+    void anOldTimeOfTheLastSuccessOutlastsItsGauge(String kept) {
+        replica.run(TestRules.set(
+                "rules: [{match: '{}', expected_every: 1d, last_success: done, fail_after: 2, expire_after: 1s, keep_push_time: "
+                        + kept + "}]"));
+        replica.run(TestRules.put(GroupingKey.ofJob("etl"), "done 1000\n"));
+        expire();
+        replica.restart();
+
+        assertThat(replica.view().byName().get("done")).isNull();
+        assertThat(JobProblems.of(
+                                replica.view(),
+                                Instant.ofEpochSecond(
+                                        0, replica.view().position().timeNanos()))
+                        .failing())
+                .hasSize(1);
     }
 
     private boolean night(Hosts hosts, int night) {

@@ -48,6 +48,9 @@ class HardJobsTest {
         "?create=1/3, failed",
         "?state=complete&status_code=2, failed",
         "/KILL, failed",
+        "?schedule=0+3+*+*+*/1, failed",
+        "/0?status_code=200, ok",
+        "?dir=/var/log, ok",
         "?status=in_progress, ''",
         "?state=run, ''",
         "?create=1, ok",
@@ -226,5 +229,25 @@ class HardJobsTest {
 
         assertThat(scene.strip("late")).matches("ok( missed){7,8}");
         assertThat(server.get("/").text()).contains("but late");
+    }
+
+    @Test
+    void theRunsOfOneTeamDoNotHideTheSilenceOfAnother() throws IOException {
+        server.rules(
+                "rules: [{match: '{job=\"a\",team=\"x\"}', expected_every: 1h}, {match: '{job=\"a\",team=\"y\"}', expected_every: 1h}]");
+        ping("1M", "a/team/x");
+        server.delete("/metrics/job/a/team/x");
+
+        assertThat(alerts()).singleElement().asString().contains("team=\"y\"", "overdue");
+    }
+
+    @Test
+    void podsThatDeleteTheirGroupsMakeUpForAFailedOne() throws IOException {
+        server.rules("rules: [{match: '{}', expected_every: 1h}]");
+        ping("3H", "a/instance/a-29000000-x7k2p/1");
+        ping("1M", "a/instance/a-29000180-b4n8q");
+        server.delete("/metrics/job/a/instance/a-29000180-b4n8q");
+
+        assertThat(scene.states()).containsExactly("a ok");
     }
 }

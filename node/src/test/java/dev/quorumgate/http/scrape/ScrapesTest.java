@@ -208,7 +208,7 @@ class ScrapesTest extends SharedServer {
         assertThat(reply.status()).isEqualTo(400);
         assertThat(reply.text())
                 .startsWith("unknown collect[] value \"")
-                .endsWith("\"; expected \"pushed\" or \"node\"\n");
+                .endsWith("\"; expected \"pushed\", \"node\" or \"jobs\"\n");
     }
 
     @Test

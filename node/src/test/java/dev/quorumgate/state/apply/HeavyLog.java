@@ -114,7 +114,7 @@ public final class HeavyLog {
                     process < 198 ? 1 << 20 : 0);
         }
 
-        // Each point is refused, and decodes a large total first. So the search for the good ones gives up.
+        // Each point gives a large native total a classic bucket.
         HistogramDataPoint.Builder[] points = IntStream.range(0, 45)
                 .mapToObj(i -> TestExports.buckets(List.of(1.0), List.of(1))
                         .addAllAttributes(TestExports.attributes("series=s" + i)))

@@ -58,6 +58,8 @@ public final class MixedLog {
             "expire_after: 1s, keep_push_time: 0s",
             "expire_series_after: 1s",
             "max_groups: 4",
+            "failed_when: 'batch_count{env=\"x\"} < 2', fail_after: 2, last_success: z",
+            "expected_every: 1m, max_duration: 1s, levels: runs_total, labels: {team: a}",
             "max_series: 12",
             "failed_when: 'runs_total > 1', each_group: true",
             "schedule: '* * * * *'");
@@ -103,7 +105,7 @@ public final class MixedLog {
                 commands,
                 format,
                 OptionalLong.of(oneIn(10) ? 3000 : 1 << 20),
-                TableRoom.UNLIMITED,
+                oneIn(40) ? new TableRoom(5000, 1500, 3) : TableRoom.UNLIMITED,
                 oneIn(20) ? List.of(new Batch.Origin("0" + random.nextInt(2), index, commands.size())) : List.of());
     }
 

@@ -60,7 +60,6 @@ class TotalsTest {
             # TYPE h histogram;h_bucket{le="1"} 1;h_count 1                         | has no _sum
             # TYPE s summary;s_sum 1                                                | no _count
             h_bucket{le="1"} 12;h_bucket{le="+Inf"} 2;h_sum 1                       | not cumulative
-            h_bucket{le="2"} 1;h_bucket{le="+Inf"} 2;h_sum 1                        | same buckets
             h_bucket{le="1"} 1;h_bucket{le="1.0"} 1;h_count 1;h_sum 1               | occurs twice
             h_bucket{le="one"} 1                                                    | not a number
             big_total 1                                                             | too few digits to grow by 1
@@ -183,11 +182,11 @@ class TotalsTest {
 
     @Test
     void aTotalThatCannotBeMergedDoesNotHoldUpTheOthers() {
-        String histogram = "h_bucket{L,le=\"B\"} 1;h_bucket{L,le=\"+Inf\"} 1;h_count{L} 1;h_sum{L} 1;";
+        String histogram = "h_bucket{L,le=\"+Inf\"} 1;h_count{L} 1;h_sum{L} B;";
         StringBuilder text = new StringBuilder("# TYPE h histogram;");
-        for (String series : List.of("p=\"1\" 1", "c=\"\",p=\"1\" 2", "p=\"2\" 1", "c=\"\",p=\"2\" 1")) {
-            String[] labelsAndBound = series.split(" ", 2);
-            text.append(histogram.replace("L", labelsAndBound[0]).replace("B", labelsAndBound[1]));
+        for (String series : List.of("p=\"1\" 1", "c=\"\",p=\"1\" NaN", "p=\"2\" 1", "c=\"\",p=\"2\" 1")) {
+            String[] labelsAndSum = series.split(" ", 2);
+            text.append(histogram.replace("L", labelsAndSum[0]).replace("B", labelsAndSum[1]));
         }
         totals.replica.run(TestRules.set("rules: []"));
         assertThat(totals.push(KEY, text.toString())).isEqualTo(Outcome.ACCEPTED);

@@ -1,4 +1,4 @@
-package dev.quorumgate.state.runs;
+package dev.quorumgate.state.select;
 
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
@@ -38,6 +38,10 @@ public record HostName(GroupingKey role, boolean isGenerated, String cronJob, St
     private static final Pattern CRON_POD = Pattern.compile("(.+)-([2-9]\\d{7})(-\\d+|)-[a-z0-9]{5}");
     private static final int LENGTH_MAX = 253;
 
+    public boolean doesTheWorkOf(HostName other) {
+        return role.equals(other.role) && cronJob.equals(other.cronJob);
+    }
+
     public static HostName of(GroupingKey key) {
         List<Label> role = new ArrayList<>();
         boolean isGenerated = false;
@@ -59,7 +63,8 @@ public record HostName(GroupingKey role, boolean isGenerated, String cronJob, St
         }
         // Each pod may land on another node.
         boolean hasPod = !cronJob.isEmpty();
-        role.removeIf(label -> hasPod && label.name().matches("node(_name)?"));
+        role.removeIf(
+                label -> hasPod && (label.name().equals("node") || label.name().equals("node_name")));
         return new HostName(GroupingKey.of(role), isGenerated, cronJob, slot);
     }
 }

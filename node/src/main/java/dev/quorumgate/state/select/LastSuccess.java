@@ -1,0 +1,49 @@
+package dev.quorumgate.state.select;
+
+import dev.quorumgate.metrics.model.MetricCursor;
+import dev.quorumgate.metrics.sum.Gains;
+import dev.quorumgate.state.runs.Run;
+import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.GroupFamily;
+import java.util.Optional;
+
+/** Reads the gauge that a rule names as {@code last_success}. An expired group has its value in its runs. */
+public final class LastSuccess {
+    /** A higher Unix time is in milliseconds. */
+    private static final double SECONDS_MAX = 1e11;
+
+    private LastSuccess() {}
+
+    /** Returns the earliest time in the gauge in Unix seconds, or 0 if it has none; empty if the group was not pushed. */
+    public static Optional<Long> of(Group group, String name) {
+        if (group.families().size() == 0 || group.pushTimeNanos() == 0) {
+            return group.runs().pushes().stream()
+                    .filter(run -> run.detail().equals(name))
+                    .findAny()
+                    .map(run -> (long) run.value());
+        }
+        GroupFamily held = group.families().get(name);
+        double earliest = held == null ? 0 : Double.MAX_VALUE;
+        for (MetricCursor series =
+                        held == null ? new MetricCursor() : held.family().cursor();
+                series.nextMetric(); ) {
+            var value = Gains.decode(series.value());
+            earliest = Math.min(
+                    earliest, value.getGauge().getValue() + value.getUntyped().getValue());
+        }
+        double seconds = earliest > SECONDS_MAX ? earliest / 1000 : earliest;
+        return Optional.of(seconds > 0 && seconds <= SECONDS_MAX ? (long) seconds : 0);
+    }
+
+    /** Returns a group that is about to expire, with the value in its runs. */
+    public static Group kept(Group group, String name) {
+        return of(group, name)
+                .filter(any -> !group.isExpired() && group.runs().problem().isEmpty())
+                .map(seconds -> group.toBuilder()
+                        .runs(group.runs()
+                                .with(Run.ofPush(
+                                        Run.Kind.RECOVERED, group.pushTimeNanos(), (double) seconds, name, "")))
+                        .build())
+                .orElse(group);
+    }
+}
