@@ -101,7 +101,7 @@ final class JobFaults {
     }
 
     private static List<?> roleOf(HostName host) {
-        return List.of(host.role(), host.cronJob());
+        return List.<Object>of(host.role(), host.cronJob());
     }
 
     private void noteIfFlaky(GroupingKey key, List<Boolean> results) {

@@ -235,7 +235,8 @@ final class JobTally {
         failing().stream()
                 .map(JobFaults.Counted::fault)
                 .filter(fault -> fault.cause() == Fault.Cause.UNFINISHED || fault.cause() == Fault.Cause.REFUSED)
-                .forEach(fault -> List.of(fault.key(), judge.rules().document().positionOf(fault.key(), Rule::timing))
+                .forEach(fault -> List.<Object>of(
+                                fault.key(), judge.rules().document().positionOf(fault.key(), Rule::timing))
                         .forEach(key -> times.merge(key, fault.timeNanos(), Math::max)));
         return times;
     }

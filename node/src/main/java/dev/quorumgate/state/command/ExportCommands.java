@@ -84,8 +84,8 @@ public final class ExportCommands {
                         checks.labelled(alone, FreeNames.withFreeLabels(point.metric(), alone.type(), key));
                 if (family.temporality() == ExportedFamily.Temporality.CURRENT
                         && warnings.isEmpty()
-                        && !levels.add(
-                                List.of(name, labelled.labels(), point.place().timeNanos()))) {
+                        && !levels.add(List.<Object>of(
+                                name, labelled.labels(), point.place().timeNanos()))) {
                     warnings.add(new Warning(Warning.Kind.SAME_SERIES, name));
                 }
                 checks.takeMistakes()

@@ -53,7 +53,7 @@ public record ExportedResource(
     }
 
     private List<?> moment() {
-        return List.of(job, process.name(), process.timeNanos());
+        return List.<Object>of(job, process.name(), process.timeNanos());
     }
 
     /** Returns the job, with those of these labels that the resource has. */
