@@ -88,7 +88,7 @@ class MonitoringTest {
             "QuorumgateDiskLow{instance=n3, job=quorumgate}",
             "QuorumgateNoSpace{job=quorumgate, member=n3}",
             "QuorumgateJobOverdue{instance=batch-01, job=quorumgate, pushed_job=invoices}",
-            "QuorumgateJobFailing{job=quorumgate, pushed_job=team}",
+            "QuorumgateJobFailing{instance=second, job=quorumgate, pushed_job=team}",
             "QuorumgateBackupOld{job=quorumgate}",
             "QuorumgatePushesRefused{job=quorumgate, reason=limit}",
             "QuorumgateLimitReached{job=quorumgate, limit=max_groups, match={job=\"team\"}, rule=1}");

@@ -1,6 +1,7 @@
 package dev.quorumgate.clustertests.operation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -14,7 +15,6 @@ import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.Waiting;
-import dev.quorumgate.clustertests.harness.programs.ClientTools;
 import dev.quorumgate.clustertests.harness.programs.Prometheus;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -38,6 +38,7 @@ class TeamAlertsTest {
 
     @Test
     void eachTeamGetsItsOwnMessages(TestRun run) throws Exception {
+        assumeTrue(Shell.has("prometheus-alertmanager"), "skipped: the program 'prometheus-alertmanager' is missing");
         TestCluster cluster = run.cluster().start();
         cluster.cli()
                 .applyRules(
@@ -106,7 +107,7 @@ class TeamAlertsTest {
         run.process(
                         "alertmanager",
                         List.of(
-                                ClientTools.peer("alertmanager").toString(),
+                                "prometheus-alertmanager",
                                 "--config.file=" + Files.writeString(folder.resolve("alertmanager.yml"), route),
                                 "--storage.path=" + folder,
                                 "--cluster.listen-address=",

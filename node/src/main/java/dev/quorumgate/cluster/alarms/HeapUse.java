@@ -78,10 +78,11 @@ public final class HeapUse implements HeapWatch.Contents {
         return StoreSize.of(latest.get());
     }
 
+    /** Parsers reserve for the worst case, which would hide a full heap from one client that sends large pushes. */
     @Override
     public long requestBytes() {
         return parts.entrySet().stream()
-                .filter(part -> part.getKey().isOfRequests())
+                .filter(part -> part.getKey().isOfRequests() && part.getKey() != HeapPlan.Part.PARSING)
                 .mapToLong(part -> part.getValue().getAsLong())
                 .sum();
     }

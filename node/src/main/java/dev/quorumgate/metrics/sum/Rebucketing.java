@@ -5,6 +5,7 @@ import dev.quorumgate.proto.client.Histogram;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -31,7 +32,7 @@ final class Rebucketing {
         double below = 0;
         for (double bound : bounds) {
             while (!observations.isEmpty() && observations.firstKey() <= bound) {
-                below += observations.remove(observations.firstKey());
+                below += Objects.requireNonNull(observations.pollFirstEntry()).getValue();
             }
             if (!own.contains(bound)) {
                 wider.addBucket(bucket(bound, below));

@@ -100,7 +100,7 @@ public final class ProcessSearch {
         return new KnownProcess(
                 byTime.id != 0 && !sent.has(Trait.UNIQUE) ? byTime.id : byName.id,
                 namesake != null && isPart ? namesake.resource() : sent.resource(),
-                namesake != null && isPart ? namesake.isNamed() : sent.has(Trait.NAMED),
+                (namesake != null && isPart) ? namesake.isNamed() : sent.has(Trait.NAMED),
                 sent.name(),
                 byTime.other != null && byTime.other.isParentOf(sent) ? byTime.other.resource() : 0,
                 sent.has(Trait.CUMULATIVE) ? senders.markOf(byTime.id) : 0,
