@@ -42,6 +42,7 @@ class GuideTest {
     private static final List<String> IN_THREE_MACHINES_TEST =
             List.of("If a node waits", "From one node to three", "Scheduled backups");
 
+    private static final List<String> IN_BALANCER_TRIAL_TEST = List.of("Behind a load balancer, with a password");
     private static final List<String> HERE = List.of(
             "Operating Quorumgate",
             "Start a cluster",
@@ -122,7 +123,8 @@ class GuideTest {
                     .toArray(Path[]::new);
 
             assertThat(Guide.read(pages).sections())
-                    .containsExactlyInAnyOrderElementsOf(Stream.concat(HERE.stream(), IN_THREE_MACHINES_TEST.stream())
+                    .containsExactlyInAnyOrderElementsOf(Stream.of(HERE, IN_THREE_MACHINES_TEST, IN_BALANCER_TRIAL_TEST)
+                            .flatMap(List::stream)
                             .toList());
         }
     }

@@ -586,8 +586,12 @@ class PagesTest extends SharedServer {
         assertThat(pages)
                 .contains(
                         "docs?page=docs/jobs.md",
+                        "docs?page=docs/pushing.md",
+                        "docs?page=docs/metrics.md",
                         "docs?page=docs/runbooks/QuorumgateJobOverdue.md",
                         "docs?page=docs/internals/raft.md");
+        assertThat(server.get("/docs").text())
+                .containsSubsequence(">Start<", ">Use<", ">Operate<", ">Look up<", ">Develop<");
         assertThat(server.get("/docs?page=../openapi.json").status()).isEqualTo(404);
     }
 

@@ -21,7 +21,7 @@ import org.commonmark.renderer.html.HtmlRenderer;
 
 /** A page of the documentation that is built into the program, as HTML. */
 public record ManualPage(String html) {
-    public static final String FIRST = "README.md";
+    public static final String FIRST = "docs/README.md";
 
     /** A path in the repository. It cannot leave the folder of the pages. */
     private static final Pattern NAME = Pattern.compile("([\\w-]+/){0,2}[\\w-]+\\.md");

@@ -17,13 +17,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: the commands of the README for three nodes behind a load balancer with a password work as written.
+ * Goal: the commands of {@code docs/clustering.md} for three nodes behind a load balancer with a password work as written.
  *
  * <p>Method: the test runs them in one shell on a separate host, where all ports are free. The folder has a space in its name, and the
  * trial without a password is still running.
  */
 @ClusterTest
-class ReadmeTest {
+class BalancerTrialTest {
     @Tag("long")
     @Test
     void threeNodesBehindALoadBalancerWithAPassword(TestRun run) throws Exception {
@@ -37,8 +37,8 @@ class ReadmeTest {
             Files.createSymbolicLink(checkout.resolve(name), Build.root().resolve(name));
         }
         run.atEnd(host::killAll);
-        List<String> commands =
-                Guide.read(Build.root().resolve("README.md")).commands("Behind a load balancer, with a password");
+        List<String> commands = Guide.read(Build.root().resolve("docs/clustering.md"))
+                .commands("Behind a load balancer, with a password");
 
         Shell.Result typed = host.shell(
                 "set -e; cd '" + checkout + "'\nscripts/cluster up\n" + String.join("\n", commands),
