@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 /**
  * An intended difference.
  *
- * @param row beginning of its row in {@code docs/migration.md}
+ * @param row beginning of its row in {@code docs/differences.md}
  * @param reason why Quorumgate differs
  * @param aspects of the response, or of the scrape after it, that may differ
  * @param when whether a step is such a case and Quorumgate behaves as intended, as narrow as possible

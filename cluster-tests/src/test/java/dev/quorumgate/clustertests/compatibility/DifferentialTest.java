@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Goal: clients cannot distinguish Quorumgate from a Pushgateway 1.11, except for the differences on the migration page; and
+ * Goal: clients cannot distinguish Quorumgate from a Pushgateway 1.11, except for the differences in the manual; and
  * each of these still exists.
  *
  * <p>Method: the same requests, one after the other, to the real Pushgateway and to a node. Each response, and the scrape
@@ -101,18 +101,17 @@ class DifferentialTest {
     }
 
     @Test
-    void theMigrationPageListsEachKnownDifference() throws Exception {
-        List<String> rows = rowsOfTheMigrationPage();
+    void theManualListsEachKnownDifference() throws Exception {
+        List<String> rows = rowsOfTheManual();
 
         assertThat(KnownDifferences.TABLE)
                 .allSatisfy(each -> assertThat(rows).as(each.name()).anyMatch(row -> row.startsWith(each.row())));
     }
 
     /** The first column. */
-    private static List<String> rowsOfTheMigrationPage() throws IOException {
-        String page = Files.readString(Build.root().resolve("docs/migration.md"));
-        String section = page.substring(page.indexOf("## Differences from the Pushgateway"));
-        return section.lines()
+    private static List<String> rowsOfTheManual() throws IOException {
+        String page = Files.readString(Build.root().resolve("docs/differences.md"));
+        return page.lines()
                 .filter(line -> line.startsWith("| "))
                 .map(line -> line.split(" \\| ", -1)[0].substring(2))
                 .toList();
