@@ -57,19 +57,41 @@ public final class ClientTools {
 
     /** Runs the Go program that pushes, with {@code client_golang}; the first time, that is compiled. */
     public static Shell.Result go(ClientAccess access, String... arguments) throws IOException, InterruptedException {
+        return goRun(
+                CLIENTS.resolve("go/push.go"),
+                access.environment(),
+                Stream.concat(Stream.of(access.url()), Arrays.stream(arguments)).toList());
+    }
+
+    private static Shell.Result goRun(Path program, Map<String, String> environment, List<String> arguments)
+            throws IOException, InterruptedException {
         Path folder = Path.of(fetch("go"));
-        String program = CLIENTS.resolve("go/push.go").toString();
-        List<String> command = Stream.concat(
-                        Stream.of(folder.resolve("go/bin/go").toString(), "run", program, access.url()),
-                        Arrays.stream(arguments))
-                .toList();
-        Map<String, String> own = Map.of(
+        List<String> command =
+                new ArrayList<>(List.of(folder.resolve("go/bin/go").toString(), "run", program.toString()));
+        command.addAll(arguments);
+        Map<String, String> all = new HashMap<>(environment);
+        all.putAll(Map.of(
                 "GOROOT", folder.resolve("go").toString(),
                 "GOPATH", folder.resolve("gopath").toString(),
                 "GOCACHE", Build.target().resolve("go").toString(),
                 "GO111MODULE", "off",
-                "CGO_ENABLED", "0");
-        return Shell.run(command, environment(access, own), "");
+                "CGO_ENABLED", "0"));
+        return Shell.run(command, all, "");
+    }
+
+    /** Runs a source file with the Prometheus client of its language. */
+    public static Shell.Result runSource(Path source) throws IOException, InterruptedException {
+        String file = source.toString();
+        return switch (file.substring(file.lastIndexOf('.') + 1)) {
+            case "sh" -> Shell.run(List.of("sh", file));
+            case "py" -> Shell.run(List.of("python3", "-B", file), Map.of("PYTHONPATH", fetch("python-new")), "");
+            case "js" -> Shell.run(List.of("node", file), Map.of("NODE_PATH", fetch("node")), "");
+            case "go" -> goRun(source, Map.of(), List.of());
+            case "java" ->
+                Shell.run(List.of(
+                        tool("java"), "-XX:TieredStopAtLevel=1", "-cp", Build.target() + "/clients/exporter/*", file));
+            default -> throw new IllegalArgumentException("no client for " + file);
+        };
     }
 
     /** Runs a Java program with the libraries that Maven has put into {@code target/clients/}. */

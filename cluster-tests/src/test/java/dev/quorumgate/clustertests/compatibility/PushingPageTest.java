@@ -1,0 +1,92 @@
+package dev.quorumgate.clustertests.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.Gson;
+import com.google.gson.JsonObject;
+import dev.quorumgate.clustertests.harness.Build;
+import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.Gateway;
+import dev.quorumgate.clustertests.harness.Shell;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.programs.ClientTools;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.yaml.snakeyaml.Yaml;
+
+/** Goal: the examples of {@code docs/pushing.md} work. Method: each runs with its real library, and only its address is replaced. */
+@ClusterTest
+@Tag("long")
+class PushingPageTest {
+    @SuppressWarnings("NullAway.Init") // set before each use, by JUnit
+    private static Gateway node;
+
+    @BeforeAll
+    static void start(TestRun run) throws Exception {
+        node = run.cluster().nodes(1).start().leader().gateway();
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({"sh, push.sh", "python, push.py", "go, push.go", "java, Push.java", "js, push.js"})
+    void eachProgramGivesTheScrapeOfThePage(String language, String file, @TempDir Path folder) throws Exception {
+        Shell.require(List.of("curl", "-fsS", "-X", "DELETE", node.url() + "/metrics/job/etl/instance/db-1"));
+        assertThat(node.scrapePushed().text()).doesNotContain("etl_rows");
+
+        Shell.Result result = ClientTools.runSource(Files.writeString(folder.resolve(file), example(language)));
+
+        assertThat(result.exitCode()).as(result.output()).isZero();
+        assertThat(node.scrapePushed().text()).contains(example("text"));
+    }
+
+    @ParameterizedTest(name = "exit code {0}")
+    @ValueSource(ints = {0, 3})
+    void theCronJobReportsItsMetricsAndItsExitCode(int code, @TempDir Path folder) throws Exception {
+        Path job =
+                Files.writeString(folder.resolve("backup.sh"), "#!/bin/sh\necho backup_bytes 7 >\"$1\"\nexit " + code);
+        Files.setPosixFilePermissions(job, PosixFilePermissions.fromString("rwx------"));
+
+        Shell.Result result = Shell.run(
+                containerCommand(),
+                Map.of("PATH", folder + ":" + System.getenv("PATH"), "TMPDIR", folder.toString()),
+                "");
+
+        assertThat(result.exitCode()).as(result.output()).isEqualTo(code);
+        assertThat(result.output()).doesNotContain("warning", "curl:");
+        assertThat(node.scrapePushed().text().lines())
+                .contains(
+                        "backup_bytes{instance=\"\",job=\"backup\"} 7",
+                        "quorumgate_last_run_exit_code{instance=\"\",job=\"backup\"} " + code);
+    }
+
+    private static List<String> containerCommand() throws IOException {
+        Gson gson = new Gson();
+        JsonObject part = gson.toJsonTree(new Yaml().load(example("yaml"))).getAsJsonObject();
+        for (String key : List.of("spec", "jobTemplate", "spec", "template", "spec")) {
+            part = part.getAsJsonObject(key);
+        }
+        JsonObject container = part.getAsJsonArray("containers").get(0).getAsJsonObject();
+        return List.of(gson.fromJson(container.get("command"), String[].class));
+    }
+
+    private static String example(String language) throws IOException {
+        return Pattern.compile("(?s)```" + language + "\n(.*?)```")
+                .matcher(Files.readString(Build.root().resolve("docs/pushing.md")))
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group(1)
+                .replaceAll("\\w+:9091", URI.create(node.url()).getAuthority());
+    }
+}
