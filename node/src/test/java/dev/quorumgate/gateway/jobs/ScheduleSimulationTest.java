@@ -15,7 +15,7 @@ import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Goal: a learned schedule raises no false alarm, and notices a stopped job soon. Method: see "Simulation" in {@code docs/schedules.md}. */
+/** Goal: a learned schedule raises no false alarm, and notices a stopped job soon. Method: see {@code docs/simulation.md}. */
 class ScheduleSimulationTest {
     private static final int MINUTE = 60;
     private static final int HOUR = 3600;
