@@ -42,6 +42,8 @@
     <!-- protoc may be older than the run time, never newer; 4.36.2 has no aarch64 executable. -->
     <protoc.version>4.36.1</protoc.version>
     <grpc.version>1.85.1</grpc.version>
+    <!-- The code generator may be older than the run time. A newer one needs executables for arm64 and macOS too. -->
+    <grpc.codegen.version>1.83.1</grpc.codegen.version>
     <opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
     <javalin.version>7.3.0</javalin.version>
     <jetty.version>12.1.15</jetty.version>

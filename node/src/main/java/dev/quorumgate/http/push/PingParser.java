@@ -144,14 +144,18 @@ final class PingParser {
 
     private static Optional<Result> ofParameter(String name, String value, boolean hasSuffix) {
         if (!RESULT_PARAMETERS.contains(name.toLowerCase(Locale.ROOT))) {
-            return !hasSuffix && value.endsWith("/fail") ? result("fail") : Optional.empty();
+            boolean isAppended = !hasSuffix && value.matches(".*/(fail|start)") && !name.matches("m|msg|message");
+            return isAppended ? result(value.substring(value.lastIndexOf('/') + 1)) : Optional.empty();
         }
         Optional<Result> result = result(value);
         if (result.isEmpty() && !hasSuffix) {
             throw malformed("the parameter " + quoted(name + "=" + value)
                     + " is no known result; put the result into the path");
         }
-        return result.filter(known -> !hasSuffix || known.signal == Command.Signal.FAIL);
+        // Beside a result in the path, a number may be a status of HTTP.
+        boolean isClear =
+                name.matches("exit(_code)?|rc") || !EXIT_CODE.matcher(value).matches();
+        return result.filter(known -> !hasSuffix || (isClear && known.weight() > 1));
     }
 
     private static Optional<Result> result(String text) {

@@ -2,10 +2,10 @@ package dev.quorumgate.state.delta;
 
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.LogFormat;
+import dev.quorumgate.state.command.WorkAllowance;
 import dev.quorumgate.state.runs.PushHistory;
 import dev.quorumgate.state.view.EntryWork;
 import dev.quorumgate.state.view.Groups;
-import dev.quorumgate.state.view.WorkAllowance;
 
 /**
  * The rules by which one log entry is applied. Each method names one thing that a {@link LogFormat} has changed, and says what older entries do.

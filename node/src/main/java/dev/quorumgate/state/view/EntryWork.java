@@ -2,6 +2,7 @@ package dev.quorumgate.state.view;
 
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.state.command.LogFormat;
+import dev.quorumgate.state.command.WorkAllowance;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;

@@ -48,6 +48,8 @@ class HardJobsTest {
         "?create=1/3, failed",
         "?state=complete&status_code=2, failed",
         "/KILL, failed",
+        "/0?exit_code=1, failed",
+        "?status=up&msg=tests/fail, ok",
         "?schedule=0+3+*+*+*/1, failed",
         "/0?status_code=200, ok",
         "?dir=/var/log, ok",

@@ -229,7 +229,9 @@ class MixedModelTest {
 
         private void assertUnchangedExcept(Set<String> changed) {
             before.forEach((series, value) -> {
-                if (!series.startsWith("push_") && !changed.contains(series)) {
+                // A histogram also changes the buckets that only its total has.
+                String count = series.replaceFirst("_bucket(.*),le=\"[^\"]*\"", "_count$1");
+                if (!series.startsWith("push_") && !changed.contains(series) && !changed.contains(count)) {
                     assertThat(after.get(series)).as("untouched %s", series).isEqualTo(value);
                 }
             });

@@ -1,10 +1,8 @@
-package dev.quorumgate.state.select;
+package dev.quorumgate.state.view;
 
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.sum.Gains;
 import dev.quorumgate.state.runs.Run;
-import dev.quorumgate.state.view.Group;
-import dev.quorumgate.state.view.GroupFamily;
 import java.util.Optional;
 
 /** Reads the gauge that a rule names as {@code last_success}. An expired group has its value in its runs. */
@@ -16,13 +14,14 @@ public final class LastSuccess {
 
     /** Returns the earliest time in the gauge in Unix seconds, or 0 if it has none; empty if the group was not pushed. */
     public static Optional<Long> of(Group group, String name) {
-        if (group.families().size() == 0 || group.pushTimeNanos() == 0) {
-            return group.runs().pushes().stream()
-                    .filter(run -> run.detail().equals(name))
-                    .findAny()
-                    .map(run -> (long) run.value());
-        }
         GroupFamily held = group.families().get(name);
+        Optional<Long> kept = group.runs().pushes().stream()
+                .filter(run -> run.detail().equals(name))
+                .findAny()
+                .map(run -> (long) run.value());
+        if (held == null && (kept.isPresent() || group.families().size() == 0 || group.pushTimeNanos() == 0)) {
+            return kept;
+        }
         double earliest = held == null ? 0 : Double.MAX_VALUE;
         for (MetricCursor series =
                         held == null ? new MetricCursor() : held.family().cursor();

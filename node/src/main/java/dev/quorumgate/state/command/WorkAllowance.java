@@ -1,9 +1,9 @@
-package dev.quorumgate.state.view;
+package dev.quorumgate.state.command;
 
 import dev.quorumgate.metrics.model.MetricFamily;
 
 /**
- * The steps of {@link EntryWork} that a command may use in addition, because it is large itself. The numbers belong to the format of the log.
+ * The steps of {@code EntryWork} that a command may use in addition, because it is large itself. The numbers belong to the format of the log.
  *
  * @param perFurtherGroup for each group of a request but the first
  * @param rulesPerFurtherGroup the same, only for matching the rules, whose patterns the client cannot choose
@@ -23,7 +23,7 @@ public record WorkAllowance(
 
     private static final long STORED_BYTES_PER_STEP = 16;
 
-    long stepsFor(MetricFamily family, boolean isAdded) {
+    public long stepsFor(MetricFamily family, boolean isAdded) {
         return perFamily
                 + perSeries * family.metricCount()
                 + (isAdded ? perAddedByte * family.byteCount() : family.byteCount() / STORED_BYTES_PER_STEP);
