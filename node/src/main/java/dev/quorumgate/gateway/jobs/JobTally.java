@@ -158,6 +158,7 @@ final class JobTally {
         return groups > 0
                 || !failing().isEmpty()
                 || lastByRule != null
+                || runEndsBy >= judge.now().getEpochSecond()
                 || unmatched.stream().anyMatch(judge::maySee)
                 || byDescription().isPresent();
     }

@@ -22,7 +22,10 @@ public final class JobSettingsParser {
             Map.entry("time_zone", "timezone"),
             Map.entry("cron", "schedule"),
             Map.entry("every", "expected_every"),
-            Map.entry("max_runtime", "max_duration"));
+            Map.entry("max_runtime", "max_duration"),
+            Map.entry("max-duration", "max_duration"),
+            Map.entry("expected-every", "expected_every"),
+            Map.entry("fail-after", "fail_after"));
 
     private final Map<String, List<String>> parameters;
 

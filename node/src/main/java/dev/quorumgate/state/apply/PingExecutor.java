@@ -10,6 +10,7 @@ import dev.quorumgate.state.command.TimeFamilies;
 import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.delta.PushCheck;
 import dev.quorumgate.state.rules.JobSettings;
+import dev.quorumgate.state.rules.Right;
 import dev.quorumgate.state.runs.Ledger;
 import dev.quorumgate.state.runs.Pings;
 import dev.quorumgate.state.runs.Run;
@@ -28,6 +29,8 @@ import java.util.Optional;
 
 /** Applies a ping: it changes the runs of its group, and the {@link RunFamilies} that show them. For one use. */
 final class PingExecutor {
+    private static final int GROUPS_CHECKED_MAX = 1000;
+
     private final EntryContext entry;
     private final Caller caller;
     private final GroupsDelta delta;
@@ -121,11 +124,29 @@ final class PingExecutor {
         return Hash64.mix(Hash64.mix(key.hash64(), timeNanos), Run.isIdOfRun(ping.runId()) ? ping.runId() : 0);
     }
 
+    /** The settings apply to the whole job, so they could silence the alerts of another team. */
+    private boolean mayPushToAll() {
+        List<GroupingKey> keys = new ArrayList<>();
+        if (!caller.rights().mayAll(Right.PUSH)) {
+            entry.history().ledgers().of(key.job()).description().ifPresent(known -> keys.add(known.key()));
+            delta.byKey()
+                    .visitFrom(
+                            GroupingKey.ofJob(key.job()),
+                            (each, group) ->
+                                    each.job().equals(key.job()) && keys.add(each) && keys.size() < GROUPS_CHECKED_MAX);
+        }
+        return keys.stream().allMatch(each -> caller.rights().may(Right.PUSH, each));
+    }
+
     /** Stores the settings of the ping, or returns why it cannot. */
     private Optional<String> describe() {
         JobSettings before = entry.history().ledgers().of(key.job()).settings();
         JobSettings next = before.with(ping.settings());
         if (!next.equals(before)) {
+            if (!mayPushToAll()) {
+                return Optional.of(
+                        "the job has groups to which this user may not push; use a job of your own, or ask for a rule");
+            }
             Optional<Ledger.Description> description = Optional.of(
                             new Ledger.Description(next, key, ping.source(), entry.timeNanos()))
                     .filter(any -> !next.equals(JobSettings.NONE));

@@ -66,6 +66,16 @@ class JobSettingsTest {
     }
 
     @Test
+    void aTeamCannotSilenceTheGroupsOfAnother() throws IOException {
+        ping("2M", "shared/team/b/3");
+        server.rules("access: [{user: '*', match: '{team=\"a\"}', may: push}, {user: '*', may: scrape}]");
+
+        assertThat(ping("1M", "shared/team/a/0?fail_after=10")).contains("may not push");
+        assertThat(ping("1M", "own/team/a/1?fail_after=10")).isEqualTo("OK");
+        assertThat(scene.states()).containsExactly("shared failing, exit_code: exit code 3", "own new");
+    }
+
+    @Test
     void aRuleWins() throws IOException {
         server.rules("rules: [{match: '{}', expected_every: never, fail_after: 1}]");
         ping("30H", "a?expected_every=1h");
