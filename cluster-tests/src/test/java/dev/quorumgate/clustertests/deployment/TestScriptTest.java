@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class TestScriptTest {
     private static final String TOOLS =
-            "bash env dirname readlink sed grep awk paste find sort tr tee tail nice rm mkdir cat cp";
+            "bash env dirname readlink sed grep awk paste find sort tr tee tail nice rm mkdir cat cp xargs";
     private static final Pattern PROGRAM_AND_PACKAGE = Pattern.compile("[( ]([a-z][\\w-]*):[a-z]");
     private static final String PASSED = "<testcase classname='a.KillTest' name='passes(TestRun)'/>";
 
@@ -48,6 +48,8 @@ class TestScriptTest {
         while (programs.find()) {
             stub("bin/" + programs.group(1), "");
         }
+        stub(".ci/run", "");
+        stub("docker/verify", "");
         stub("scripts/peers", "");
         stub("cluster-tests/src/test/clients/fetch", "");
         stub("bin/sudo", "shift; \"$@\"");
@@ -155,6 +157,13 @@ class TestScriptTest {
         assertThat(run(0, "--long", "faults")).contains("there is no apt-get: strace", "need Linux", "1 passed");
         assertThat(read("calls")).contains(" -Dtest=faults/StopTest.java ");
         assertThat(run(1, "Kill")).contains("similar: KillTest");
+    }
+
+    @Test
+    void aFindingInAScriptFailsTheRun() throws Exception {
+        stub("bin/shellcheck", "echo 'docker/verify:3:1: warning: x is unused'; exit 1");
+
+        assertThat(run(1)).contains("FAILED: the checks of the code", "x is unused");
     }
 
     @Test
