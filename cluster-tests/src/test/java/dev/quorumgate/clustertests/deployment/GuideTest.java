@@ -263,9 +263,6 @@ class GuideTest {
         String again = lost.take();
         String joining = lost.take();
         String adding = lost.take();
-        lost.next("host1"); // the copy, of a folder that was not recovered yet
-        lost.next("host1");
-        String restore = lost.take();
         lost.end();
 
         assertThat(machines.require("host1", apply)).contains("quorumgate serve ", "--cluster.node-id=host1");
@@ -282,7 +279,10 @@ class GuideTest {
 
         cluster.node("host1").stop();
         machines.require("host1", "rm -r /var/lib/quorumgate");
-        String restored = machines.require("host1", restore);
+        String restored = machines.require(
+                "host1",
+                "quorumgate backup restore /var/lib/quorumgate.recovered.qgb --storage.path /var/lib/quorumgate"
+                        + " --node host1 --members host1");
         assertThat(restored.contains("add the --web.config.file"))
                 .as(restored)
                 .isEqualTo(clients == Clients.WITH_PASSWORDS);
