@@ -43,6 +43,26 @@ public final class Folders {
         });
     }
 
+    /** Unmounts the disks that an interrupted test has left in its folder, which could not be deleted otherwise. */
+    static void unmountBelow(Path folder) {
+        Path mounts = Path.of("/proc/mounts");
+        if (!Files.exists(folder) || !Files.exists(mounts)) {
+            return;
+        }
+        try {
+            for (String mount : Files.readAllLines(mounts)) {
+                String place = mount.split(" ", -1)[1];
+                if (place.startsWith(folder + "/")) {
+                    Shell.require(List.of("umount", place));
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
     /** Deletes all that is in a folder, which may be where a disk is mounted. */
     public static void empty(Path folder) throws IOException {
         try (Stream<Path> children = Files.list(folder)) {

@@ -38,6 +38,7 @@ public final class TestRun implements AutoCloseable {
         this.logs = Build.target().resolve("logs").resolve(name);
         this.data = Build.target().resolve("data").resolve(name);
         Folders.delete(logs);
+        Folders.unmountBelow(data);
         Folders.delete(data);
         Folders.create(logs);
         Folders.create(data);
