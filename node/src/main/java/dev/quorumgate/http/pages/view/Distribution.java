@@ -47,7 +47,7 @@ public record Distribution(
                 "summary",
                 Long.toUnsignedString(summary.getSampleCount()),
                 Format.value(summary.getSampleSum()),
-                mean(summary.getSampleSum(), Bucket.count(0, summary.getSampleCount())),
+                mean(summary),
                 rows,
                 Optional.empty(),
                 (int) quantiles(stored).count() - rows.size());
@@ -78,15 +78,22 @@ public record Distribution(
                 isNative ? "native histogram, resolution " + histogram.getSchema() : "histogram",
                 Numbers.formatCount(histogram.getSampleCountFloat(), histogram.getSampleCount()),
                 Format.value(histogram.getSampleSum()),
-                mean(
-                        histogram.getSampleSum(),
-                        Bucket.count(histogram.getSampleCountFloat(), histogram.getSampleCount())),
+                mean(histogram),
                 rows,
                 buckets == 0 ? Optional.empty() : Optional.of(BarChart.of(stored, buckets)),
                 buckets - rows.size());
     }
 
-    private static String mean(double sum, double count) {
+    /** Returns the count and the mean in words. */
+    static String describe(Histogram numbers) {
+        String mean = mean(numbers);
+        return Numbers.formatCount(numbers.getSampleCountFloat(), numbers.getSampleCount()) + " observations"
+                + (mean.isEmpty() ? "" : ", mean " + mean);
+    }
+
+    private static String mean(Histogram numbers) {
+        double sum = numbers.getSampleSum();
+        double count = Bucket.count(numbers.getSampleCountFloat(), numbers.getSampleCount());
         return count > 0 && Double.isFinite(sum) ? Format.rounded(sum / count) : "";
     }
 

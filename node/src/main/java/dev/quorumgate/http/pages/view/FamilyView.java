@@ -47,6 +47,21 @@ public record FamilyView(
             series.add(one);
             left -= one.lines();
         }
+        return with(view, held, key, series);
+    }
+
+    /** Returns a family with only the value of its first series. The charts of a whole list of groups would take megabytes. */
+    static FamilyView preview(Groups view, GroupFamily held, GroupingKey key) {
+        MetricFamily family = held.family();
+        MetricCursor metric = family.cursor();
+        List<SeriesView> first = metric.nextMetric()
+                ? List.of(SeriesView.brief(family.type(), ownLabels(metric.labels(), key), metric))
+                : List.of();
+        return with(view, held, key, first);
+    }
+
+    private static FamilyView with(Groups view, GroupFamily held, GroupingKey key, List<SeriesView> series) {
+        MetricFamily family = held.family();
         return new FamilyView(
                 family.name(),
                 family.type().word().replace('_', ' '),

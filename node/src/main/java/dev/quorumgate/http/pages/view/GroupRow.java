@@ -97,7 +97,7 @@ public record GroupRow(
                 group.familyNames().stream()
                         .limit(previewed)
                         .map(name -> Objects.requireNonNull(group.family(name)))
-                        .map(held -> FamilyView.of(view, held, group.key(), 1))
+                        .map(held -> FamilyView.preview(view, held, group.key()))
                         .toList());
     }
 }

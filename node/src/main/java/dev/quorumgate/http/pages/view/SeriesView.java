@@ -22,11 +22,26 @@ import java.util.Optional;
 public record SeriesView(
         List<Label> labels, double number, String value, String exact, Optional<Distribution> distribution) {
     static SeriesView of(MetricType type, List<Label> labels, MetricCursor metric) {
+        SeriesView brief = brief(type, labels, metric);
+        return switch (type) {
+            case COUNTER, GAUGE, UNTYPED -> brief;
+            case SUMMARY -> brief.with(Distribution.ofSummary(new StoredDistribution(type, metric)));
+            case HISTOGRAM, GAUGE_HISTOGRAM ->
+                brief.with(Distribution.ofHistogram(new StoredDistribution(type, metric)));
+        };
+    }
+
+    /** Returns a series without the table and the chart of its distribution. */
+    static SeriesView brief(MetricType type, List<Label> labels, MetricCursor metric) {
         return switch (type) {
             case COUNTER, GAUGE, UNTYPED -> plain(labels, StoredMetric.number(type, StoredMetric.decode(metric)));
-            case SUMMARY -> distributed(labels, Distribution.ofSummary(new StoredDistribution(type, metric)));
-            case HISTOGRAM, GAUGE_HISTOGRAM ->
-                distributed(labels, Distribution.ofHistogram(new StoredDistribution(type, metric)));
+            case SUMMARY, HISTOGRAM, GAUGE_HISTOGRAM ->
+                new SeriesView(
+                        labels,
+                        Double.NaN,
+                        Distribution.describe(new StoredDistribution(type, metric).numbers()),
+                        "",
+                        Optional.empty());
         };
     }
 
@@ -34,10 +49,8 @@ public record SeriesView(
         return new SeriesView(labels, value, Format.value(value), Numbers.format(value), Optional.empty());
     }
 
-    private static SeriesView distributed(List<Label> labels, Distribution distribution) {
-        String value = distribution.count() + " observations"
-                + (distribution.mean().isEmpty() ? "" : ", mean " + distribution.mean());
-        return new SeriesView(labels, Double.NaN, value, "", Optional.of(distribution));
+    private SeriesView with(Distribution details) {
+        return new SeriesView(labels, number, value, exact, Optional.of(details));
     }
 
     /** A hash of the labels, which distinguishes it from other series of its family. */

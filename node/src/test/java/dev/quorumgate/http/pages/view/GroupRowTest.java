@@ -1,0 +1,41 @@
+package dev.quorumgate.http.pages.view;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.gateway.jobs.JobJudge;
+import dev.quorumgate.metrics.format.NameRules;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.apply.TestPushes;
+import dev.quorumgate.state.apply.TestReplica;
+import dev.quorumgate.state.apply.TestRules;
+import dev.quorumgate.state.rules.Permissions;
+import dev.quorumgate.state.view.Groups;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class GroupRowTest {
+    @Test
+    void aPreviewHasTheMeanOfADistributionButNoChart() {
+        GroupingKey key = TestPushes.key("a");
+        Groups view = TestReplica.viewWith(List.of(TestRules.put(key, """
+                # TYPE h histogram
+                h_bucket{le="1"} 2
+                h_sum 20
+                h_count 4
+                # TYPE s summary
+                s{quantile="0.5"} 1
+                s_sum 6
+                s_count 3
+                """)));
+        JobJudge judge = new JobJudge(view, Permissions.ALL, Instant.EPOCH);
+
+        GroupRow row = GroupRow.of(view, view.byKey().get(key), judge, 2, NameRules.LEGACY);
+
+        assertThat(row.preview())
+                .flatMap(FamilyView::series)
+                .allMatch(series -> series.distribution().isEmpty())
+                .extracting(SeriesView::value)
+                .containsExactly("4 observations, mean 5", "3 observations, mean 2");
+    }
+}
