@@ -12,6 +12,7 @@ import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.view.Groups;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 class GroupRowTest {
@@ -30,7 +31,7 @@ class GroupRowTest {
                 """)));
         JobJudge judge = new JobJudge(view, Permissions.ALL, Instant.EPOCH);
 
-        GroupRow row = GroupRow.of(view, view.byKey().get(key), judge, 2, NameRules.LEGACY);
+        GroupRow row = GroupRow.of(view, Objects.requireNonNull(view.byKey().get(key)), judge, 2, NameRules.LEGACY);
 
         assertThat(row.preview())
                 .flatMap(FamilyView::series)
