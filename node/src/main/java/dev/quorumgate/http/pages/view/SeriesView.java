@@ -9,6 +9,7 @@ import dev.quorumgate.metrics.write.StoredDistribution;
 import dev.quorumgate.metrics.write.StoredMetric;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * One series.
@@ -22,35 +23,38 @@ import java.util.Optional;
 public record SeriesView(
         List<Label> labels, double number, String value, String exact, Optional<Distribution> distribution) {
     static SeriesView of(MetricType type, List<Label> labels, MetricCursor metric) {
-        SeriesView brief = brief(type, labels, metric);
-        return switch (type) {
-            case COUNTER, GAUGE, UNTYPED -> brief;
-            case SUMMARY -> brief.with(Distribution.ofSummary(new StoredDistribution(type, metric)));
-            case HISTOGRAM, GAUGE_HISTOGRAM ->
-                brief.with(Distribution.ofHistogram(new StoredDistribution(type, metric)));
-        };
+        return read(
+                type,
+                labels,
+                metric,
+                stored -> Optional.of(
+                        type == MetricType.SUMMARY
+                                ? Distribution.ofSummary(stored)
+                                : Distribution.ofHistogram(stored)));
     }
 
     /** Returns a series without the table and the chart of its distribution. */
     static SeriesView brief(MetricType type, List<Label> labels, MetricCursor metric) {
+        return read(type, labels, metric, stored -> Optional.empty());
+    }
+
+    private static SeriesView read(
+            MetricType type,
+            List<Label> labels,
+            MetricCursor metric,
+            Function<StoredDistribution, Optional<Distribution>> details) {
         return switch (type) {
             case COUNTER, GAUGE, UNTYPED -> plain(labels, StoredMetric.number(type, StoredMetric.decode(metric)));
-            case SUMMARY, HISTOGRAM, GAUGE_HISTOGRAM ->
-                new SeriesView(
-                        labels,
-                        Double.NaN,
-                        Distribution.describe(new StoredDistribution(type, metric).numbers()),
-                        "",
-                        Optional.empty());
+            case SUMMARY, HISTOGRAM, GAUGE_HISTOGRAM -> {
+                StoredDistribution stored = new StoredDistribution(type, metric);
+                yield new SeriesView(
+                        labels, Double.NaN, Distribution.describe(stored.numbers()), "", details.apply(stored));
+            }
         };
     }
 
     private static SeriesView plain(List<Label> labels, double value) {
         return new SeriesView(labels, value, Format.value(value), Numbers.format(value), Optional.empty());
-    }
-
-    private SeriesView with(Distribution details) {
-        return new SeriesView(labels, number, value, exact, Optional.of(details));
     }
 
     /** A hash of the labels, which distinguishes it from other series of its family. */
