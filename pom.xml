@@ -43,7 +43,7 @@
     <protoc.version>4.36.1</protoc.version>
     <grpc.version>1.85.1</grpc.version>
     <!-- The code generator may be older than the run time. A newer one needs executables for arm64 and macOS too. -->
-    <grpc.codegen.version>1.83.1</grpc.codegen.version>
+    <grpc.codegen.version>1.85.1</grpc.codegen.version>
     <opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
     <javalin.version>7.3.0</javalin.version>
     <jetty.version>12.1.15</jetty.version>
@@ -76,6 +76,7 @@
     <error-prone.version>2.42.0</error-prone.version>
     <!-- What gRPC asks for; annotations only, so it need not be the compiler plugin's version. -->
     <error-prone-annotations.version>2.53.0</error-prone-annotations.version>
+    <!-- 0.14 needs a flag that the compiler of JDK 17.0.15 lacks. -->
     <nullaway.version>0.13.8</nullaway.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <!-- To run what fuzzing found needs no instrumentation, which would slow down all tests after it. -->

@@ -13,6 +13,7 @@ updates:
       - dependency-name: com.google.re2j:re2j
       # Newer versions do not run on JDK 17.
       - dependency-name: com.google.errorprone:error_prone_core
+      - dependency-name: com.uber.nullaway:nullaway
       - dependency-name: 'org.junit*'
         update-types: ['version-update:semver-major']
   - package-ecosystem: github-actions
