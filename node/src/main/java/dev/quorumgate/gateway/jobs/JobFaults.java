@@ -1,5 +1,6 @@
 package dev.quorumgate.gateway.jobs;
 
+import dev.quorumgate.common.tree.TreeCursor;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.select.HostName;
 import dev.quorumgate.state.view.Group;
@@ -23,10 +24,10 @@ final class JobFaults {
 
     private final JobJudge judge;
     private final String job;
-    private final Map<List<?>, Succession> successions = new HashMap<>();
+    private final Map<Long, Succession> successions = new HashMap<>();
     private final List<Counted> failing = new ArrayList<>();
     private final Map<GroupingKey, Job.Flaky> flaky = new TreeMap<>();
-    private @Nullable Map<List<?>, List<JudgedGroup>> byRole;
+    private @Nullable Map<Long, List<JudgedGroup>> byRole;
 
     /** A failure, with the labels that stay the same if the next run fails too. */
     record Counted(Fault fault, GroupingKey subject) {}
@@ -54,10 +55,7 @@ final class JobFaults {
         Group group = judged.group();
         Fault fault = judged.fault();
         int needed = judge.failAfter(group.key());
-        List<List<Boolean>> results = new ArrayList<>(judged.results(
-                group.runs().pings().open().isEmpty()
-                        ? 0
-                        : judge.nowNanos() - judge.runLimit(group).toNanos()));
+        List<List<Boolean>> results = new ArrayList<>();
         GroupingKey subject = group.key();
         HostName host = fault == null || judged.facts().isAlone() ? null : HostName.of(group.key());
         if (host != null
@@ -71,6 +69,10 @@ final class JobFaults {
                 results.add(needed > 1 ? succession.results(true) : List.of());
             }
         }
+        results.addAll(judged.results(
+                group.runs().pings().open().isEmpty()
+                        ? 0
+                        : judge.nowNanos() - judge.runLimit(group).toNanos()));
         if (fault != null
                 && (needed == 1
                         || !fault.isOfRun()
@@ -83,12 +85,14 @@ final class JobFaults {
 
     private Succession successionOf(JudgedGroup judged, HostName host, int needed) {
         if (byRole == null) {
+            TreeCursor<GroupingKey, Group> stored =
+                    new TreeCursor<>(judge.view().byKey());
             byRole = judge.groupsOf(job).stream()
-                    .collect(Collectors.groupingBy(
-                            each -> roleOf(HostName.of(each.group().key()))));
+                    .collect(Collectors.groupingBy(each -> Roles.of(each.group().key(), stored)));
         }
-        List<JudgedGroup> alike = byRole.getOrDefault(roleOf(host), List.of());
-        return successions.computeIfAbsent(roleOf(host), any -> {
+        Long role = Roles.of(host);
+        List<JudgedGroup> alike = byRole.getOrDefault(role, List.of());
+        return successions.computeIfAbsent(role, any -> {
             Succession succession =
                     new Succession(alike, judge.scheduleOf(job, judged.facts().rule()));
             if (needed == 1
@@ -98,10 +102,6 @@ final class JobFaults {
             }
             return succession;
         });
-    }
-
-    private static List<?> roleOf(HostName host) {
-        return List.<Object>of(host.role(), host.cronJob());
     }
 
     private void noteIfFlaky(GroupingKey key, List<Boolean> results) {

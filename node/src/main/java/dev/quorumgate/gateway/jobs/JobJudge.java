@@ -2,6 +2,7 @@ package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.common.tree.Leaf;
 import dev.quorumgate.common.tree.SortedTree;
+import dev.quorumgate.common.tree.TreeCursor;
 import dev.quorumgate.common.tree.TreePath;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.rules.Permissions;
@@ -43,10 +44,9 @@ public final class JobJudge {
     private final Instant now;
     private final JobRules rules;
 
-    /** The place of the history that was needed last. Lists ask for the jobs in their order, so the next one needs no search. */
-    private @Nullable Leaf<String, PushHistory> lastLeaf;
-
-    private int lastPosition;
+    // Lists ask for the jobs in their order.
+    private final TreeCursor<String, PushHistory> histories;
+    private final TreeCursor<String, Ledger> ledgers;
 
     /** When each job in a leaf is due by its history; empty if there are too few runs. Only the leaves of jobs that have pushed are computed again. */
     private record Learned(List<Optional<Due>> due) {
@@ -77,6 +77,8 @@ public final class JobJudge {
         this.client = client;
         this.now = now;
         this.rules = new JobRules(view.rules());
+        this.histories = new TreeCursor<>(view.history().jobs());
+        this.ledgers = new TreeCursor<>(view.history().ledgers().byJob());
     }
 
     Groups view() {
@@ -104,7 +106,7 @@ public final class JobJudge {
     }
 
     Ledger ledger(String job) {
-        return view.history().ledgers().of(job);
+        return Objects.requireNonNullElse(ledgers.seek(job), Ledger.EMPTY);
     }
 
     Optional<Duration> graceOf(GroupingKey key) {
@@ -143,11 +145,7 @@ public final class JobJudge {
         if (ledger(job).settings().timing().isEmpty()) {
             return history(job).flatMap(LearnedSchedule::of).map(Schedule.class::cast);
         }
-        TreePath<String, Ledger> slot = view.history().ledgers().byJob().slot(job);
-        return Objects.requireNonNull(slot.leaf())
-                .derived(Stated.class, Stated::of)
-                .schedules
-                .get(slot.position());
+        return ledgers.in(leaf -> leaf.derived(Stated.class, Stated::of).schedules);
     }
 
     /** Returns when a group that is judged by itself is due, without a grace. */
@@ -229,28 +227,17 @@ public final class JobJudge {
     }
 
     Optional<PushHistory> history(String job) {
-        return Optional.ofNullable(view.history().jobs().get(job));
+        return Optional.ofNullable(histories.seek(job));
     }
 
     Optional<Due> learnedDue(String job) {
-        Leaf<String, PushHistory> leaf = lastLeaf;
-        if (leaf == null
-                || ++lastPosition >= leaf.size()
-                || !leaf.key(lastPosition).equals(job)) {
-            TreePath<String, PushHistory> slot = view.history().jobs().slot(job);
-            leaf = slot.value() == null ? null : slot.leaf();
-            lastLeaf = leaf;
-            lastPosition = leaf == null ? 0 : slot.position();
-        }
-        if (leaf == null) {
+        PushHistory pushes = histories.seek(job);
+        if (pushes == null) {
             return Optional.empty();
         }
-        PushHistory pushes = leaf.value(lastPosition);
         boolean hasLapsed = pushes.last() - pushes.first() < STRETCH_SECONDS
                 && now.getEpochSecond() - pushes.last() > STRETCH_SECONDS;
-        return hasLapsed
-                ? Optional.empty()
-                : leaf.derived(Learned.class, Learned::of).due.get(lastPosition);
+        return hasLapsed ? Optional.empty() : histories.in(leaf -> leaf.derived(Learned.class, Learned::of).due);
     }
 
     /** Visits all jobs. It looks at each group once. */

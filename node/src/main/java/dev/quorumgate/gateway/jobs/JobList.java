@@ -25,9 +25,12 @@ public final class JobList {
 
     private record Place(String name, int rank, long latestNanos) {
         /** Problems first, then the latest push. */
-        static final Comparator<Place> ORDER = Comparator.comparingInt(Place::rank)
-                .thenComparingLong(place -> -place.latestNanos)
-                .thenComparing(Place::name);
+        static final Comparator<Place> ORDER = (one, other) -> {
+            int order = one.rank != other.rank
+                    ? Integer.compare(one.rank, other.rank)
+                    : Long.compare(other.latestNanos, one.latestNanos);
+            return order != 0 ? order : one.name.compareTo(other.name);
+        };
     }
 
     private JobList(

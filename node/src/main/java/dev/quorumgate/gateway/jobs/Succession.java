@@ -1,5 +1,6 @@
 package dev.quorumgate.gateway.jobs;
 
+import dev.quorumgate.common.tree.FirstFew;
 import dev.quorumgate.state.runs.Runs;
 import dev.quorumgate.state.select.HostName;
 import dev.quorumgate.state.view.Group;
@@ -9,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The groups of a job that differ only in their hosts. They may be a fleet, in which each host counts. Or each run has a new container, and the
@@ -20,16 +22,30 @@ final class Succession {
     /** The hosts of a new fleet look like containers in their first run, which may be spread over this time. */
     private static final long PLAIN_GAP_NANOS = Duration.ofHours(1).toNanos();
 
+    private static final Comparator<JudgedGroup> OLDEST_FIRST =
+            (one, other) -> one.group().since() != other.group().since()
+                    ? Long.compare(one.group().since(), other.group().since())
+                    : one.group().key().compareTo(other.group().key());
+
+    /** The latest of the groups that have a result, the oldest one first. */
     private final List<JudgedGroup> settled;
-    private final boolean hasLastingHost;
+
+    private @Nullable JudgedGroup oldest;
+    private boolean hasLastingHost;
     private final Optional<Schedule> schedule;
 
     Succession(List<JudgedGroup> groups, Optional<Schedule> schedule) {
-        this.settled = groups.stream()
-                .filter(JudgedGroup::isSettled)
-                .sorted(Comparator.comparingLong(each -> each.group().since()))
-                .toList();
-        this.hasLastingHost = !groups.stream().allMatch(JudgedGroup::isOneOff);
+        FirstFew<JudgedGroup> latest = new FirstFew<>(OLDEST_FIRST.reversed(), Runs.KEPT);
+        // The names of pods grow with time, so most of them are passed over in this direction.
+        for (int i = groups.size() - 1; i >= 0; i--) {
+            JudgedGroup each = groups.get(i);
+            hasLastingHost = hasLastingHost || !each.isOneOff();
+            if (each.isSettled()) {
+                latest.offer(each);
+                oldest = oldest == null || OLDEST_FIRST.compare(each, oldest) < 0 ? each : oldest;
+            }
+        }
+        this.settled = latest.sorted().stream().sorted(OLDEST_FIRST).toList();
         this.schedule = schedule;
     }
 
@@ -60,10 +76,8 @@ final class Succession {
 
     /** Returns whether any group was replaced. */
     boolean isOfContainers() {
-        return !settled.isEmpty()
-                && replaces(
-                        settled.get(0).group(),
-                        HostName.of(settled.get(0).group().key()));
+        return oldest != null
+                && replaces(oldest.group(), HostName.of(oldest.group().key()));
     }
 
     JudgedGroup latest() {
@@ -77,7 +91,7 @@ final class Succession {
      */
     List<Boolean> results(boolean countsRetries) {
         Map<Object, Boolean> byRun = new LinkedHashMap<>();
-        for (JudgedGroup each : settled.subList(Math.max(0, settled.size() - Runs.KEPT), settled.size())) {
+        for (JudgedGroup each : settled) {
             String slot = countsRetries ? "" : HostName.of(each.group().key()).slot();
             byRun.put(slot.isEmpty() ? each.group().key() : slot, each.fault() != null);
         }
