@@ -34,9 +34,12 @@ final class PingParser {
             "a path is /ping/job/JOB, then /NAME/VALUE for each label, and then /start, /fail, /log or an exit code";
     private static final Pattern EXIT_CODE = Pattern.compile("-?[0-9]{1,10}");
 
-    /** A tool appends its suffix to an address that has parameters already. Cron has no use for a step in the days of the week, except 7. */
+    /**
+     * A tool appends its suffix to an address that has parameters already. Cron has no use for a step in the days of the week, except 7. A run id
+     * may end in the number of its attempt, but a UUID needs none.
+     */
     private static final Pattern APPENDED = Pattern.compile(
-            "(?:(?:rid|schedule)=.{0,300}(?=/[a-z])|schedule=(?:\\S+ ){4}[^/ ]+(?!/7$)|(?:create|grace|max_duration|expected_every|fail_after|timezone)=.{0,50})/(start|fail|log|[0-9]{1,3})");
+            "(?:rid=\\p{XDigit}{8}(?:-\\p{XDigit}{4}){4}\\p{XDigit}{8}|(?:rid|schedule)=.{0,300}(?=/[a-z])|schedule=(?:\\S+ ){4}[^/ ]+(?!/7$)|(?:create|grace|max_duration|expected_every|fail_after|timezone)=.{0,50})/(start|fail|log|[0-9]{1,3})");
 
     private static final Set<String> SUCCESSES =
             Set.of("up", "ok", "success", "succeeded", "complete", "completed", "done", "finish", "finished");

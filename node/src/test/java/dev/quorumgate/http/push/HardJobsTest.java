@@ -46,6 +46,8 @@ class HardJobsTest {
         "/0?status=error, failed",
         "?create=1/fail, failed",
         "?create=1/3, failed",
+        "?rid=728b3763-ea80-4113-9fc0-f49b3adf226a/1, failed",
+        "?rid=8123456/1, ok",
         "?state=complete&status_code=2, failed",
         "/KILL, failed",
         "/0?exit_code=1, failed",
