@@ -1,14 +1,16 @@
 package dev.quorumgate.cluster.recovery;
 
+import dev.quorumgate.storage.folder.DataLayout;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * The user and group of a data folder. If root restores a folder, it is given to them, because the node usually runs as another
@@ -32,10 +34,8 @@ final class FolderOwner {
 
     /** Changes the owner of a folder and its content. Only root can do that; for other users, this has no effect. */
     void take(Path folder) throws IOException {
-        List<Path> all;
-        try (Stream<Path> found = Files.walk(folder.toRealPath())) {
-            all = found.toList();
-        }
+        List<Path> all = new ArrayList<>();
+        collect(folder.toRealPath(), all);
         for (Path each : all) {
             PosixFileAttributeView view =
                     Files.getFileAttributeView(each, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
@@ -47,6 +47,19 @@ final class FolderOwner {
                 }
             } catch (FileSystemException e) {
                 return;
+            }
+        }
+    }
+
+    /** Leaves out what the file system has put into the root of a disk, which only root may read. */
+    private static void collect(Path path, List<Path> all) throws IOException {
+        all.add(path);
+        if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+            try (DirectoryStream<Path> content =
+                    Files.newDirectoryStream(path, each -> !each.endsWith(DataLayout.OF_A_NEW_DISK))) {
+                for (Path each : content) {
+                    collect(each, all);
+                }
             }
         }
     }

@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /**
  * Creates a data folder from a backup file, for a member of a new cluster. The new cluster never has the id of the old one, so
@@ -160,16 +159,11 @@ public final class Restore {
         if (!Files.exists(target)) {
             return;
         }
-        try (Stream<Path> content = Files.list(target)) {
-            List<String> names = content.map(each -> each.getFileName().toString())
-                    .filter(name -> !DataLayout.WITHOUT_DATA.contains(name))
-                    .sorted()
-                    .toList();
-            if (!names.isEmpty()) {
-                throw new RefusedForSafetyException("'" + target + "' is not empty, it has " + String.join(", ", names)
-                        + "; a backup can only be restored to an empty or a new folder. Use another --storage.path, or"
-                        + " move its content away");
-            }
+        List<String> names = DataLayout.namesWithData(target);
+        if (!names.isEmpty()) {
+            throw new RefusedForSafetyException("'" + target + "' is not empty, it has " + String.join(", ", names)
+                    + "; a backup can only be restored to an empty or a new folder. Use another --storage.path, or"
+                    + " move its content away");
         }
     }
 
@@ -182,11 +176,12 @@ public final class Restore {
         FolderOwner owner = FolderOwner.of(storage);
         makeIn(storage);
         owner.take(storage);
+        owner.take(DataLayout.group(storage, clusterId.toString())); // it may be behind a link to another disk
     }
 
     /** Fills the open folder of a node that has no cluster yet. Other files may be in it, and an interrupted run can be repeated. */
     public void runIn(DataFolder folder) throws IOException {
-        Path prepared = folder.path().resolve("restoring");
+        Path prepared = DataLayout.restoring(folder.path());
         WorkingCopy.delete(prepared);
         try {
             makeIn(prepared);
@@ -201,6 +196,11 @@ public final class Restore {
     void makeIn(Path target) throws IOException {
         requireFree(target);
         try (DataFolder folder = DataFolder.open(target)) {
+            // A folder that the operator has made for the log must stay.
+            Path created = Files.exists(DataLayout.raft(target))
+                    ? DataLayout.group(target, clusterId.toString())
+                    : DataLayout.raft(target);
+            WorkingCopy.delete(DataLayout.restoring(target));
             try {
                 BackupManifest.Position position = facts().manifest().position();
                 SnapshotSeed.write(
@@ -209,10 +209,10 @@ public final class Restore {
                         members,
                         position.term(),
                         position.index(),
-                        snapshot -> writeSnapshot(snapshot, target.resolve("restoring")));
+                        snapshot -> writeSnapshot(snapshot, DataLayout.restoring(target)));
                 folder.mark(identity().used());
             } catch (IOException | RuntimeException | Error e) {
-                SnapshotSeed.delete(target);
+                WorkingCopy.delete(created);
                 throw e;
             }
         }

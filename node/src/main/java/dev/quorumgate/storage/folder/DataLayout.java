@@ -1,5 +1,6 @@
 package dev.quorumgate.storage.folder;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,7 +19,7 @@ public final class DataLayout {
     static final String RAFT = "raft";
 
     /** In the root of a new file system. The log may have its own disk. */
-    static final String OF_A_NEW_DISK = "lost+found";
+    public static final String OF_A_NEW_DISK = "lost+found";
 
     private static final String LOCK = "lock";
     private static final String MEMBERS = "members";
@@ -28,9 +29,7 @@ public final class DataLayout {
     private static final String LIVE = "live";
     private static final String PINS = "pins";
     private static final String REMOVED = "removed";
-
-    /** The names that a folder without data may contain. */
-    public static final Set<String> WITHOUT_DATA = Set.of(LOCK, OF_A_NEW_DISK);
+    private static final String RESTORING = "restoring";
 
     /** The names that a folder may contain if no other program uses it. */
     static final Set<String> OWN_ENTRIES =
@@ -47,7 +46,36 @@ public final class DataLayout {
 
     /** Whether a node has used the folder. A log counts too, so that a lost identity file is reported and not overlooked. */
     public static boolean belongsToANode(Path storage) {
-        return Files.exists(identity(storage)) || Files.exists(raft(storage));
+        try {
+            return Files.exists(identity(storage)) || (Files.exists(raft(storage)) && !isLogEmpty(storage));
+        } catch (IOException e) {
+            return true; // a start reports the cause when it opens the folder
+        }
+    }
+
+    /** The folder of the log may exist without one, because it has its own disk, or after a crash in the first start. */
+    static boolean isLogEmpty(Path storage) throws IOException {
+        return Files.isDirectory(raft(storage))
+                && namesIn(raft(storage), Set.of(OF_A_NEW_DISK, RESTORING)).isEmpty();
+    }
+
+    /** The sorted names in an existing folder that are data of a node, or files of others. */
+    public static List<String> namesWithData(Path storage) throws IOException {
+        return namesIn(storage, isLogEmpty(storage) ? Set.of(LOCK, OF_A_NEW_DISK, RAFT) : Set.of(LOCK, OF_A_NEW_DISK));
+    }
+
+    private static List<String> namesIn(Path folder, Set<String> except) throws IOException {
+        try (Stream<Path> content = Files.list(folder)) {
+            return content.map(each -> String.valueOf(each.getFileName()))
+                    .filter(name -> !except.contains(name))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    /** The work space of a restore. It is on the disk of the log, so that its result can be renamed into place. */
+    public static Path restoring(Path storage) {
+        return raft(storage).resolve(RESTORING);
     }
 
     /** The file that says whether the groups of a Pushgateway were taken over. */

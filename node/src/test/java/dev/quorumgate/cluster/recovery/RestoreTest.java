@@ -16,12 +16,14 @@ import dev.quorumgate.state.view.Views;
 import dev.quorumgate.storage.backup.BackupManifest;
 import dev.quorumgate.storage.backup.DamagedBackupException;
 import dev.quorumgate.storage.folder.DataFolder;
+import dev.quorumgate.storage.folder.DataLayout;
 import dev.quorumgate.storage.folder.FoundingId;
 import dev.quorumgate.storage.rocks.CorruptStoreException;
 import dev.quorumgate.storage.rocks.GroupStore;
 import dev.quorumgate.storage.rocks.WorkingCopy;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -32,6 +34,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Goal: a folder made of a backup holds what the backup holds, for another cluster; a backup that is not what it says makes no
@@ -167,6 +171,48 @@ class RestoreTest {
 
         assertThat(identity(storage).node()).isEqualTo("n1");
         assertThat(found).isNotEmptyDirectory();
+    }
+
+    @ParameterizedTest(name = "at the start of a node: {0}")
+    @ValueSource(booleans = {false, true})
+    void fillsAFolderWhoseLogHasItsOwnDisk(boolean isAtStart) throws IOException {
+        Path otherDisk = Path.of("/dev/shm");
+        assumeTrue(Files.isWritable(otherDisk), "skipped: needs a second file system");
+        Path disk = Files.createTempDirectory(otherDisk, "log");
+        try {
+            Path found = Files.createDirectory(disk.resolve("lost+found"));
+            Files.createDirectories(disk.resolve("restoring/interrupted"));
+            Path log = Files.createSymbolicLink(Files.createDirectory(storage).resolve("raft"), disk);
+            Restore restore = Restore.alone(file, storage, N1);
+
+            Files.delete(file);
+            assertThatThrownBy(() -> run(restore, isAtStart)).isInstanceOf(NoSuchFileException.class);
+            assertThat(DataLayout.belongsToANode(storage)).isFalse();
+            Backups.write(3, file);
+            run(restore, isAtStart);
+
+            assertThat(Views.dump(load(restore, Backups.stored(3)))).isEqualTo(Views.dump(Backups.stored(3)));
+            assertThat(identity(storage).node()).isEqualTo("n1");
+            assertThat(log).isSymbolicLink();
+            try (Stream<Path> all = Files.list(disk)) {
+                assertThat(all)
+                        .containsExactlyInAnyOrder(
+                                found, disk.resolve(restore.clusterId().toString()));
+            }
+        } finally {
+            WorkingCopy.delete(disk);
+        }
+    }
+
+    private void run(Restore restore, boolean isAtStart) throws IOException {
+        if (isAtStart) {
+            try (DataFolder opened = DataFolder.open(storage)) {
+                assertThat(opened.identity()).isEmpty();
+                restore.runIn(opened);
+            }
+        } else {
+            restore.run();
+        }
     }
 
     /** The node that starts with the folder runs as a different user. */

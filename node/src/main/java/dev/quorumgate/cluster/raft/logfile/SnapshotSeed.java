@@ -6,7 +6,6 @@ import dev.quorumgate.cluster.raft.ratis.RatisPeers;
 import dev.quorumgate.cluster.raft.ratis.SnapshotFolder;
 import dev.quorumgate.storage.folder.DataLayout;
 import dev.quorumgate.storage.folder.DurableFile;
-import dev.quorumgate.storage.rocks.WorkingCopy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,8 +52,7 @@ public final class SnapshotSeed {
         Path target =
                 SnapshotFolder.of(DataLayout.snapshots(group), term, index).path();
         snapshot.writeTo(target);
-        DurableFile.syncAll(DataLayout.raft(storage));
-        DurableFile.sync(storage); // not everything in there: the root of a volume has files of others
+        sync(storage, group);
     }
 
     /** Writes the term and the vote of a node that has not voted yet, durably. */
@@ -63,13 +61,14 @@ public final class SnapshotSeed {
         Files.createDirectories(group);
         format(group, 0);
         new AppliedMark(group).allowEmptyLog();
-        DurableFile.syncAll(DataLayout.raft(storage));
-        DurableFile.sync(storage);
+        sync(storage, group);
     }
 
-    /** Deletes the complete or partial result of {@link #write}. */
-    public static void delete(Path storage) throws IOException {
-        WorkingCopy.delete(DataLayout.raft(storage));
+    /** Each folder above the group may be the root of a volume, which has files of others. */
+    private static void sync(Path storage, Path group) throws IOException {
+        DurableFile.syncAll(group);
+        DurableFile.sync(DataLayout.raft(storage));
+        DurableFile.sync(storage);
     }
 
     private static void format(Path group, long term) throws IOException {
