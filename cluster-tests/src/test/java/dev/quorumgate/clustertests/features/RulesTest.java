@@ -78,7 +78,10 @@ class RulesTest {
         assertThat(cli.runWith(lockout, "rules", "diff", "-").err()).contains("every client gets 403", "needs --yes");
         assertThat(cli.runWith(lockout, "rules", "apply", "-").exitCode()).isEqualTo(6);
         assertThat(cli.require("rules", "get").out()).isEqualTo("rules: []\n");
-        cli.require("rules", "apply", file.toString());
+        cli.require("rules", "apply", file.toString(), "--if-version=0");
+        Cli.Result stale = cli.runWith("rules: []", "rules", "apply", "-", "--if-version=0");
+        assertThat(stale.exitCode()).isEqualTo(6);
+        assertThat(stale.err()).contains("not at version 0");
         assertAnswers(cluster);
         assertThat(cli.require("group", "get", "--job=payroll").out()).contains("\\u001b[2J");
 

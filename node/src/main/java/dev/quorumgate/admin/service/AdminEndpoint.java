@@ -19,6 +19,7 @@ import dev.quorumgate.gateway.telemetry.RefusalTally;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.proto.admin.AddMemberRequest;
 import dev.quorumgate.proto.admin.AdminServiceGrpc;
+import dev.quorumgate.proto.admin.ApplyRulesIfRequest;
 import dev.quorumgate.proto.admin.ApplyRulesReply;
 import dev.quorumgate.proto.admin.ApplyRulesRequest;
 import dev.quorumgate.proto.admin.BackupPart;
@@ -78,6 +79,7 @@ import java.io.Closeable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
@@ -293,7 +295,14 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase i
 
     @Override
     public void applyRules(ApplyRulesRequest request, StreamObserver<ApplyRulesReply> observer) {
-        budget.answer(observer, deadline -> rules.apply(request, deadline));
+        budget.answer(observer, deadline -> rules.apply(request, OptionalLong.empty(), deadline));
+    }
+
+    @Override
+    public void applyRulesIf(ApplyRulesIfRequest request, StreamObserver<ApplyRulesReply> observer) {
+        budget.answer(
+                observer,
+                deadline -> rules.apply(request.getChange(), OptionalLong.of(request.getVersion()), deadline));
     }
 
     @Override

@@ -4,6 +4,7 @@ import dev.quorumgate.admin.service.DiagnoseCalls.MemberLogins;
 import dev.quorumgate.admin.service.base.CallDeadline;
 import dev.quorumgate.admin.service.base.Operators;
 import dev.quorumgate.cluster.log.GroupsReader;
+import dev.quorumgate.cluster.model.RefusedException;
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.gateway.jobs.CronSchedule;
 import dev.quorumgate.gateway.jobs.Schedule;
@@ -19,6 +20,7 @@ import dev.quorumgate.proto.admin.ApplyRulesReply;
 import dev.quorumgate.proto.admin.ApplyRulesRequest;
 import dev.quorumgate.proto.admin.GetRulesReply;
 import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.view.ActiveRules;
@@ -27,6 +29,8 @@ import io.grpc.Status;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /** Shows and replaces the rules. */
@@ -55,7 +59,7 @@ final class RulesCalls {
                 .build();
     }
 
-    ApplyRulesReply apply(ApplyRulesRequest request, CallDeadline deadline) throws Exception {
+    ApplyRulesReply apply(ApplyRulesRequest request, OptionalLong ifVersion, CallDeadline deadline) throws Exception {
         ApplyRulesReply.Builder reply = ApplyRulesReply.newBuilder();
         Rules rules;
         try {
@@ -65,6 +69,10 @@ final class RulesCalls {
                     .build();
         }
         Groups view = deadline.await(reader.linearizable());
+        Command.SetRules change = new Command.SetRules(rules, ifVersion);
+        if (change.isOutdatedBy(view.rules().document(), view.rules().version())) {
+            throw outdated(change);
+        }
         describe(RulesPreview.of(view, rules, Instant.now()), reply);
         review(view.rules().document(), rules, deadline, reply);
         reply.addAllWarnings(IdleSettings.of(rules, view)).addAllWarnings(LostSettings.of(rules, view));
@@ -78,9 +86,20 @@ final class RulesCalls {
                         .withDescription("checking the rules took too long, and nothing was changed; raise --timeout")
                         .asRuntimeException();
             }
-            deadline.await(appender.append(Operators.client(), new Command.SetRules(rules)));
+            if (deadline.await(appender.append(Operators.client(), change)) instanceof Outcome.Outdated) {
+                throw outdated(change);
+            }
         }
         return reply.setPreviousText(view.rules().document().text()).build();
+    }
+
+    private static RefusedException outdated(Command.SetRules change) {
+        return new RefusedException(
+                "nothing was changed, because the rules of the cluster are not at version "
+                        + change.ifVersion().orElseThrow(),
+                Optional.empty(),
+                "get them and their version again with 'rules get -o json', and repeat your edit",
+                false);
     }
 
     private void review(Rules before, Rules next, CallDeadline deadline, ApplyRulesReply.Builder reply) {

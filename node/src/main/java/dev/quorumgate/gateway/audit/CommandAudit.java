@@ -60,7 +60,7 @@ public record CommandAudit(Actor actor, Command command, Executor writer) {
     private void completed(Action action, Command part, Outcome outcome) {
         if (Outcome.Rejected.isDenial(outcome)) {
             AuditLog.write(actor, action, AuditLog.DENIED, 0);
-        } else if (part instanceof Command.SetRules change) {
+        } else if (part instanceof Command.SetRules change && !(outcome instanceof Outcome.Outdated)) {
             AuditLog.write(
                     actor, action, AuditLog.DONE, change.rules().selectors().count());
         } else if (outcome instanceof Outcome.Restored restored) {

@@ -113,7 +113,7 @@ record CommandDispatcher(EntryContext entry, Caller caller) implements Command.C
 
     @Override
     public Outcome setRules(Command.SetRules change) {
-        return new RulesExecutor(entry).set(change.rules(), caller.sequence());
+        return new RulesExecutor(entry).set(change, caller.sequence());
     }
 
     @Override

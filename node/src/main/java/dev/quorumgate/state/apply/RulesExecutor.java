@@ -1,6 +1,7 @@
 package dev.quorumgate.state.apply;
 
 import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.delta.GroupScan;
 import dev.quorumgate.state.delta.GroupsDelta;
@@ -27,10 +28,14 @@ final class RulesExecutor {
         this.delta = entry.groups();
     }
 
-    Outcome set(Rules next, long sequence) {
+    Outcome set(Command.SetRules change, long sequence) {
         if (delta.backlog().rules().isPresent()) {
             return new Outcome.Deferred();
         }
+        if (change.isOutdatedBy(delta.rules().document(), delta.rules().version())) {
+            return new Outcome.Outdated();
+        }
+        Rules next = change.rules();
         return next.equals(delta.rules().document()) ? Outcome.ACCEPTED : advance(uncounted(next, sequence));
     }
 

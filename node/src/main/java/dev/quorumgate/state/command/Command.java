@@ -448,8 +448,21 @@ public sealed interface Command {
         }
     }
 
-    /** Replaces the rules. */
-    record SetRules(Rules rules) implements Command {
+    /**
+     * Replaces the rules.
+     *
+     * @param ifVersion the version that the present rules must have
+     */
+    record SetRules(Rules rules, OptionalLong ifVersion) implements Command {
+        public SetRules(Rules rules) {
+            this(rules, OptionalLong.empty());
+        }
+
+        /** Returns whether it would undo a change that its author has not seen. */
+        public boolean isOutdatedBy(Rules present, long version) {
+            return ifVersion.orElse(version) != version && !rules.equals(present);
+        }
+
         @Override
         public <R> R match(Cases<R> cases) {
             return cases.setRules(this);

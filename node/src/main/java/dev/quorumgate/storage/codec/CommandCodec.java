@@ -141,7 +141,10 @@ public final class CommandCodec {
             case DELETE_MATCHING ->
                 command.getDeleteMatching().hasStepsMax() ? LogFormat.MATCHING_LIMIT : LogFormat.LIMITS;
             case DELETE_GROUPS, RESTORE -> LogFormat.HISTORY;
-            case SET_RULES -> RulesCodec.formatOf(command.getSetRules());
+            case SET_RULES ->
+                Math.max(
+                        RulesCodec.formatOf(command.getSetRules()),
+                        command.hasIfRulesVersion() ? LogFormat.FITTING_KEYS : LogFormat.RULES);
             case EXPIRE -> LogFormat.RULES;
             case RESUME, CHANGE_SERIES, RESTORE_SERIES, PING, NOTE_REFUSAL, EXPORT -> LogFormat.BOUNDED_WORK;
             case KIND_NOT_SET -> LogFormat.NEWEST;

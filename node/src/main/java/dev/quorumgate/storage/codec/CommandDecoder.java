@@ -106,7 +106,12 @@ final class CommandDecoder {
                         decode(restore.getLimits()));
             }
             case WIPE -> new Command.Wipe();
-            case SET_RULES -> new Command.SetRules(RulesCodec.decode(command.getSetRules()));
+            case SET_RULES ->
+                new Command.SetRules(
+                        RulesCodec.decode(command.getSetRules()),
+                        command.hasIfRulesVersion()
+                                ? OptionalLong.of(command.getIfRulesVersion())
+                                : OptionalLong.empty());
             case EXPIRE ->
                 new Command.Expire(
                         command.getExpire().getClockNanos(),

@@ -172,7 +172,9 @@ final class CommandEncoder implements Command.Cases<dev.quorumgate.proto.log.Com
 
     @Override
     public dev.quorumgate.proto.log.Command setRules(Command.SetRules change) {
-        return command().setSetRules(RulesCodec.encode(change.rules())).build();
+        dev.quorumgate.proto.log.Command.Builder encoded = command().setSetRules(RulesCodec.encode(change.rules()));
+        change.ifVersion().ifPresent(encoded::setIfRulesVersion);
+        return encoded.build();
     }
 
     @Override

@@ -244,6 +244,20 @@ class BacklogTest {
                 .isEqualTo(Views.restored(replica.view()).rules());
     }
 
+    @Test
+    void ofTwoEditsOfTheSameRulesOnlyTheFirstIsApplied() {
+        Command.SetRules first = new Command.SetRules(
+                TestRules.set("rules: [{match: '{}', expire_after: 1h}]").rules(), OptionalLong.of(0));
+        Command.SetRules second =
+                new Command.SetRules(TestRules.set("rules: []").rules(), OptionalLong.of(0));
+
+        assertThat(replica.entry(List.of(first, second, first)))
+                .containsExactly(Outcome.ACCEPTED, new Outcome.Outdated(), Outcome.ACCEPTED);
+        assertThat(replica.view().rules().document()).isEqualTo(first.rules());
+        assertThat(replica.run(new Command.SetRules(second.rules(), OptionalLong.of(1))))
+                .isEqualTo(Outcome.ACCEPTED);
+    }
+
     private Command deletion(String kind) {
         return switch (kind) {
             case "matchers" ->

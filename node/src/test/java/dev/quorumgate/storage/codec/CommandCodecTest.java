@@ -18,11 +18,13 @@ import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.apply.TestRules;
 import dev.quorumgate.state.apply.Transition;
 import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.state.command.Command.SetRules;
 import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.PushLimits;
 import dev.quorumgate.state.command.PushRules;
+import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.view.Group;
@@ -66,6 +68,16 @@ class CommandCodecTest {
             assertThat(CommandCodec.decode(batch.index(), ByteBuffer.wrap(entry.toByteArray())))
                     .isEqualTo(batch);
         }
+    }
+
+    @Test
+    void theConditionOfNewRulesNeedsFormat8() throws IOException {
+        SetRules change = new SetRules(Rules.NONE, OptionalLong.of(0));
+
+        Batch read = CommandCodec.decode(1, ByteBuffer.wrap(CommandCodec.encode(List.of(CommandCodec.encode(change)))));
+
+        assertThat(read.commands()).containsExactly(change);
+        assertThat(read.format()).isEqualTo(8);
     }
 
     /** A push, a failure and a deletion, as the version before limits wrote them. */

@@ -7,12 +7,14 @@ import dev.quorumgate.admin.cli.base.OnlineVerb;
 import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.admin.cli.output.Report;
 import dev.quorumgate.common.tls.SmallFile;
+import dev.quorumgate.proto.admin.ApplyRulesIfRequest;
 import dev.quorumgate.proto.admin.ApplyRulesReply;
 import dev.quorumgate.proto.admin.ApplyRulesRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -27,6 +29,13 @@ abstract class RulesFileVerb extends OnlineVerb {
             defaultValue = "20",
             description = "Number of groups to name for each effect, at most 1000. Default: ${DEFAULT-VALUE}.")
     private int limit;
+
+    @Option(
+            names = "--if-version",
+            paramLabel = "N",
+            description =
+                    "Refuse the file if the rules have changed since this version, which 'rules get -o json' shows.")
+    private @Nullable Long ifVersion;
 
     @Override
     protected final Duration maxWait() {
@@ -47,7 +56,17 @@ abstract class RulesFileVerb extends OnlineVerb {
     }
 
     final ApplyRulesReply send(Endpoints endpoints, ApplyRulesRequest.Builder request) {
-        ApplyRulesReply reply = endpoints.stub().applyRules(request.build());
+        if (ifVersion != null && ifVersion < 0) {
+            throw new CliException(ExitCode.USAGE, "--if-version must be 0 or more");
+        }
+        ApplyRulesReply reply = ifVersion == null
+                ? endpoints.stub().applyRules(request.build())
+                : endpoints
+                        .stub()
+                        .applyRulesIf(ApplyRulesIfRequest.newBuilder()
+                                .setChange(request)
+                                .setVersion(ifVersion)
+                                .build());
         reply.getMistakesList().forEach(mistake -> say(file + ":" + mistake));
         if (reply.getMistakesCount() > 0) {
             throw new CliException(ExitCode.USAGE, "the rules are invalid; nothing was changed");
