@@ -34,13 +34,6 @@ final class PingParser {
             "a path is /ping/job/JOB, then /NAME/VALUE for each label, and then /start, /fail, /log or an exit code";
     private static final Pattern EXIT_CODE = Pattern.compile("-?[0-9]{1,10}");
 
-    /**
-     * A tool appends its suffix to an address that has parameters already. Cron has no use for a step in the days of the week, except 7. A run id
-     * may end in the number of its attempt, but a UUID needs none.
-     */
-    private static final Pattern APPENDED = Pattern.compile(
-            "(?:rid=\\p{XDigit}{8}(?:-\\p{XDigit}{4}){4}\\p{XDigit}{8}|(?:rid|schedule)=.{0,300}(?=/[a-z])|schedule=(?:\\S+ ){4}[^/ ]+(?!/7$)|(?:create|grace|max_duration|expected_every|fail_after|timezone)=.{0,50})/(start|fail|log|[0-9]{1,3})");
-
     private static final Set<String> SUCCESSES =
             Set.of("up", "ok", "success", "succeeded", "complete", "completed", "done", "finish", "finished");
     private static final Set<String> FAILURES =
@@ -55,6 +48,15 @@ final class PingParser {
     private static final List<String> SIGNALS = List.of(
             "HUP INT QUIT ILL TRAP ABRT BUS FPE KILL USR1 SEGV USR2 PIPE ALRM TERM STKFLT CHLD CONT STOP TSTP TTIN TTOU URG XCPU XFSZ VTALRM PROF WINCH IO PWR SYS"
                     .split(" ", -1));
+
+    /**
+     * A tool appends its suffix to an address that has parameters already. Cron has no use for a step in the days of the week, except 7. A run id
+     * may end in the number of its attempt, but a UUID needs none.
+     */
+    private static final Pattern APPENDED = Pattern.compile(
+            "(?:rid=\\p{XDigit}{8}(?:-?\\p{XDigit}{4}){4}\\p{XDigit}{8}|(?:rid|schedule)=.{0,300}(?=/[a-z])|schedule=(?:\\S+ ){4}[^/ ]+(?!/7$)"
+                    + "|(?:create|grace|max_duration|expected_every|fail_after|timezone)=.{0,50})"
+                    + "/(start|fail|log|" + EXIT_CODE + "|(?:SIG)?(?:" + String.join("|", SIGNALS) + "))");
 
     private static final int KILLED = 128;
 
