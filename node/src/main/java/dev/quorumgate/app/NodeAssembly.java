@@ -153,6 +153,7 @@ final class NodeAssembly implements Closeable {
         DataFolder folder =
                 parts.opened("data folder", DataFolder.openAfterStop(config.storage(), PREDECESSOR_MAX, logger::info));
         data = folder;
+        FirstRestore.clearInterrupted(config, folder);
         DiskWatch.requireRoom(config.storage(), config.storageReserveBytes());
         FirstRestore.runIfAlone(config, folder);
         Optional<Takeover> takeover = Takeover.due(config);

@@ -5,6 +5,8 @@ import dev.quorumgate.common.text.FileFailure;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.storage.backup.BackupReader;
 import dev.quorumgate.storage.folder.DataFolder;
+import dev.quorumgate.storage.folder.DataLayout;
+import dev.quorumgate.storage.rocks.WorkingCopy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +27,23 @@ public final class FirstRestore {
         }
     }
 
+    /** Deletes what an interrupted restore has left. It fails instead if the node would then begin without data. */
+    public static void clearInterrupted(NodeConfig config, DataFolder folder) throws IOException {
+        Path rest = DataLayout.restoring(folder.path());
+        if (Files.exists(rest)
+                && config.restoreFrom().isEmpty()
+                && config.cluster().join().isEmpty()
+                && !hasData(folder)) {
+            throw new IOException("a restore to data folder '" + folder.path()
+                    + "' was interrupted; repeat it, or delete '" + rest + "' to begin without data");
+        }
+        WorkingCopy.delete(rest);
+    }
+
+    private static boolean hasData(DataFolder folder) throws IOException {
+        return folder.identity().filter(DataFolder.Identity::hasCluster).isPresent();
+    }
+
     /** Fails with a message for the operator if this is no backup file. */
     public static void requireBackup(Path file) throws IOException {
         if (!Files.isRegularFile(file) || !BackupReader.isBackup(file)) {
@@ -37,8 +56,7 @@ public final class FirstRestore {
 
     /** Does nothing without the flag, or if the folder has data. */
     public static void run(NodeConfig config, DataFolder folder) throws IOException {
-        if (config.restoreFrom().isEmpty()
-                || folder.identity().filter(DataFolder.Identity::hasCluster).isPresent()) {
+        if (config.restoreFrom().isEmpty() || hasData(folder)) {
             return;
         }
         Path file = config.restoreFrom().get();

@@ -11,6 +11,7 @@ import dev.quorumgate.storage.backup.BackupManifest;
 import dev.quorumgate.storage.backup.BackupReader;
 import dev.quorumgate.storage.folder.DataFolder;
 import dev.quorumgate.storage.folder.DataLayout;
+import dev.quorumgate.storage.folder.DurableFile;
 import dev.quorumgate.storage.folder.StartLine;
 import dev.quorumgate.storage.rocks.GroupStore;
 import dev.quorumgate.storage.rocks.StoreWriter;
@@ -181,40 +182,43 @@ public final class Restore {
 
     /** Fills the open folder of a node that has no cluster yet. Other files may be in it, and an interrupted run can be repeated. */
     public void runIn(DataFolder folder) throws IOException {
-        Path prepared = DataLayout.restoring(folder.path());
-        WorkingCopy.delete(prepared);
-        try {
-            makeIn(prepared);
-            WorkingCopy.delete(DataLayout.group(folder.path(), clusterId.toString()));
-            folder.adopt(prepared, clusterId.toString());
-        } finally {
-            WorkingCopy.delete(prepared);
-        }
+        writeLog(folder.path());
+        folder.forgetFirstStart();
+        folder.mark(identity().used());
     }
 
     /** Creates the same folder at another path, from which it will be renamed to {@link #storage}. */
     void makeIn(Path target) throws IOException {
         requireFree(target);
         try (DataFolder folder = DataFolder.open(target)) {
-            // A folder that the operator has made for the log must stay.
-            Path created = Files.exists(DataLayout.raft(target))
-                    ? DataLayout.group(target, clusterId.toString())
-                    : DataLayout.raft(target);
-            WorkingCopy.delete(DataLayout.restoring(target));
-            try {
-                BackupManifest.Position position = facts().manifest().position();
-                SnapshotSeed.write(
-                        target,
-                        clusterId,
-                        members,
-                        position.term(),
-                        position.index(),
-                        snapshot -> writeSnapshot(snapshot, DataLayout.restoring(target)));
-                folder.mark(identity().used());
-            } catch (IOException | RuntimeException | Error e) {
-                WorkingCopy.delete(created);
-                throw e;
-            }
+            writeLog(target);
+            folder.mark(identity().used());
+        }
+    }
+
+    /** The log gets its name only when it is complete. A folder that the operator has made for it stays, also after a failure. */
+    private void writeLog(Path target) throws IOException {
+        Path raft = DataLayout.raft(target);
+        Path prepared = DataLayout.restoring(target);
+        Path unneeded = Files.exists(raft) ? prepared : raft;
+        WorkingCopy.delete(prepared);
+        try {
+            BackupManifest.Position position = facts().manifest().position();
+            SnapshotSeed.write(
+                    prepared,
+                    clusterId,
+                    members,
+                    position.term(),
+                    position.index(),
+                    snapshot -> writeSnapshot(snapshot, DataLayout.live(prepared)));
+            Path group = DataLayout.group(target, clusterId.toString());
+            WorkingCopy.delete(group);
+            Files.move(DataLayout.group(prepared, clusterId.toString()), group);
+            DurableFile.sync(raft);
+            DurableFile.sync(target);
+            unneeded = prepared;
+        } finally {
+            WorkingCopy.delete(unneeded);
         }
     }
 

@@ -186,7 +186,7 @@ public final class DataFolder implements Closeable {
     public Optional<Identity> identity() throws IOException {
         Path file = DataLayout.identity(path);
         if (!Files.exists(file)) {
-            if (Files.isDirectory(DataLayout.raft(path)) && !DataLayout.isLogEmpty(path)) {
+            if (!DataLayout.isLogEmpty(path) && Files.isDirectory(DataLayout.raft(path))) {
                 throw new IOException("data folder '" + path + "' has a log but no file '" + DataLayout.IDENTITY
                         + "'; put that file back, or use an empty folder");
             }
@@ -214,13 +214,10 @@ public final class DataFolder implements Closeable {
                 NodeIdentityFile.of(identity));
     }
 
-    /** Takes the log and the identity of a folder on the disk of the log, in place of the marks of a first start that has not ended. */
-    public void adopt(Path other, String clusterId) throws IOException {
+    /** Removes the marks of a first start that has not ended. */
+    public void forgetFirstStart() throws IOException {
         Files.deleteIfExists(DataLayout.members(path));
         new TakeoverMark(path).cancel();
-        Files.move(DataLayout.group(other, clusterId), DataLayout.group(path, clusterId));
-        DurableFile.sync(DataLayout.raft(path));
-        DurableFile.replace(DataLayout.identity(path), Files.readAllBytes(DataLayout.identity(other)));
     }
 
     /** The incarnations of the data folders by which this node knows the other members. */

@@ -55,6 +55,10 @@ public final class DataLayout {
 
     /** The folder of the log may exist without one, because it has its own disk, or after a crash in the first start. */
     static boolean isLogEmpty(Path storage) throws IOException {
+        if (Files.isSymbolicLink(raft(storage)) && Files.notExists(raft(storage))) {
+            throw new IOException("'" + raft(storage)
+                    + "' is a link to a folder that does not exist; mount the disk of the log, or create that folder");
+        }
         return Files.isDirectory(raft(storage))
                 && namesIn(raft(storage), Set.of(OF_A_NEW_DISK, RESTORING)).isEmpty();
     }

@@ -204,6 +204,15 @@ class RestoreTest {
         }
     }
 
+    @ParameterizedTest(name = "at the start of a node: {0}")
+    @ValueSource(booleans = {false, true})
+    void saysThatTheDiskOfTheLogIsMissing(boolean isAtStart) throws IOException {
+        Files.createSymbolicLink(Files.createDirectory(storage).resolve("raft"), folder.resolve("unmounted"));
+
+        assertThatThrownBy(() -> run(Restore.alone(file, storage, N1), isAtStart))
+                .hasMessageContaining("mount the disk of the log");
+    }
+
     private void run(Restore restore, boolean isAtStart) throws IOException {
         if (isAtStart) {
             try (DataFolder opened = DataFolder.open(storage)) {
