@@ -33,8 +33,10 @@ public final class TestReplica {
     private static final long ALLOCATED_BYTES_PER_STEP = 200;
     private static final long ALLOCATED_BYTES_OF_ANY_ENTRY = 8 << 20;
 
-    /** The fuzzer rewrites each class while it is loaded, which allocates gigabytes. */
-    private static final boolean IS_FUZZING = System.getenv("JAZZER_FUZZ") != null;
+    /** The fuzzer and the coverage agent rewrite each class while it is loaded, which allocates far more than an entry. */
+    private static final boolean IS_INSTRUMENTED = System.getenv("JAZZER_FUZZ") != null
+            || ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                    .anyMatch(argument -> argument.contains("org.jacoco.agent"));
 
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
@@ -155,7 +157,7 @@ public final class TestReplica {
                 List.of());
         long before = THREADS.getCurrentThreadAllocatedBytes();
         Transition step = CommandExecutor.apply(view, batch);
-        long allocated = IS_FUZZING ? 0 : THREADS.getCurrentThreadAllocatedBytes() - before;
+        long allocated = IS_INSTRUMENTED ? 0 : THREADS.getCurrentThreadAllocatedBytes() - before;
         assertThat(step.steps()).as("steps of entry %d", batch.index()).isLessThanOrEqualTo(stepsMax);
         assertThat(allocated)
                 .as("bytes that entry %d allocates in %d steps", batch.index(), step.steps())
