@@ -32,9 +32,9 @@ public final class PingHandler implements Handler {
         ctx.header(Header.CACHE_CONTROL, "no-store");
         ctx.header("Ping-Body-Limit", Integer.toString(Pings.OUTPUT_LENGTH_MAX));
         Client client = Requests.client(ctx);
-        Ping ping;
+        PingParser.Parsed parsed;
         try {
-            ping = PingParser.parse(
+            parsed = PingParser.parse(
                     Requests.path(ctx),
                     QueryParameters.all(ctx),
                     Requests.header(ctx, Header.USER_AGENT),
@@ -42,18 +42,20 @@ public final class PingHandler implements Handler {
         } catch (RequestException malformed) {
             throw service.refuse(client, malformed);
         }
+        Ping ping = parsed.ping();
         ctx.future(() -> service.ping(client, ping, bodies.of(ctx)).thenAccept(result -> {
             if (result instanceof PushResult.Refused refused) {
                 throw refused.refusal();
             }
             Optional<Hint> hint = ((PushResult.Accepted) result).hint();
             HintHeader.add(ctx, ping.key(), hint);
-            Answer.text(
-                    ctx,
-                    200,
-                    hint.orElse(null) instanceof Hint.Treatment warning
-                            ? "OK\nwarning: " + warning.sentence() + "\n"
-                            : "OK");
+            String warnings = parsed.warning().map(PingHandler::line).orElse("")
+                    + (hint.orElse(null) instanceof Hint.Treatment warning ? line(warning.sentence()) : "");
+            Answer.text(ctx, 200, warnings.isEmpty() ? "OK" : "OK\n" + warnings);
         }));
+    }
+
+    private static String line(String warning) {
+        return "warning: " + warning + "\n";
     }
 }

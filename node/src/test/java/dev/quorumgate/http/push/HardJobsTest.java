@@ -12,7 +12,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Goal: no failure looks like a success, and each cause gives one alert. */
@@ -37,47 +36,6 @@ class HardJobsTest {
 
     private List<String> alerts() throws IOException {
         return scene.samples("quorumgate_job_problem_time_seconds");
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "?status=down, failed",
-        "?state=fail, failed",
-        "/0?status=error, failed",
-        "?create=1/fail, failed",
-        "?create=1/3, failed",
-        "?rid=728b3763-ea80-4113-9fc0-f49b3adf226a/1, failed",
-        "?rid=728b3763ea8041139fc0f49b3adf226a/-1, failed",
-        "?create=1/3221225477, failed",
-        "?create=1/KILL, failed",
-        "?rid=8123456/1, ok",
-        "?state=complete&status_code=2, failed",
-        "/KILL, failed",
-        "/0?exit_code=1, failed",
-        "?status=up&msg=tests/fail, ok",
-        "?schedule=0+3+*+*+*/1, failed",
-        "/0?status_code=200, ok",
-        "?dir=/var/log, ok",
-        "?status=in_progress, ''",
-        "?state=run, ''",
-        "?create=1, ok",
-        "?status=up, ok",
-        "/shard/1, ok",
-        "/stage/start/0, ok"
-    })
-    void theSpellingsOfOtherToolsAreUnderstood(String rest, String strip) throws IOException {
-        assertThat(ping("1M", "a" + rest)).isEqualTo("OK");
-        assertThat(scene.strip("a")).isEqualTo(strip);
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"/db1/fail", "/db1/1", "/fail/1", "/start/abc", "/status/error", "?status=broken"})
-    void aDoubtfulPingIsRefusedUnderItsJob(String rest) throws IOException {
-        assertThat(ping("1M", "a" + rest)).contains("/start, /fail, /log or an exit code");
-        assertThat(server.refusals.entries())
-                .singleElement()
-                .matches(refused -> refused.job().equals("a"));
-        assertThat(scene.states()).isEmpty();
     }
 
     @Test

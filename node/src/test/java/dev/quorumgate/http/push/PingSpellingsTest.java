@@ -1,0 +1,140 @@
+package dev.quorumgate.http.push;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.http.JobScene;
+import dev.quorumgate.http.TestServer;
+import java.io.IOException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Goal: a ping is a success unless it plainly says that its run has failed or started. */
+class PingSpellingsTest {
+    private JobScene scene;
+
+    @BeforeEach
+    void start() throws IOException {
+        scene = new JobScene(TestServer.with());
+    }
+
+    @AfterEach
+    void stop() {
+        scene.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "?status=down, failed",
+        "?state=fail, failed",
+        "/0?status=error, failed",
+        "?create=1/fail, failed",
+        "?create=1/3, failed",
+        "?rid=728b3763-ea80-4113-9fc0-f49b3adf226a/1, failed",
+        "?rid=728b3763ea8041139fc0f49b3adf226a/-1, failed",
+        "?create=1/3221225477, failed",
+        "?create=1/KILL, failed",
+        "?rid=8123456/1, ok",
+        "?state=complete&status_code=2, failed",
+        "/KILL, failed",
+        "/0?exit_code=1, failed",
+        "?status=up&msg=tests/fail, ok",
+        "?schedule=0+3+*+*+*/1, failed",
+        "/0?status_code=200, ok",
+        "?dir=/var/log, ok",
+        "?status=in_progress, ''",
+        "?state=run, ''",
+        "?create=1, ok",
+        "?status=up, ok",
+        "?status=1, failed",
+        "?status=255, failed",
+        "?status=500, failed",
+        "?s=137, failed",
+        "?rc=203, failed",
+        "?Result=Failed, failed",
+        "?status=up/fail, failed",
+        "/type/log?status=down, failed",
+        "/0?status=1, ok",
+        "/0?state=CA, ok",
+        "/0?state=running, ok",
+        "/level/error, ok",
+        "/exit_code/0, ok",
+        "/shard/1, ok",
+        "/stage/start/0, ok"
+    })
+    void theSpellingsOfOtherToolsAreUnderstood(String rest, String strip) throws IOException {
+        assertThat(ping(rest)).isEqualTo("OK");
+        assertThat(scene.strip("a")).isEqualTo(strip);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/db1/fail", "/host/failed", "/fail/1", "/status/error", "/exit_code/1", "/rc/KILL"})
+    void aFailureInALabelIsRefusedUnderItsJob(String rest) throws IOException {
+        assertThat(ping(rest)).contains("/start, /fail, /log or an exit code");
+        assertThat(scene.server.refusals.entries())
+                .singleElement()
+                .matches(refused -> refused.job().equals("a"));
+        assertThat(scene.states()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "type, log",
+        "action, start",
+        "state, 17",
+        "start, 20261230",
+        "status, 200",
+        "db1, 1",
+        "fail, never",
+        "signal, TERM"
+    })
+    void aLabelThatResemblesAResultStaysALabel(String name, String value) throws IOException {
+        assertThat(ping("/" + name + "/" + value))
+                .startsWith("OK\nwarning: ")
+                .contains("the label \"" + name + "=" + value + "\"");
+        assertThat(scene.samples("quorumgate_last_run_exit_code"))
+                .singleElement()
+                .asString()
+                .contains(name + "=\"" + value + "\"")
+                .endsWith(" 0");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "state=CA",
+                "state=ILL",
+                "state=17",
+                "s=web1",
+                "s=20261230",
+                "status=",
+                "status=log",
+                "status=200",
+                "status_code=304",
+                "result=1500",
+                "result=3",
+                "rc="
+            })
+    void aParameterThatResemblesAResultIsIgnored(String parameter) throws IOException {
+        assertThat(ping("?" + parameter)).startsWith("OK\nwarning: ").contains("the parameter \"" + parameter + "\"");
+        assertThat(scene.strip("a")).isEqualTo("ok");
+    }
+
+    @Test
+    void eachWarningHasOneLine() throws IOException {
+        assertThat(ping("?state=a%0Ab&grace=soon")).matches("OK\nwarning: .*state=a.*\nwarning: .*grace.*\n");
+    }
+
+    @Test
+    void onlyTheFailuresOfRunitorWithAKeyAreRefused() throws IOException {
+        assertThat(ping("/backup/0", "User-Agent: runitor/1.4")).isEqualTo("OK");
+        assertThat(ping("/backup/1", "User-Agent: runitor/1.4")).contains("give runitor no key");
+    }
+
+    private String ping(String rest, String... headers) throws IOException {
+        return scene.ago("1M").get("/ping/job/a" + rest, headers).text();
+    }
+}
