@@ -1,13 +1,13 @@
 package dev.quorumgate.common.concurrent;
 
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /** A token bucket for each key. Only keys that were used recently take memory. Thread-safe. */
-public final class RateLimit<K> {
+public final class RateLimit {
     /** Beyond this number, the key that was not used for longest starts again with a full bucket. */
     private static final int KEYS_MAX = 1000;
 
@@ -16,19 +16,25 @@ public final class RateLimit<K> {
     private final LongSupplier nanoTime;
 
     /** When the bucket of each key is full again. */
-    private final Map<K, Long> fullAt = new LinkedHashMap<>();
+    private final Map<Object, Long> fullAt = new LinkedHashMap<>();
 
-    public RateLimit(int perSecond, int burst, LongSupplier nanoTime) {
-        this.nanosEach = TimeUnit.SECONDS.toNanos(1) / perSecond;
-        this.burstNanos = burst * nanosEach;
+    /** A bucket gains one token in each interval, and holds up to {@code burst} of them. */
+    public RateLimit(Duration interval, int burst, LongSupplier nanoTime) {
+        this.nanosEach = interval.toNanos();
+        this.burstNanos = burst > Long.MAX_VALUE / nanosEach ? Long.MAX_VALUE : burst * nanosEach;
         this.nanoTime = nanoTime;
     }
 
-    /** Takes a token, if there is one. */
-    public synchronized boolean tryAcquire(K key) {
+    /** Takes a token from the bucket of the callers without a key, if there is one. */
+    public boolean tryAcquire() {
+        return tryAcquire(this);
+    }
+
+    /** Takes a token from the bucket of this key, if there is one. */
+    public synchronized boolean tryAcquire(Object key) {
         long now = nanoTime.getAsLong();
         long used = Math.max(0, Objects.requireNonNullElse(fullAt.remove(key), now) - now);
-        boolean hasToken = used + nanosEach <= burstNanos;
+        boolean hasToken = used <= burstNanos - nanosEach;
         fullAt.put(key, now + used + (hasToken ? nanosEach : 0));
         if (fullAt.size() > KEYS_MAX) {
             fullAt.remove(fullAt.keySet().iterator().next());

@@ -59,8 +59,8 @@ final class RefusalRecorder {
     private final CommandLog log;
     private final NameRules names;
     private final Optional<PushMonitor> monitor;
-    private final RateLimit<List<String>> ofUser = new RateLimit<>(20, 500, System::nanoTime);
-    private final RateLimit<List<?>> ofJob = new RateLimit<>(2, 100, System::nanoTime);
+    private final RateLimit ofUser = new RateLimit(Duration.ofMillis(50), 500, System::nanoTime);
+    private final RateLimit ofJob = new RateLimit(Duration.ofMillis(500), 100, System::nanoTime);
 
     RefusalRecorder(GroupsReader reader, CommandLog log, NameRules names, Optional<PushMonitor> monitor) {
         this.reader = reader;

@@ -29,9 +29,6 @@ public record GroupQuery(
         GroupOrder order,
         int limit,
         Optional<GroupOrder.Place> cursor) {
-    /** The order of a list if the request has none. */
-    public static final GroupOrder USUAL_ORDER = new GroupOrder(GroupOrder.Sort.KEY, GroupOrder.Sort.KEY.usual());
-
     private static final int LIMIT_DEFAULT = 100;
     private static final int LIMIT_MAX = 1000;
     private static final int TEXT_LENGTH_MAX = 200;

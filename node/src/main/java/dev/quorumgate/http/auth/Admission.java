@@ -1,5 +1,6 @@
 package dev.quorumgate.http.auth;
 
+import dev.quorumgate.common.concurrent.RateLimit;
 import dev.quorumgate.common.tls.CertificateNames;
 import dev.quorumgate.gateway.telemetry.NodeMetrics;
 import dev.quorumgate.http.webconfig.WebConfig;
@@ -24,7 +25,7 @@ public final class Admission implements AutoCloseable {
 
     private final Supplier<WebConfigFile.State> state;
     private final Passwords passwords = new Passwords();
-    private final Optional<RateLimiter> rateLimiter;
+    private final Optional<RateLimit> rateLimit;
     private final FailedLogins failures;
 
     /** Why a request is not admitted. */
@@ -66,10 +67,10 @@ public final class Admission implements AutoCloseable {
     public Admission(Supplier<WebConfigFile.State> state, NodeMetrics metrics) {
         this.state = state;
         this.failures = new FailedLogins(metrics);
-        this.rateLimiter = state.get()
+        this.rateLimit = state.get()
                 .config()
                 .rateLimit()
-                .map(limit -> new RateLimiter(limit.interval(), limit.burst(), System::nanoTime));
+                .map(limit -> new RateLimit(limit.interval(), limit.burst(), System::nanoTime));
     }
 
     WebConfig config() {
@@ -88,7 +89,7 @@ public final class Admission implements AutoCloseable {
         if (now.isBroken()) {
             return CompletableFuture.completedFuture(Decision.deny(Denial.BROKEN_CONFIGURATION));
         }
-        if (rateLimiter.isPresent() && !rateLimiter.get().tryTake()) {
+        if (rateLimit.isPresent() && !rateLimit.get().tryAcquire()) {
             return CompletableFuture.completedFuture(Decision.deny(Denial.RATE_LIMIT));
         }
         if (now.config().passwords().isEmpty()) {

@@ -1,5 +1,6 @@
 package dev.quorumgate.http.auth;
 
+import dev.quorumgate.common.concurrent.RateLimit;
 import dev.quorumgate.gateway.telemetry.NodeMetrics;
 import java.time.Duration;
 import java.util.Optional;
@@ -11,7 +12,7 @@ import org.slf4j.LoggerFactory;
 final class FailedLogins {
     private static final Logger logger = LoggerFactory.getLogger(FailedLogins.class);
 
-    private final RateLimiter warnings = new RateLimiter(Duration.ofMinutes(1), 1, System::nanoTime);
+    private final RateLimit warnings = new RateLimit(Duration.ofMinutes(1), 1, System::nanoTime);
     private final AtomicLong total = new AtomicLong();
     private final NodeMetrics metrics;
 
@@ -23,7 +24,7 @@ final class FailedLogins {
     void add(Optional<String> user, String address) {
         metrics.countFailedLogin();
         long count = total.incrementAndGet();
-        if (warnings.tryTake()) {
+        if (warnings.tryAcquire()) {
             logger.atWarn()
                     .addKeyValue("user", user.orElse("(unknown)"))
                     .addKeyValue("source", address)
