@@ -83,6 +83,8 @@
     <jazzer.hooks>false</jazzer.hooks>
     <!-- Tags of the tests to leave out; empty for none. -->
     <tests.excluded>long</tests.excluded>
+    <!-- The tags of the tests that scripts/test runs without options. -->
+    <tests.quick>!slow</tests.quick>
     <coverage.agent/>
   </properties>
 
@@ -543,6 +545,19 @@
           </plugins>
         </pluginManagement>
       </build>
+    </profile>
+    <profile>
+      <!-- For scripts/test. Each test is either in this profile or in the next one. -->
+      <id>quick-tests</id>
+      <properties>
+        <groups>${tests.quick}</groups>
+      </properties>
+    </profile>
+    <profile>
+      <id>other-tests</id>
+      <properties>
+        <groups>!(${tests.quick})</groups>
+      </properties>
     </profile>
     <profile>
       <!-- The checks that 'quick' leaves out, in a folder of their own, so that scripts/test can make them during the tests. -->

@@ -88,6 +88,8 @@
     <client.simpleclient.version>0.16.0</client.simpleclient.version>
     <!-- Two classes at a time. Not for the long tests, many of which need all cores. -->
     <tests.parallel>false</tests.parallel>
+    <!-- Tests with real processes are slow, unless they have this tag. -->
+    <tests.quick>quick</tests.quick>
   </properties>
 
   <build>

@@ -65,10 +65,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Goal: the admin port answers as {@code admin.proto} says. Method: calls to a whole node, a cluster of its own. */
+@Tag("slow")
 class AdminServiceTest {
     @TempDir
     static Path temp;

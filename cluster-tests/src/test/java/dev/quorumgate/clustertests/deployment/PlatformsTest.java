@@ -41,6 +41,7 @@ class PlatformsTest {
                 "launcher",
                 "cluster",
                 "test",
+                "lock.sh",
                 "launcher.d/java.sh",
                 "launcher.d/memory.sh",
                 "launcher.d/archive.sh"

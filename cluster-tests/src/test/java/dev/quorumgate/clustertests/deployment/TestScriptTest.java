@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.Shell;
+import dev.quorumgate.clustertests.harness.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Goal: {@code scripts/test} runs the right tests, and its summary hides no failure and no skip.
@@ -26,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class TestScriptTest {
     private static final String TOOLS =
-            "bash env dirname readlink sed grep awk paste find sort tr tee tail nice rm mkdir cat cp xargs";
+            "bash env dirname readlink sed grep awk paste find sort tr tee tail nice rm mkdir cat cp xargs flock";
     private static final Pattern PROGRAM_AND_PACKAGE = Pattern.compile("[( ]([a-z][\\w-]*):[a-z]");
     private static final String PASSED = "<testcase classname='a.KillTest' name='passes(TestRun)'/>";
 
@@ -37,7 +40,7 @@ class TestScriptTest {
 
     @BeforeEach
     void createCheckout() throws Exception {
-        for (String file : List.of("scripts/test", "scripts/TestSummary.java")) {
+        for (String file : List.of(".ci/run", "scripts/test", "scripts/lock.sh", "scripts/TestSummary.java")) {
             write(file, Files.readString(Build.root().resolve(file)));
         }
         write("scripts/test-areas", "slow */KillTest\nfaults */faults/*\nrest *\n");
@@ -48,7 +51,6 @@ class TestScriptTest {
         while (programs.find()) {
             stub("bin/" + programs.group(1), "");
         }
-        stub(".ci/run", "");
         stub("docker/verify", "");
         stub("scripts/peers", "");
         stub("cluster-tests/src/test/clients/fetch", "");
@@ -59,7 +61,6 @@ class TestScriptTest {
                 echo "mvn $*" >>calls
                 case $* in
                   *-Pchecks*) . ./checks ;;
-                  *-DskipTests*) ;;
                   *) . ./tests ;;
                 esac
                 """);
@@ -68,6 +69,7 @@ class TestScriptTest {
         Shell.require(List.of("bash", "-c", "ln -s $(type -P " + TOOLS + ") \"$0\"", root + "/bin"));
         environment.putAll(Map.of(
                 "PATH", root + "/bin", "JAVA_HOME", System.getProperty("java.home"), "CI", "", "JAZZER_FUZZ", ""));
+        environment.put("QUORUMGATE_TEST_LOCK", root + "/lock");
     }
 
     @Test
@@ -94,6 +96,62 @@ class TestScriptTest {
     }
 
     @Test
+    void theQuickRunInstallsFetchesAndChecksNothing() throws Exception {
+        Files.delete(root.resolve("bin/zsh"));
+        stub("scripts/peers", "echo peers >>calls");
+        stub("cluster-tests/src/test/clients/fetch", "echo fetch >>calls");
+
+        assertThat(run(0)).containsSubsequence("not run: ", "--rest", "--long", "1 passed");
+        assertThat(read("calls")).hasLineCount(1).contains(" -Pquick-tests");
+    }
+
+    @Test
+    void theQuickRunNamesAMissingTool() throws Exception {
+        Files.delete(root.resolve("bin/mvn"));
+
+        assertThat(run(1)).contains("apt-get install maven");
+        assertThat(root.resolve("calls")).doesNotExist();
+    }
+
+    @Test
+    void ciInstallsAndThenRunsBothHalves() throws Exception {
+        Files.delete(root.resolve("bin/zsh"));
+        stub("scripts/test", read("scripts/test"));
+
+        Shell.Result result = Shell.run(List.of("bash", root + "/.ci/run"), environment, "");
+
+        assertThat(result.exitCode()).as(result.output()).isZero();
+        assertThat(read("calls"))
+                .containsSubsequence("install zsh", "-Pquick-tests", "-Pother-tests")
+                .containsOnlyOnce("-Pchecks");
+    }
+
+    @ParameterizedTest(name = "on macOS: {0}")
+    @ValueSource(booleans = {false, true})
+    void aRunWithClustersWaitsForAnotherOne(boolean isMac) throws Exception {
+        if (isMac) {
+            environment.putAll(ImitatedMac.environment(root.resolve("bin")));
+            Files.delete(root.resolve("bin/flock"));
+        }
+        testsReport(PASSED, "[[ $* != *KillTest* ]] || cat");
+        Process first = start("KillTest");
+        Process second;
+        try {
+            Waiting.until("the first run has begun", () -> Files.exists(root.resolve("calls")));
+            second = start("StopTest");
+            Waiting.until("the second run waits", () -> read("StopTest.log").contains("waiting for another run"));
+            run(0, "ParserTest");
+            assertThat(read("calls")).doesNotContain("StopTest");
+        } finally {
+            first.getOutputStream().close();
+        }
+
+        assertThat(first.waitFor()).isZero();
+        assertThat(second.waitFor()).isZero();
+        assertThat(read("calls")).containsSubsequence("KillTest", "ParserTest", "StopTest");
+    }
+
+    @Test
     void runsTheClassesOfAnAreaWithoutTheChecks() throws Exception {
         run(0, "--long", "faults");
 
@@ -104,6 +162,7 @@ class TestScriptTest {
     void refusesAnUnknownAreaOrSeveral() throws Exception {
         assertThat(run(1, "--long", "fault")).contains("there is no area 'fault'; the areas are: slow faults rest");
         assertThat(run(1, "--long", "faults", "slow")).contains("either one area or test classes");
+        assertThat(run(1, "--rest", "faults")).contains("--rest takes neither");
         assertThat(root.resolve("calls")).doesNotExist();
     }
 
@@ -135,7 +194,7 @@ class TestScriptTest {
                 \tat a.DiskTest.fills(DiskTest.java:1)</skipped></testcase>
                 """, "echo '[INFO] Running a.KillTest'; echo 'ERROR expected'");
 
-        assertThat(run(0))
+        assertThat(run(0, "--rest"))
                 .contains("SKIPPED: needs root\n    DiskTest#fills\n", "cannot be fetched: no network", "elapsed: ")
                 .doesNotContain("ERROR")
                 .endsWith("\n1 passed, 0 failed, 1 skipped\n");
@@ -154,7 +213,7 @@ class TestScriptTest {
         Files.delete(root.resolve("bin/strace"));
         write("scripts/peers", Files.readString(Build.root().resolve("scripts/peers")));
 
-        assertThat(run(0, "--long", "faults")).contains("there is no apt-get: strace", "need Linux", "1 passed");
+        assertThat(run(0, "--long", "faults")).contains("root or sudo: strace", "need Linux", "1 passed");
         assertThat(read("calls")).contains(" -Dtest=faults/StopTest.java ");
         assertThat(run(1, "Kill")).contains("similar: KillTest");
     }
@@ -163,7 +222,7 @@ class TestScriptTest {
     void aFindingInAScriptFailsTheRun() throws Exception {
         stub("bin/shellcheck", "echo 'docker/verify:3:1: warning: x is unused'; exit 1");
 
-        assertThat(run(1)).contains("FAILED: the checks of the code", "x is unused");
+        assertThat(run(1, "--rest")).contains("FAILED: the checks of the code", "x is unused");
     }
 
     @Test
@@ -205,7 +264,8 @@ class TestScriptTest {
     void showsFailedChecksWithTheirFindings() throws Exception {
         write("checks", "echo '[WARNING] A.java:[1,2] [UnusedVariable]'; echo '[ERROR] warnings found'; exit 1");
 
-        assertThat(run(1)).containsSubsequence("FAILED: the checks", "UnusedVariable", "\n1 passed, 1 failed");
+        assertThat(run(1, "--rest"))
+                .containsSubsequence("FAILED: the checks", "UnusedVariable", "\n1 passed, 1 failed");
     }
 
     @Test
@@ -223,6 +283,14 @@ class TestScriptTest {
         Shell.Result result = Shell.run(command, environment, "");
         assertThat(result.exitCode()).as(result.output()).isEqualTo(exitCode);
         return result.output();
+    }
+
+    private Process start(String testClass) throws IOException {
+        ProcessBuilder script = new ProcessBuilder("bash", root + "/scripts/test", testClass)
+                .redirectErrorStream(true)
+                .redirectOutput(root.resolve(testClass + ".log").toFile());
+        script.environment().putAll(environment);
+        return script.start();
     }
 
     /** Makes Maven write a report with these test cases, and then run the commands. */

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 class KillTest {
     private static final int PUSHES_EACH_PHASE = 100;
 
+    @Tag("quick")
     @Test
     void noPushFailsWhenTheLeaderIsKilled(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().start();

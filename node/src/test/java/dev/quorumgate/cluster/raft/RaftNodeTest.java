@@ -48,10 +48,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Goal: one member alone keeps every promise but availability. Method: real Ratis, real RocksDB, in this process. */
+@Tag("slow")
 class RaftNodeTest {
     private static final UUID CLUSTER = UUID.randomUUID();
     private static final long TIMEOUT_SECONDS = 30;

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Goal: the folder of a dead node is read to its last entry, and the new folder has the content that the plan promises.
  * Method: real Ratis writes the folder, which is copied while it runs, as after a crash.
  */
+@Tag("slow")
 class RecoveryTest {
     private static final UUID CLUSTER = UUID.randomUUID();
     private static final Instant NOW = Instant.parse("2026-01-02T03:04:05Z");

@@ -11,10 +11,12 @@ import java.nio.file.StandardCopyOption;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Goal: valid new files are used, and unusable ones are reported with the reason. */
+@Tag("slow")
 class ReloadingTlsTest {
     @TempDir
     Path temp;

@@ -21,6 +21,7 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  *
  * <p>Method: after a good week, one attempt in five fails or dies. The real state machine gets the pings, and expires the groups.
  */
+@Tag("slow")
 class HostSimulationTest {
     private static final int NIGHTS = 120;
     private static final int GOOD_NIGHTS = 7;

@@ -11,9 +11,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Goal: a line means the same as in a systemd timer. Method: {@code systemd-analyze calendar} lists the next times. */
+@Tag("slow")
 class OnCalendarLineTest {
     private static final Path ANALYZE = Path.of("/usr/bin/systemd-analyze");
     private static final int TIMES = 12;

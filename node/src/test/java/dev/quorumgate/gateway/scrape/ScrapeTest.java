@@ -39,10 +39,12 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+@Tag("slow")
 class ScrapeTest {
     private static final ExpositionFormat TEXT = ExpositionFormat.negotiate("");
     private static final ExpositionFormat OPENMETRICS = ExpositionFormat.negotiate("application/openmetrics-text");

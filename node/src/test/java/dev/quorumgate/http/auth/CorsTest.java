@@ -17,6 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Goal: the pages of allowed origins can push and read the response, and can do nothing else. Method: requests with the headers that
  * browsers send.
  */
+@Tag("slow")
 class CorsTest {
     private static final String SHOP = "https://shop.example";
     private static final String FROM_SHOP = "Origin: " + SHOP;

@@ -35,10 +35,12 @@ import java.util.Base64;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** OTLP over gRPC, with the passwords, the TLS and the limits of HTTP. */
+@Tag("slow")
 class OtlpGrpcTest {
     /** The password is "secret". */
     private static final String USERS =

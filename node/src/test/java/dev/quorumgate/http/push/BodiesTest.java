@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Bodies as they come over the wire: whole, in pieces, compressed, too large, and broken off. */
+@Tag("slow")
 class BodiesTest extends SharedServer {
     private static final String GROUP = "/metrics/job/a";
     private static final byte[] BODY = Bytes.utf8("m 1\n");

@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * the log holds requests, each of which is late immediately, while their clients send more data, close their sending side,
  * or disconnect.
  */
+@Tag("slow")
 class DeparturesTest {
     private static final String PUSH = push("a");
     private static final String NEXT = push("b");

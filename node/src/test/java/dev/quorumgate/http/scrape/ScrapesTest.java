@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a scrape answers, to whom, and when it cannot. Source of the rules: {@code docs/pushgateway.md}, "Scrape". */
+@Tag("slow")
 class ScrapesTest extends SharedServer {
     private static final String PUSHED = "/metrics?collect[]=pushed";
     private static final String NODE = "/metrics?collect[]=node";

@@ -38,6 +38,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** HTTP itself: invalid and unusual requests, and the beginning and end of connections. */
+@Tag("slow")
 class ProtocolTest extends SharedServer {
     private static final String GROUP = "/metrics/job/a";
     private static final String PUSH = RawConnection.head("PUT", GROUP, "Content-Length: 4") + "m 1\n";

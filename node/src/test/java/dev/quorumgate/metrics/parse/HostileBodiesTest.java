@@ -21,6 +21,7 @@ import java.util.Random;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * {@link MalformedPushException}, nothing else; and bodies made so that a careless parser would need the square of their size
  * are read within seconds.
  */
+@Tag("slow")
 class HostileBodiesTest {
     private static final String TEXT = """
             # HELP h Durations \\\\ of \\n things.

@@ -39,6 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Goal: a command that takes several entries has the effect of one command, whatever happens between its steps. */
+@Tag("slow")
 class BacklogTest {
     private static final int GROUPS = 4000;
     private static final GroupingKey LAST = keyOf(GROUPS - 1);

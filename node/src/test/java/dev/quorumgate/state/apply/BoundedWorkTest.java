@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Goal: no entry holds the apply thread for long, whatever is stored. Method: {@link TestReplica} counts the work of each entry. */
+@Tag("slow")
 class BoundedWorkTest {
     private static final Command AGGREGATE = TestRules.set("rules: [{match: '{job=\"sum\"}', aggregate: true}]");
     private static final int NAMES = 50_000;

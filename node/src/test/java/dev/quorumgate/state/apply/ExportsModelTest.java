@@ -35,11 +35,13 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Goal: each observation of each process is in the totals once, or its loss is reported. */
+@Tag("slow")
 class ExportsModelTest {
     private static final long SECOND = 1_000_000_000;
 

@@ -17,6 +17,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Goal: the incremental state machine decides what the naive one decides, its views are consistent whatever was pushed, and
  * replicas agree wherever each restarts. Method: seeded logs over few names and labels; -Dsim.seed=N runs one of them.
  */
+@Tag("slow")
 class GroupsHistoryTest {
     private static final int BATCHES = 60;
 

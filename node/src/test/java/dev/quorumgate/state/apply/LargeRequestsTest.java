@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Goal: a request whose work is in proportion to its size is taken, although format 7 has refused it. Any other refusal names its cause. */
+@Tag("slow")
 class LargeRequestsTest {
     private static final Command AGGREGATE = TestRules.set("rules: [{match: '{}', aggregate: true}]");
 

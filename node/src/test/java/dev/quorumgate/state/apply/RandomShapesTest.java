@@ -33,6 +33,7 @@ import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Goal: whatever shapes of data are stored, every kind of command works with bounded entries, and a replica that loads a snapshot pauses, defers
  * and refuses at the same places. Method: seeded shapes and commands in a {@link TestReplica}; -Dsim.seeds=N runs more of them.
  */
+@Tag("slow")
 class RandomShapesTest {
     private static final List<String> JOBS = List.of("small", "huge", "mixed", "sum");
 

@@ -14,9 +14,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Goal: expiry, limits, access and sums agree with a naive model, wherever a replica restarts. */
+@Tag("slow")
 class RulesModelTest {
     @Test
     void agreesWithANaiveModel() {

@@ -13,11 +13,13 @@ import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.state.view.Views;
 import java.time.Instant;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Goal: a node that has restarted goes on like one that has not, and agrees with it on all jobs. */
+@Tag("slow")
 class RunsModelTest {
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(ints = {1, 2, 3, 4, 5, 6})

@@ -16,9 +16,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Goal: the replicated tables stay within the room that the leader states, and shrink to it in entries of bounded work. */
+@Tag("slow")
 class TableRoomTest {
     private static final int ROWS = 3000;
     private static final TableRoom SMALL = new TableRoom(10_000, 20_000, 100);

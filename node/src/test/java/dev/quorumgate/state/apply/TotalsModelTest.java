@@ -22,11 +22,13 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Goal: totals equal those of a naive model through everything that can happen to them. Method: seeded histories, with a real store and codec. */
+@Tag("slow")
 class TotalsModelTest {
     private static final GroupingKey KEY = TestPushes.key("a");
     private static final int EXPIRY_SECONDS = 10;

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Goal: one push cannot hold up everybody else's. */
+@Tag("slow")
 class DuplicateSeriesTest {
     private static final int LABELS = 10;
     private static final Groups MANY_SHAPES = withAGroupForEachSetOfLabelNames();

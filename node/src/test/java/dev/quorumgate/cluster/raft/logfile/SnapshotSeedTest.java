@@ -33,6 +33,7 @@ import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Goal: Ratis takes folders that were made by hand, of a snapshot and without a log, as its own. Method: real Ratis, several
  * members in this process.
  */
+@Tag("slow")
 class SnapshotSeedTest {
     private static final UUID CLUSTER = UUID.randomUUID();
     private static final long TIMEOUT_SECONDS = 60;

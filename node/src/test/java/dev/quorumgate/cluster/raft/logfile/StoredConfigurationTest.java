@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Goal: a node never falls back to older members, whatever has happened to Ratis's file with them. Method: a real node that
  * gets another port at each start, so that its flags differ from its stored members.
  */
+@Tag("slow")
 class StoredConfigurationTest {
     private static final UUID CLUSTER = UUID.randomUUID();
 

@@ -60,6 +60,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Goal: members are added and removed one at a time, under any leader, and all voters have the same data. Method: several nodes with
  * the real Ratis in one process; their other requests to each other need no network.
  */
+@Tag("slow")
 class RatisMembershipTest {
     private static final UUID CLUSTER = UUID.randomUUID();
     private static final long TIMEOUT_SECONDS = 30;

@@ -35,9 +35,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Goal: commands leave in shared entries, and each gets the one answer that is true. Method: a sender under test control. */
+@Tag("slow")
 class BatcherTest {
     /** A batch that was sent, for the test to answer. */
     private record Sent(Proposal proposal, CompletableFuture<ProposeResult> result) {
