@@ -187,8 +187,9 @@ class RatisMembershipTest {
 
         await().until(() -> !faultsOf(victim).isEmpty());
         assertThat(faultsOf(victim).get(0))
-                .startsWith("REMOVED this node, " + victim + ", was removed from cluster " + CLUSTER + " at log index "
-                        + index)
+                .startsWith("REMOVED this node, " + victim + ", was removed from cluster " + CLUSTER)
+                // A change has two entries, and the member may have seen only the first one.
+                .containsAnyOf(" at log index " + (index - 1), " at log index " + index)
                 .contains("' is kept. To take part again give it an empty --storage.path");
     }
 
