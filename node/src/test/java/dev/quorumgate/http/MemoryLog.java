@@ -4,7 +4,7 @@ import dev.quorumgate.cluster.log.AbandonedException;
 import dev.quorumgate.cluster.log.CommandLog;
 import dev.quorumgate.cluster.log.GroupsReader;
 import dev.quorumgate.metrics.model.GroupingKey;
-import dev.quorumgate.state.apply.CommandExecutor;
+import dev.quorumgate.state.apply.LogTap;
 import dev.quorumgate.state.apply.Transition;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
@@ -202,8 +202,8 @@ public final class MemoryLog implements CommandLog, GroupsReader, AutoCloseable 
             long index = groups.position().appliedIndex() + 1;
             Instant time =
                     clock.map(Supplier::get).orElse(Instant.ofEpochSecond(FIRST_SECONDS + index - refusalCount()));
-            Transition step = CommandExecutor.apply(
-                    groups, new Batch(index, ChronoUnit.NANOS.between(Instant.EPOCH, time), List.of(command)));
+            Transition step = LogTap.apply(
+                    this, groups, new Batch(index, ChronoUnit.NANOS.between(Instant.EPOCH, time), List.of(command)));
             groups = step.next();
             applied = step.outcomes().get(0);
         }

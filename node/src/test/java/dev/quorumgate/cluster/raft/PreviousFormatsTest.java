@@ -37,6 +37,7 @@ class PreviousFormatsTest {
     static final Path FORMATS = Path.of("src/test/resources/formats");
 
     static final String STORE = "store";
+    static final String STORE_OF_SCENES = Recording.SCENES + STORE;
     static final String CLUSTER = "formats";
     static final long TERM = 7;
 
@@ -51,11 +52,46 @@ class PreviousFormatsTest {
         }
     }
 
+    /** Those from log format 8 on. */
+    static List<Path> versionsWithScenes() throws IOException {
+        return versions().stream()
+                .filter(folder -> !folder.getFileName().toString().matches("v0\\.1(-.*)?"))
+                .toList();
+    }
+
     @ParameterizedTest(name = "{0}")
     @MethodSource("versions")
     void recordedEntriesGiveTheirRecordedResultsAndTheRecordedStore(Path version) throws IOException {
-        Groups groups = Recording.read(version, "").replay();
-        WorkingCopy.make(Optional.of(version.resolve(STORE)), temp.resolve("live"));
+        assertStoreHas(version.resolve(STORE), Recording.read(version, "").replay());
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("versionsWithScenes")
+    void recordedScenesGiveTheirRecordedResultsAndTheRecordedStore(Path version) throws IOException {
+        Groups last = Groups.EMPTY;
+        for (Recording scene : Recording.readScenes(version)) {
+            last = scene.replay();
+        }
+
+        assertStoreHas(version.resolve(STORE_OF_SCENES), last);
+        assertThat(Views.dump(last))
+                .extracting(line -> line.split("\\W", 2)[0])
+                .contains("ledger", "gone", "marks", "Sender");
+    }
+
+    /** Many limits are too large for a recorded log to reach them. */
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("versionsWithScenes")
+    void recordedConstantsHaveTheirValues(Path version) throws Exception {
+        assertThat(RecordedConstants.differences(version, FormatConstants.read()))
+                .as(
+                        "another value needs a new format, and another name a line in %s/%s",
+                        FORMATS, RecordedConstants.MOVES)
+                .isEmpty();
+    }
+
+    private void assertStoreHas(Path checkpoint, Groups groups) throws IOException {
+        WorkingCopy.make(Optional.of(checkpoint), temp.resolve("live"));
 
         try (GroupStore store = GroupStore.open(temp.resolve("live"), CLUSTER)) {
             GroupStore.Content content = store.load();

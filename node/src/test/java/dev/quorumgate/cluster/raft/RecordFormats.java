@@ -10,9 +10,14 @@ import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.storage.codec.CommandCodec;
 import dev.quorumgate.storage.rocks.GroupStore;
+import java.io.IOException;
 import java.io.OutputStream;
+import java.io.OutputStreamWriter;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -23,40 +28,77 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  */
 @EnabledIfSystemProperty(named = "formats.record", matches = "v.+")
 class RecordFormats {
-    @Test
-    void recordsEntriesOfThisVersion() throws Exception {
-        Path folder = PreviousFormatsTest.FORMATS.resolve(System.getProperty("formats.record"));
-        assertThat(folder.resolve(PreviousFormatsTest.STORE))
-                .as("a record is never made again")
-                .doesNotExist();
-        Files.createDirectories(folder);
-        StringBuilder states = new StringBuilder();
+    private final Path folder = PreviousFormatsTest.FORMATS.resolve(System.getProperty("formats.record", ""));
 
-        try (GroupStore store = GroupStore.open(Files.createTempDirectory("formats"), PreviousFormatsTest.CLUSTER);
-                OutputStream entries =
-                        new GZIPOutputStream(Files.newOutputStream(folder.resolve(Recording.ENTRIES + ".gz")))) {
-            Groups groups = store.load().groups();
-            for (Batch batch : FormatsHistory.batches()) {
-                ByteString commands = ByteString.copyFrom(CommandCodec.encode(
-                        batch.commands().stream().map(CommandCodec::encode).toList()));
-                ByteString time = ByteString.copyFrom(CommandCodec.encodeStamp(
-                        batch.proposedAtNanos(),
-                        batch.format(),
-                        batch.trashBytesMax().orElse(0),
-                        batch.room()));
-                LogEntry.Builder entry = LogEntry.newBuilder().mergeFrom(commands.concat(time));
-                batch.origins()
-                        .forEach(origin -> entry.addOriginsBuilder()
-                                .setClientId(ByteString.fromHex(origin.sender()))
-                                .setCallId(origin.callId())
-                                .setCommands(origin.commands()));
-                entry.build().writeDelimitedTo(entries);
-                Transition step = CommandExecutor.apply(groups, batch);
-                groups = step.next();
-                states.append(Recording.state(step)).append('\n');
-            }
-            store.checkpoint(groups, PreviousFormatsTest.TERM, folder.resolve(PreviousFormatsTest.STORE));
+    @Test
+    void recordsEntries() throws Exception {
+        Path store = unused(PreviousFormatsTest.STORE);
+        try (OutputStream entries = compressed(Recording.ENTRIES);
+                Writer states = Files.newBufferedWriter(folder.resolve(Recording.STATES))) {
+            checkpoint(write(FormatsHistory.batches(), entries, states), store);
         }
-        Files.writeString(folder.resolve(Recording.STATES), states);
+    }
+
+    @Test
+    void recordsScenes() throws IOException {
+        Path store = unused(PreviousFormatsTest.STORE_OF_SCENES);
+        Groups last = Groups.EMPTY;
+        try (OutputStream entries = compressed(Recording.SCENES + Recording.ENTRIES);
+                Writer states = new OutputStreamWriter(
+                        compressed(Recording.SCENES + Recording.STATES), StandardCharsets.UTF_8)) {
+            for (PlayedScenes.Scene scene : PlayedScenes.play()) {
+                states.write(Recording.HEADING + scene.name() + "\n");
+                last = write(scene.batches(), entries, states);
+            }
+        }
+        checkpoint(last, store);
+    }
+
+    @Test
+    void recordsConstants() throws Exception {
+        RecordedConstants.write(unused(RecordedConstants.FILE), FormatConstants.read());
+    }
+
+    private Path unused(String name) throws IOException {
+        Path path = Files.createDirectories(folder).resolve(name);
+        assertThat(path).as("a record is never made again").doesNotExist();
+        return path;
+    }
+
+    private OutputStream compressed(String name) throws IOException {
+        return new GZIPOutputStream(Files.newOutputStream(folder.resolve(name + ".gz")));
+    }
+
+    /** Returns the view after the log. */
+    private static Groups write(List<Batch> log, OutputStream entries, Writer states) throws IOException {
+        Groups groups = Groups.EMPTY;
+        for (Batch batch : log) {
+            encode(batch).writeDelimitedTo(entries);
+            Transition step = CommandExecutor.apply(groups, batch);
+            groups = step.next();
+            states.write(Recording.state(step) + "\n");
+        }
+        return groups;
+    }
+
+    private static LogEntry encode(Batch batch) throws IOException {
+        ByteString commands = ByteString.copyFrom(CommandCodec.encode(
+                batch.commands().stream().map(CommandCodec::encode).toList()));
+        ByteString time = ByteString.copyFrom(CommandCodec.encodeStamp(
+                batch.proposedAtNanos(), batch.format(), batch.trashBytesMax().orElse(0), batch.room()));
+        LogEntry.Builder entry = LogEntry.newBuilder().mergeFrom(commands.concat(time));
+        batch.origins()
+                .forEach(origin -> entry.addOriginsBuilder()
+                        .setClientId(ByteString.fromHex(origin.sender()))
+                        .setCallId(origin.callId())
+                        .setCommands(origin.commands()));
+        return entry.build();
+    }
+
+    private static void checkpoint(Groups groups, Path target) throws IOException {
+        try (GroupStore store = GroupStore.open(Files.createTempDirectory("formats"), PreviousFormatsTest.CLUSTER)) {
+            store.load();
+            store.checkpoint(groups, PreviousFormatsTest.TERM, target);
+        }
     }
 }

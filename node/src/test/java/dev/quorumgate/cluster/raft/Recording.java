@@ -9,7 +9,6 @@ import dev.quorumgate.proto.log.Outcomes;
 import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.apply.Transition;
 import dev.quorumgate.state.command.Batch;
-import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.storage.codec.CommandCodec;
 import dev.quorumgate.storage.codec.OutcomeCodec;
@@ -20,13 +19,23 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.Iterator;
 import java.util.List;
 import java.util.zip.GZIPInputStream;
 
 /** A log that an earlier version has written, and one line for the result of each entry. */
-record Recording(List<LogEntry> entries, List<String> states) {
+record Recording(String name, List<LogEntry> entries, List<String> states) {
     static final String ENTRIES = "entries.bin";
     static final String STATES = "states.txt";
+
+    /** The prefix of the files that have many short logs. */
+    static final String SCENES = "scenes-";
+
+    /** Begins the line with the name of such a log, among the states. */
+    static final String HEADING = "# ";
+
+    /** The lines of versions before log format 7 have one less. */
+    private static final int FIELDS_WITH_STEPS = 7;
 
     /** Reads the two files whose names begin with {@code prefix}. They may be compressed. */
     static Recording read(Path folder, String prefix) throws IOException {
@@ -39,6 +48,7 @@ record Recording(List<LogEntry> entries, List<String> states) {
                 entries.add(entry);
             }
             return new Recording(
+                    prefix + STATES,
                     entries,
                     new String(lines.readAllBytes(), StandardCharsets.UTF_8)
                             .lines()
@@ -46,14 +56,28 @@ record Recording(List<LogEntry> entries, List<String> states) {
         }
     }
 
+    /** Reads the logs of {@link PlayedScenes}. */
+    static List<Recording> readScenes(Path folder) throws IOException {
+        Recording all = read(folder, SCENES);
+        Iterator<LogEntry> entries = all.entries.iterator();
+        List<Recording> scenes = new ArrayList<>();
+        for (String line : all.states) {
+            if (line.startsWith(HEADING)) {
+                scenes.add(new Recording(line.substring(HEADING.length()), new ArrayList<>(), new ArrayList<>()));
+            } else {
+                Recording scene = scenes.get(scenes.size() - 1);
+                scene.entries.add(entries.next());
+                scene.states.add(line);
+            }
+        }
+        assertThat(entries).isExhausted();
+        return scenes;
+    }
+
     private static InputStream open(Path folder, String name) throws IOException {
         return Files.exists(folder.resolve(name))
                 ? Files.newInputStream(folder.resolve(name))
                 : new GZIPInputStream(Files.newInputStream(folder.resolve(name + ".gz")));
-    }
-
-    int newestFormat() {
-        return entries.stream().mapToInt(LogEntry::getFormatVersion).max().orElseThrow();
     }
 
     Batch batch(int position) throws IOException {
@@ -64,12 +88,12 @@ record Recording(List<LogEntry> entries, List<String> states) {
     /** Applies all entries, and returns the last view. It fails the test at the first result that differs from the recorded one. */
     Groups replay() throws IOException {
         assertThat(entries).hasSameSizeAs(states).isNotEmpty();
-        boolean hasSteps = newestFormat() >= LogFormat.BOUNDED_WORK;
+        boolean hasSteps = states.get(0).split(" ", -1).length == FIELDS_WITH_STEPS;
         Groups view = Groups.EMPTY;
         for (int i = 0; i < entries.size(); i++) {
             Transition step = CommandExecutor.apply(view, batch(i));
             assertThat(hasSteps ? state(step) : line(step.next(), OutcomeCodec.encode(step.outcomes())))
-                    .as("line %d of %s", i + 1, STATES)
+                    .as("line %d of %s", i + 1, name)
                     .isEqualTo(states.get(i));
             view = step.next();
         }

@@ -25,7 +25,7 @@ import java.util.function.Consumer;
  * machine counts it, and by the memory that the entry allocates, which also shows work that the state machine has forgotten to count.
  */
 public final class TestReplica {
-    static final long START_NANOS = Duration.ofDays(10_000).toNanos();
+    public static final long START_NANOS = Duration.ofDays(10_000).toNanos();
 
     /** A slice, a large command, and light commands after it. */
     private static final long STEPS_MAX = 1_900_000;
@@ -78,7 +78,7 @@ public final class TestReplica {
         timeNanos += time.toNanos();
     }
 
-    void useFormat(int next) {
+    public void useFormat(int next) {
         format = next;
     }
 
@@ -156,7 +156,7 @@ public final class TestReplica {
                 room,
                 List.of());
         long before = THREADS.getCurrentThreadAllocatedBytes();
-        Transition step = CommandExecutor.apply(view, batch);
+        Transition step = LogTap.apply(this, view, batch);
         long allocated = IS_INSTRUMENTED ? 0 : THREADS.getCurrentThreadAllocatedBytes() - before;
         assertThat(step.steps()).as("steps of entry %d", batch.index()).isLessThanOrEqualTo(stepsMax);
         assertThat(allocated)

@@ -41,6 +41,11 @@ public final class Views {
         senders.shares()
                 .forEachEntry((number, share) ->
                         lines.add("share " + number + " " + share.bytes() + " " + share.forgotten()));
+        senders.marks()
+                .pages()
+                .forEachEntry((number, page) -> lines.add("marks " + number + " " + Arrays.toString(page)));
+        groups.history().ledgers().byJob().forEachEntry((job, ledger) -> lines.add("ledger " + job + " " + ledger));
+        groups.history().gone().byKey().forEachEntry((key, group) -> lines.add("gone " + group));
         lines.add(groups.rules().toString());
         lines.add(groups.backlog().toString());
         groups.history().keys().byId().forEachEntry((id, use) -> lines.add(use.toString()));

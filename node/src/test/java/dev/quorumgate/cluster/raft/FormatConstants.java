@@ -1,0 +1,177 @@
+package dev.quorumgate.cluster.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.metrics.model.FamilyMetadata;
+import dev.quorumgate.metrics.model.Warning;
+import dev.quorumgate.state.command.WorkAllowance;
+import java.io.File;
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the constants that decide stored state, by reflection. Their names have no package, and their values are the same on each JDK. */
+final class FormatConstants {
+    private static final Path SOURCES = Path.of("src/main/java");
+
+    private static final List<String> PLACES = List.of(
+            "state",
+            "metrics/sum",
+            "metrics/model",
+            "metrics/format/NativeSchemas.java",
+            "common/tree",
+            "storage/codec/PointsCodec.java",
+            "storage/rocks/StoreKeys.java");
+
+    /** Classes and constants that may change within a format. */
+    private static final List<String> FREE = List.of(
+            // Which formats this version knows.
+            "LogFormat.NEWEST",
+            "LogFormat.READ_BY_ALL",
+            // Texts for people, and their lengths.
+            "ExportExecutor.FORGOTTEN",
+            "Group.Failure",
+            "Hint.Repeated",
+            "HistogramSum.SHOWN_BOUNDS_MAX",
+            "HistogramSum.START_AGAIN",
+            "Increments.SHOWN_MAX",
+            "Label.FORMAT_LENGTH_MAX",
+            "LegacyDuplicateSearch.TOO_MUCH",
+            "NotAddableException",
+            "Outcome",
+            "Permissions.SHOWN_MAX",
+            "Reasons",
+            // Used before a command is in the log, or by readers.
+            "ExportCommands",
+            "FreeNames",
+            "PushCommands",
+            "PushSize",
+            "RecentPushers.SUSPICIOUS",
+            "ReplacedBytes",
+            "ReservedFamilies.TYPES",
+            "Runs.Warned.SHOWN_NANOS",
+            "SelectorParser",
+            "SeriesChoice",
+            // Enums whose names are not stored.
+            "Command.Scope",
+            "Command.SeriesAction",
+            "Command.Signal",
+            "EntryWork.Kind",
+            "Hint.BackupEffect",
+            "Hint.OwnTotals",
+            "Increment.Origin");
+
+    private final SortedMap<String, String> values = new TreeMap<>();
+
+    private FormatConstants() {}
+
+    static SortedMap<String, String> read() throws IOException, ReflectiveOperationException {
+        FormatConstants constants = new FormatConstants();
+        for (String place : PLACES) {
+            try (Stream<Path> files =
+                    Files.walk(SOURCES.resolve("dev/quorumgate").resolve(place))) {
+                for (Path file : files.filter(
+                                each -> each.getFileName().toString().matches("\\w+\\.java"))
+                        .toList()) {
+                    Class<?> type = Class.forName(SOURCES.relativize(file)
+                            .toString()
+                            .replace(".java", "")
+                            .replace(File.separatorChar, '.'));
+                    constants.addClass(type.getSimpleName(), type);
+                }
+            }
+        }
+        return constants.values;
+    }
+
+    /** Returns whether a name is the other one, or that of a part of it. */
+    static boolean isWithin(String name, String outer) {
+        return name.equals(outer) || name.startsWith(outer + ".");
+    }
+
+    private void addClass(String name, Class<?> type) throws IllegalAccessException {
+        addFields(name, type, null);
+        for (Class<?> inner : type.getDeclaredClasses()) {
+            addClass(name + "." + inner.getSimpleName(), inner);
+        }
+    }
+
+    /** @param owner null for the static fields */
+    private void addFields(String name, Class<?> type, @Nullable Object owner) throws IllegalAccessException {
+        for (Field field : type.getDeclaredFields()) {
+            if (Modifier.isStatic(field.getModifiers()) == (owner == null)
+                    && !field.isSynthetic()
+                    && !field.getName().equals("serialVersionUID")) {
+                field.setAccessible(true);
+                add(name + "." + field.getName(), Objects.requireNonNull(field.get(owner)), field.isEnumConstant());
+            }
+        }
+    }
+
+    private void add(String name, Object value, boolean isEnumConstant) throws IllegalAccessException {
+        if (FREE.stream().anyMatch(free -> isWithin(name, free))) {
+            return;
+        }
+        if (value instanceof Warning.Kind kind) {
+            // A group keeps its warnings in this order. Their texts are not stored.
+            put(name, "position " + List.of(Warning.Kind.values()).indexOf(kind));
+        } else if (isEnumConstant && value instanceof Enum<?> constant) {
+            put(name, constant.name());
+            addFields(name, constant.getDeclaringClass(), value);
+        } else if (value instanceof WorkAllowance || value instanceof FamilyMetadata) {
+            addFields(name, value.getClass(), value);
+        } else {
+            text(value).ifPresent(text -> put(name, text));
+        }
+    }
+
+    private void put(String name, String text) {
+        assertThat(values.put(name, text)).as("another constant named %s", name).isNull();
+    }
+
+    /** Empty for objects such as comparators and empty tables. */
+    private static Optional<String> text(Object value) {
+        if (value instanceof Double number) {
+            return Optional.of(Double.toHexString(number)); // the decimal digits differ between JDKs
+        } else if (value instanceof Number
+                || value instanceof Boolean
+                || value instanceof Duration
+                || value instanceof Enum<?>) {
+            return Optional.of(value.toString());
+        } else if (value instanceof String || value instanceof Character) {
+            return Optional.of('"' + value.toString().replace("\n", "\\n") + '"');
+        } else if (value instanceof Pattern pattern) {
+            // Only the flags that the text does not show.
+            int flags = pattern.flags() ^ Pattern.compile(pattern.pattern()).flags();
+            return Optional.of("/" + pattern.pattern() + "/" + flags);
+        } else if (value instanceof com.google.re2j.Pattern pattern) {
+            return Optional.of("re2 /" + pattern.pattern() + "/" + pattern.flags());
+        } else if (value instanceof Optional<?> optional) {
+            return text(optional.stream().toList());
+        } else if (value instanceof Map<?, ?> map) {
+            return text(map.entrySet().stream()
+                    .map(each -> List.of(each.getKey(), each.getValue()))
+                    .collect(Collectors.toSet()));
+        } else if (value instanceof Collection<?> all) {
+            Stream<String> texts = all.stream().flatMap(each -> text(each).stream());
+            return Optional.of(
+                    (all instanceof Set<?> ? texts.sorted() : texts).collect(Collectors.joining(", ", "[", "]")));
+        }
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,49 @@
+package dev.quorumgate.cluster.raft;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+
+/** The {@link FormatConstants} of an earlier version. */
+final class RecordedConstants {
+    static final String FILE = "constants.txt";
+
+    /** Beside the folders of the versions. */
+    static final String MOVES = "moved-constants.txt";
+
+    private static final String EQUALS = " = ";
+
+    private RecordedConstants() {}
+
+    static void write(Path file, SortedMap<String, String> constants) throws IOException {
+        Files.write(
+                file,
+                constants.entrySet().stream()
+                        .map(each -> each.getKey() + EQUALS + each.getValue())
+                        .toList());
+    }
+
+    /** Returns a line for each recorded constant that has another value today, or is missing. */
+    static List<String> differences(Path version, Map<String, String> today) throws IOException {
+        List<String[]> moves = Files.readAllLines(version.resolveSibling(MOVES)).stream()
+                .map(line -> line.split(" +", -1))
+                .filter(move -> move[0].equals(version.getFileName().toString()))
+                .toList();
+        List<String> differences = new ArrayList<>();
+        for (String line : Files.readAllLines(version.resolve(FILE))) {
+            String[] recorded = line.split(EQUALS, 2);
+            String name = recorded[0];
+            for (String[] move : moves) {
+                name = FormatConstants.isWithin(name, move[1]) ? move[2] + name.substring(move[1].length()) : name;
+            }
+            if (!recorded[1].equals(today.get(name))) {
+                differences.add(name + " was " + recorded[1] + ", and is " + today.getOrDefault(name, "missing"));
+            }
+        }
+        return differences;
+    }
+}

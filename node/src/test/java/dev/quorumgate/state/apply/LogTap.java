@@ -1,0 +1,33 @@
+package dev.quorumgate.state.apply;
+
+import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.state.view.Groups;
+
+/** Lets {@code RecordFormats} see the entries that tests apply. */
+public final class LogTap {
+    private static final Listener NOBODY = (owner, before, batch, after) -> {};
+
+    private static volatile Listener listener = NOBODY;
+
+    /** Gets each entry, with the object whose log it belongs to. */
+    public interface Listener {
+        void applied(Object owner, Groups before, Batch batch, Groups after);
+    }
+
+    private LogTap() {}
+
+    public static void listen(Listener next, Runnable tests) {
+        listener = next;
+        try {
+            tests.run();
+        } finally {
+            listener = NOBODY;
+        }
+    }
+
+    public static Transition apply(Object owner, Groups view, Batch batch) {
+        Transition step = CommandExecutor.apply(view, batch);
+        listener.applied(owner, view, batch, step.next());
+        return step;
+    }
+}

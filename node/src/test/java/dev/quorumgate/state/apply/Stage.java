@@ -1,0 +1,106 @@
+package dev.quorumgate.state.apply;
+
+import dev.quorumgate.gateway.push.ExportReplica;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.parse.otlp.TestExports;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.rules.JobSettings;
+import dev.quorumgate.state.rules.StoreLimits;
+import dev.quorumgate.state.rules.Timing;
+import dev.quorumgate.state.runs.Run;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** A {@link TestReplica} with short forms of the commands in recorded scenes. */
+final class Stage {
+    static final String EXPIRES = "expire_after: 1s, keep_push_time: 0s";
+
+    final ExportReplica exports = new ExportReplica(16 << 20);
+    final TestReplica replica = exports.replica;
+
+    /** @param settings of a rule for all groups */
+    void rule(String settings) {
+        run(TestRules.set("rules: [{match: '{}', " + settings + "}]"));
+    }
+
+    /** Applies each command in entries of its own. */
+    void run(Command... commands) {
+        Stream.of(commands).forEach(replica::run);
+    }
+
+    void after(Duration time, Command... commands) {
+        replica.pass(time);
+        run(commands);
+    }
+
+    /** Applies many commands in few entries. */
+    void times(int count, IntFunction<Command> command) {
+        replica.store(IntStream.range(0, count).mapToObj(command).toList());
+    }
+
+    /** Advances the expiry clock until all groups under {@link #EXPIRES} are due. */
+    void expire() {
+        List<GroupingKey> keys = new ArrayList<>();
+        replica.view().byKey().forEachEntry((key, group) -> keys.add(key));
+        for (int i = 0; i < 2; i++) {
+            run(new Command.Expire(replica.view().rules().clock().nowNanos(), Long.MAX_VALUE, keys));
+        }
+    }
+
+    /** Exports a counter from a process with its own start. */
+    void export(String job, int process) {
+        exports.export(TestExports.request(TestExports.resource(
+                "service.name=" + job + " service.instance.id=p" + process,
+                TestExports.counter(
+                        "rows",
+                        TestExports.CUMULATIVE,
+                        TestExports.point(1, "").setStartTimeUnixNano(TestExports.START + process)))));
+    }
+
+    static Command start(GroupingKey key, String id) {
+        return ping(key, Command.Signal.START, 0, id, JobSettings.NONE);
+    }
+
+    static Command end(GroupingKey key, String id, int exitCode) {
+        return ping(key, Command.Signal.EXIT, exitCode, id, JobSettings.NONE);
+    }
+
+    /** Returns a ping with each kind of setting. */
+    static Command describe(GroupingKey key, Timing timing) {
+        return ping(
+                key,
+                Command.Signal.EXIT,
+                0,
+                "",
+                new JobSettings(
+                        false,
+                        Optional.of(timing),
+                        Optional.of(Duration.ofMinutes(7)),
+                        Optional.of(Duration.ofMinutes(9)),
+                        Optional.of(2)));
+    }
+
+    static Command keyed(Command command, int idempotencyKey) {
+        return new Command.Request(command, List.of(), Optional.of(new UUID(1, idempotencyKey)));
+    }
+
+    private static Command ping(GroupingKey key, Command.Signal signal, int exitCode, String id, JobSettings settings) {
+        return new Command.Ping(
+                key,
+                signal,
+                exitCode,
+                id.isEmpty() ? 0 : Run.idOfRun(id),
+                exitCode == 0 ? "" : "disk full",
+                settings,
+                "",
+                true,
+                StoreLimits.UNLIMITED,
+                "host:1");
+    }
+}

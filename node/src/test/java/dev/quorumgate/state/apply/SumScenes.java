@@ -1,0 +1,54 @@
+package dev.quorumgate.state.apply;
+
+import static dev.quorumgate.state.apply.TestPushes.key;
+import static dev.quorumgate.state.apply.TotalsReplica.post;
+
+import dev.quorumgate.metrics.model.GroupingKey;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** No test: scenes for {@code RecordFormats} in which names and sizes decide how pushes are added up. */
+class SumScenes {
+    private static final GroupingKey JOB = key("etl");
+
+    private final Stage stage = new Stage();
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1", "-.5", "+1.e-3", "1e1000", "0x1p3", "1d", "inf", "+Infinity", "-Inf"})
+    void anUntypedBucketHasABound(String bound) {
+        stage.rule("aggregate: true");
+        stage.run(post(JOB, "step_bucket{le=\"" + bound + "\"} 1;step_sum 1;step_count 1"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "s_sum{quantile=\"1\"} 1;s_count{quantile=\"1\"} 1",
+                "process_cpu_total 1;process_files 1",
+                "m{clearmode=\"family\"} 1"
+            })
+    void aNameHasAMeaning(String text) {
+        stage.rule("aggregate: true, gauges: {'process_*': max}");
+        stage.run(post(JOB, text), post(JOB, text));
+    }
+
+    @AroundTheLimit
+    void aGaugeMayBeATimeOfCreation(int off) {
+        stage.rule("aggregate: true");
+        for (long time : List.of(1_000_000_000L, 10_000_000_000L)) {
+            stage.run(post(JOB, "# TYPE c_total counter;c_total 1;# TYPE c_created gauge;c_created " + (time + off)));
+        }
+    }
+
+    @Test
+    void aHugeTotalLosesAPercent() {
+        stage.rule("aggregate: true");
+        stage.run(
+                post(JOB, "c_total " + ((1L << 53) - 1)),
+                post(JOB, "c_total 1"),
+                post(JOB, "c_total 99"),
+                post(JOB, "c_total 101"));
+    }
+}
