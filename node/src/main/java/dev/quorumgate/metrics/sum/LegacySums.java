@@ -13,6 +13,8 @@ public final class LegacySums {
     /** Above this size, a family gets no new series; the existing ones may grow to twice as much. */
     private static final int BYTES_MAX = 1 << 20;
 
+    private static final int GROWN_BYTES_MAX = 2 * BYTES_MAX;
+
     private LegacySums() {}
 
     /**
@@ -35,7 +37,7 @@ public final class LegacySums {
                 MetricFamily before = stored.apply(name).orElseGet(() -> MetricFamily.empty(family.metadata()));
                 MetricFamily total = new Increment(family, aggregation.modeOf(key), key.isPresent())
                         .addTo(before, Increment.Origin.LEGACY_PUSH, timeNanos, Optional.empty(), steps -> {});
-                requireSize(total, total.metricCount() > before.metricCount() ? BYTES_MAX : 2 * BYTES_MAX);
+                requireSize(total, total.metricCount() > before.metricCount() ? BYTES_MAX : GROWN_BYTES_MAX);
                 totals.add(total);
             }
         }

@@ -23,6 +23,7 @@ public final class SendersDelta {
     private static final long SENDER_STEPS = 40;
     private static final long POINT_STEPS = 10;
     private static final int DECODED_BYTES_PER_STEP = 4;
+    private static final long COPIED_MARK_BYTES_PER_STEP = 8 * EntryWork.STEP_BYTES;
 
     /** Notes start again at this size, because each export copies them. */
     private static final long NOTES_BYTES_MAX = 1 << 20;
@@ -223,6 +224,6 @@ public final class SendersDelta {
     static long stepsToForgetOne(Senders senders) {
         return SENDER_STEPS
                 + (senders.shares().size() + senders.marks().pages().size()) / 8
-                + senders.marks().pageBytes() / (8 * EntryWork.STEP_BYTES);
+                + senders.marks().pageBytes() / COPIED_MARK_BYTES_PER_STEP;
     }
 }
