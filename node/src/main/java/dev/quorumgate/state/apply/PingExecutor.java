@@ -62,7 +62,7 @@ final class PingExecutor {
                 ? pings.repeats(end)
                 : ping.signal() == Command.Signal.START && pings.repeats(start);
         if (repeats
-                && !(entry.format().keepsLedgers()
+                && !(entry.format().noticesReusedRunIds()
                         && pings.reusesId(end, ping.signal().isEnd()))) {
             return Outcome.ACCEPTED;
         }
@@ -180,7 +180,7 @@ final class PingExecutor {
         boolean losesDuration = ping.signal().isEnd()
                 && !values.containsKey(RunFamilies.DURATION)
                 && old.families().get(duration) != null;
-        boolean isPush = entry.format().keepsLedgers()
+        boolean isPush = entry.format().failedPingsKeepPushTime()
                 ? values.containsKey(RunFamilies.SUCCESS)
                 : ping.signal().isEnd();
         // A success counts as a push, but it must not hide that the last push of metrics was refused.

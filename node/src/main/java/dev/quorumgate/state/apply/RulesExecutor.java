@@ -54,7 +54,7 @@ final class RulesExecutor {
             return Outcome.Unfinished.inBacklog(change.id());
         }
         delta.setRules(delta.rules()
-                .replacedBy(change.document(), entry.timeNanos(), entry.format().keepsLedgers())
+                .replacedBy(change.document(), entry.timeNanos(), entry.format().expectsJobsByInterval())
                 .with(counted.usage()));
         return Outcome.ACCEPTED;
     }

@@ -111,7 +111,7 @@ final class RunRecorder {
 
     private boolean isAbout(FailureCondition condition, MetricFamily family) {
         return family.name().equals(condition.metric())
-                || (delta.format().keepsLedgers() && condition.isAbout(family.metadata()));
+                || (delta.format().judgesSumsAndCounts() && condition.isAbout(family.metadata()));
     }
 
     void warned(GroupingKey key, List<Warning> warnings) {

@@ -140,11 +140,28 @@ public final class EntryFormat {
         return number >= LogFormat.FITTING_KEYS;
     }
 
-    /**
-     * Whether jobs have ledgers, and outlast their groups. In older entries, a failed ping renews the push time, a run id is trusted for longer,
-     * and a condition cannot name a part of a histogram or summary.
-     */
+    /** Whether jobs have ledgers that count their runs and judged pushes, and runs outlast their groups. Older entries keep neither. */
     public boolean keepsLedgers() {
+        return number >= LogFormat.FITTING_KEYS;
+    }
+
+    /** Whether a ping with the id of an earlier run can belong to a new one. Older entries take it for a retry for longer. */
+    public boolean noticesReusedRunIds() {
+        return number >= LogFormat.FITTING_KEYS;
+    }
+
+    /** Whether a failed ping leaves the push time of its group as it is. In older entries, each end renews it. */
+    public boolean failedPingsKeepPushTime() {
+        return number >= LogFormat.FITTING_KEYS;
+    }
+
+    /** Whether a condition can name the sum or the count of a pushed histogram or summary. Older entries compare only the names of families. */
+    public boolean judgesSumsAndCounts() {
+        return number >= LogFormat.FITTING_KEYS;
+    }
+
+    /** Whether a rule with an interval expects its job even without groups. In older entries, only a cron schedule does. */
+    public boolean expectsJobsByInterval() {
         return number >= LogFormat.FITTING_KEYS;
     }
 

@@ -204,7 +204,7 @@ public final class HistoryDelta {
     }
 
     private Set<String> expectedJobs(Rules rules) {
-        return format.keepsLedgers() ? rules.expectedJobs() : rules.scheduledJobs();
+        return format.expectsJobsByInterval() ? rules.expectedJobs() : rules.scheduledJobs();
     }
 
     /**
