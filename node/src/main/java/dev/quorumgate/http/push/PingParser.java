@@ -29,10 +29,11 @@ final class PingParser {
             "a path is /ping/job/JOB, then /NAME/VALUE for each label, and then /start, /fail, /log or an exit code";
 
     /** Those of Uptime Kuma, Sentry, Cronitor and Dead Man's Snitch, and obvious guesses. */
-    private static final Pattern RESULT_NAME = Pattern.compile("status|state|result|status_code|exit_code|exit|rc|s");
+    private static final Pattern RESULT_NAME =
+            Pattern.compile("(?i)status|state|result|status_code|exit_code|exit|rc|s");
 
-    /** Scripts put $? into these parameters. A good status of HTTP and a long number are no exit status. */
-    private static final Pattern EXIT_STATUS = Pattern.compile("(status|status_code|s)=(?![23]0\\d$|\\d{4}).*");
+    /** A good status of HTTP and a long number are no exit status. */
+    private static final Pattern NO_EXIT_STATUS = Pattern.compile("[23]0\\d|\\d{4,}");
 
     /**
      * A tool appends its suffix to an address that has parameters already. These are the parameters whose value cannot end like that by itself.
@@ -46,9 +47,10 @@ final class PingParser {
             "rid=\\p{XDigit}{8}(-?\\p{XDigit}{4}){4}\\p{XDigit}{8}/[^/]*",
             "schedule=(\\S+ ){4}[^/ ]+/(?!7$)[^/]*"));
 
-    /** Labels that look like a suffix in the wrong place. A name such as db1 is that of a host. */
-    private static final Pattern MISPLACED_SUFFIX = Pattern.compile(
-            "(start|fail)=.*|.*=(start|log|KILL|TERM)|([^=]*\\d|status|state|result)=(-?[1-9]\\d*|down|error)");
+    /** A result may follow these parts of a path by mistake. A name such as db1 is that of a host. */
+    private static final Pattern BEFORE_A_RESULT = Pattern.compile(".*\\d|fail|status|state|result|exit(_code)?|rc");
+
+    private static final Pattern MISPLACED_SUFFIX = Pattern.compile("(start|fail)=.*|.*=(start|log|KILL|TERM)");
 
     /** A ping, and a sentence if it counts as a success that its sender may not have meant. */
     record Parsed(Ping ping, Optional<String> warning) {}
@@ -84,11 +86,17 @@ final class PingParser {
         }
     }
 
-    /** Returns the result that a parameter or a label states beyond doubt. */
-    private static Optional<PingResult> plainResult(String name, String value) {
-        return switch (name) {
+    /**
+     * Returns the result that a parameter or a label states.
+     *
+     * @param noExitStatus the numbers to ignore in a status, which may be that of a process or something else
+     */
+    private static Optional<PingResult> stated(String name, String value, Pattern noExitStatus) {
+        return switch (name.toLowerCase(Locale.ROOT)) {
+            case "state", "result" -> PingResult.ofWord(value);
             case "exit_code", "exit", "rc" -> PingResult.ofWordOrExitCode(value);
-            case "status", "state", "result" -> PingResult.ofWord(value);
+            case "status", "status_code", "s" ->
+                noExitStatus.matcher(value).matches() ? Optional.empty() : PingResult.ofWordOrExitCode(value);
             default -> Optional.empty();
         };
     }
@@ -99,7 +107,7 @@ final class PingParser {
                 .orElseThrow(() -> malformed(
                         "the path ends in " + quoted(suffix) + ", which is neither start, fail, log nor an exit code"));
         parameters.putAll(all);
-        all.forEach((name, values) -> values.forEach(value -> plainResult(name.toLowerCase(Locale.ROOT), value)
+        all.forEach((name, values) -> values.forEach(value -> stated(name, value, PingResult.NUMBER)
                 .filter(PingResult::isFailure)
                 .ifPresent(this::add)));
     }
@@ -107,15 +115,21 @@ final class PingParser {
     /** A failure in a label cannot be stored, because the next success would have another grouping key. */
     private void checkLastLabel(String name, String value, String userAgent) {
         // runitor always ends its path with the exit code.
-        boolean isResult = name.equals("fail") || value.matches("fail(ed|ure)?") || userAgent.startsWith("runitor");
-        Optional<PingResult> stated = isResult ? PingResult.ofSuffix(value) : plainResult(name, value);
+        boolean isOfRunitor = userAgent.startsWith("runitor")
+                && PingResult.NUMBER.matcher(value).matches();
+        boolean looksFailed =
+                PingResult.ofSuffix(value).filter(PingResult::isFailure).isPresent()
+                        && (isOfRunitor || BEFORE_A_RESULT.matcher(name).matches() || value.startsWith("fail"));
         String label = name + "=" + value;
-        if (stated.filter(PingResult::isFailure).isPresent()) {
+        boolean isPlain = isOfRunitor
+                || label.matches("(?i)fail=.*|.*=fail.*")
+                || stated(name, value, PingResult.NUMBER).isPresent();
+        if (looksFailed && isPlain) {
             throw malformed(
                     "the path ends in the label " + quoted(label)
                             + ", which would report a success. Write /ping/job/JOB/instance/HOST/fail, and give runitor no key; if it is a label, append /0");
         }
-        if (MISPLACED_SUFFIX.matcher(label).matches()) {
+        if (looksFailed || isOfRunitor || MISPLACED_SUFFIX.matcher(label).matches()) {
             doubtfulPart = Optional.of("the label " + quoted(label));
         }
     }
@@ -124,20 +138,16 @@ final class PingParser {
         int slash = value.lastIndexOf('/');
         Optional<PingResult> appended =
                 slash >= 0 && APPENDED.matcher(name + "=" + value).matches()
-                        ? PingResult.ofSuffix(value.substring(slash + 1))
+                        ? PingResult.ofToolSuffix(value.substring(slash + 1))
                         : Optional.empty();
         appended.ifPresent(this::add);
         parameters
                 .computeIfAbsent(name, any -> new ArrayList<>())
                 .add(appended.isPresent() ? value.substring(0, slash) : value);
 
-        String lowerCase = name.toLowerCase(Locale.ROOT);
-        Optional<PingResult> stated =
-                EXIT_STATUS.matcher(lowerCase + "=" + value).matches()
-                        ? PingResult.ofWordOrExitCode(value)
-                        : plainResult(lowerCase, value);
+        Optional<PingResult> stated = stated(name, value, NO_EXIT_STATUS);
         stated.ifPresent(this::add);
-        if (stated.isEmpty() && RESULT_NAME.matcher(lowerCase).matches()) {
+        if (stated.isEmpty() && RESULT_NAME.matcher(name).matches()) {
             doubtfulPart = Optional.of("the parameter " + quoted(name + "=" + value));
         }
     }

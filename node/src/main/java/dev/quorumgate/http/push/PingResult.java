@@ -17,7 +17,7 @@ record PingResult(Command.Signal signal, int exitCode) {
             Set.of("fail", "failed", "failure", "down", "error", "timeout", "cancelled", "canceled");
     private static final Set<String> STARTS = Set.of("start", "started", "run", "running", "in_progress");
 
-    private static final Pattern NUMBER = Pattern.compile("-?[0-9]{1,10}");
+    static final Pattern NUMBER = Pattern.compile("-?[0-9]{1,10}");
 
     /** In the order of their numbers on Linux. systemd puts them into EXIT_STATUS. */
     private static final List<String> SIGNALS = List.of(
@@ -28,10 +28,16 @@ record PingResult(Command.Signal signal, int exitCode) {
 
     /** Reads the end of a path. A word for a success is no suffix, because it could be the name of a label without its value. */
     static Optional<PingResult> ofSuffix(String text) {
+        return ofToolSuffix(text).or(() -> ofWord(text).filter(PingResult::isFailure));
+    }
+
+    /** Reads what the tools for healthchecks append to an address. */
+    static Optional<PingResult> ofToolSuffix(String text) {
         return switch (text) {
+            case "fail" -> Optional.of(new PingResult(Command.Signal.FAIL, 0));
             case "start" -> Optional.of(new PingResult(Command.Signal.START, 0));
             case "log" -> Optional.of(new PingResult(Command.Signal.LOG, 0));
-            default -> ofExitCode(text).or(() -> ofWord(text).filter(PingResult::isFailure));
+            default -> ofExitCode(text);
         };
     }
 
@@ -48,7 +54,7 @@ record PingResult(Command.Signal signal, int exitCode) {
     }
 
     /** Reads a number, or the name of the signal that has killed a process. */
-    static Optional<PingResult> ofExitCode(String text) {
+    private static Optional<PingResult> ofExitCode(String text) {
         if (NUMBER.matcher(text).matches()) {
             // Windows has exit codes of 32 bits, and shows them with or without a sign.
             long code = Long.parseLong(text);

@@ -58,6 +58,10 @@ class PingSpellingsTest {
         "?status=up/fail, failed",
         "/type/log?status=down, failed",
         "/0?status=1, ok",
+        "/0?s=fail, failed",
+        "/0?status=KILL, failed",
+        "?create=1/down, ok",
+        "/s/down, ok",
         "/0?state=CA, ok",
         "/0?state=running, ok",
         "/level/error, ok",
@@ -71,7 +75,16 @@ class PingSpellingsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"/db1/fail", "/host/failed", "/fail/1", "/status/error", "/exit_code/1", "/rc/KILL"})
+    @ValueSource(
+            strings = {
+                "/db1/fail",
+                "/db1/FAILED",
+                "/host/failed",
+                "/fail/1",
+                "/status/error",
+                "/exit_code/1",
+                "/rc/KILL"
+            })
     void aFailureInALabelIsRefusedUnderItsJob(String rest) throws IOException {
         assertThat(ping(rest)).contains("/start, /fail, /log or an exit code");
         assertThat(scene.server.refusals.entries())
@@ -88,6 +101,7 @@ class PingSpellingsTest {
         "start, 20261230",
         "status, 200",
         "db1, 1",
+        "db1, timeout",
         "fail, never",
         "signal, TERM"
     })
@@ -130,7 +144,7 @@ class PingSpellingsTest {
 
     @Test
     void onlyTheFailuresOfRunitorWithAKeyAreRefused() throws IOException {
-        assertThat(ping("/backup/0", "User-Agent: runitor/1.4")).isEqualTo("OK");
+        assertThat(ping("/backup/0", "User-Agent: runitor/1.4")).startsWith("OK\nwarning: ");
         assertThat(ping("/backup/1", "User-Agent: runitor/1.4")).contains("give runitor no key");
     }
 
