@@ -36,6 +36,7 @@ final class FormatConstants {
             "metrics/format/NativeSchemas.java",
             "common/tree",
             "storage/codec/PointsCodec.java",
+            "storage/codec/RulesCodec.java",
             "storage/rocks/StoreKeys.java");
 
     /** Classes and constants that may change within a format. */
@@ -45,7 +46,6 @@ final class FormatConstants {
             "LogFormat.READ_BY_ALL",
             // Texts for people, and their lengths.
             "ExportExecutor.FORGOTTEN",
-            "Group.Failure",
             "Hint.Repeated",
             "HistogramSum.SHOWN_BOUNDS_MAX",
             "HistogramSum.START_AGAIN",
