@@ -66,7 +66,7 @@ class WholeLifeTest {
     @Test
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void upgradesFailuresDrainsAndReplacementsFailNoPush(TestRun run) throws Exception {
-        Life life = Life.begin(run, OlderBuild.orThisOne(run, OLDER_REVISION));
+        Life life = Life.begin(run, OlderBuild.of(OLDER_REVISION));
 
         life.eachInTurn(
                 "upgraded", node -> life.drainAndRestart(node, life.compose.upgraded(node, Program.QUORUMGATE)));

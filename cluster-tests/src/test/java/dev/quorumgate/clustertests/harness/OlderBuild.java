@@ -1,11 +1,13 @@
 package dev.quorumgate.clustertests.harness;
 
+import dev.quorumgate.clustertests.harness.programs.Fetched;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** {@code quorumgate serve} as an earlier revision of this repository has it. */
 public final class OlderBuild implements Program {
@@ -17,43 +19,42 @@ public final class OlderBuild implements Program {
         this.checkout = checkout;
     }
 
-    /**
-     * Builds a revision, once for all runs. If it does not exist or cannot be built, the current build is used, and a note
-     * says so.
-     */
-    public static Program orThisOne(TestRun run, String revision) throws IOException, InterruptedException {
-        if (!Shell.has("git") || !Shell.has("mvn")) {
-            return instead(run, "the program 'git' or 'mvn' is missing");
-        }
-        String root = Build.root().toString();
+    /** Builds a revision, once for all runs. If that is impossible, the test is skipped, or fails in CI. */
+    public static OlderBuild of(String revision) throws IOException, InterruptedException {
+        return of(revision, Build.root(), Build.target().resolve("older"), System.getenv());
+    }
+
+    static synchronized OlderBuild of(String revision, Path repository, Path builds, Map<String, String> environment)
+            throws IOException, InterruptedException {
+        Fetched.require(
+                Shell.has("git") && Shell.has("mvn"),
+                "revision " + revision + " needs the programs 'git' and 'mvn'",
+                environment);
+        String root = repository.toString();
         Shell.Result commit =
                 Shell.run(List.of("git", "-C", root, "rev-parse", "--verify", "--quiet", revision + "^{commit}"));
-        if (!commit.succeeded()) {
-            return instead(run, "the history of '" + root + "' has no revision " + revision);
-        }
-        Path checkout = Build.target().resolve("older").resolve(commit.output().strip());
+        Fetched.require(commit.succeeded(), "the history of '" + root + "' has no revision " + revision, environment);
+        Path checkout = builds.resolve(commit.output().strip());
         if (!Files.exists(checkout)) {
             Path unfinished = checkout.resolveSibling("unfinished");
             Shell.Result built = build(root, revision, unfinished);
-            if (!built.succeeded()) {
-                return instead(run, "revision " + revision + " cannot be built here: " + built.output());
-            }
+            Fetched.require(
+                    built.succeeded(),
+                    "revision " + revision + " cannot be built here: " + built.output(),
+                    environment);
             Files.move(unfinished, checkout);
         }
         return new OlderBuild(checkout);
     }
 
-    private static Program instead(TestRun run, String reason) {
-        run.note("no older version, nodes are restarted and not upgraded: " + reason);
-        return QUORUMGATE;
-    }
-
+    /** The profiles leave out the checks. Maven 3 only warns if a revision lacks one of them. */
     private static Shell.Result build(String root, String revision, Path folder)
             throws IOException, InterruptedException {
         Folders.delete(folder);
         Folders.create(folder);
         String line = "set -o pipefail; git -C \"$1\" archive \"$2\" | tar -x -C \"$3\""
-                + " && mvn -B -q -f \"$3/pom.xml\" -Dmaven.test.skip=true -Dspotless.skip -pl proto,node package";
+                + " && mvn -B -q -f \"$3/pom.xml\" -Pquick,run"
+                + " -Dmaven.test.skip=true -Dspotless.skip -pl proto,node package";
         return Shell.run(List.of("bash", "-c", line, "build", root, revision, folder.toString()), BUILDING_MAX);
     }
 
@@ -62,10 +63,14 @@ public final class OlderBuild implements Program {
         return checkout;
     }
 
+    /** The packaged node of that revision, with its libraries. */
+    public String classPath() {
+        return Build.nodeClassPath(checkout.resolve("node/target"));
+    }
+
     @Override
     public List<String> command(Path temporary) {
-        List<String> command = new ArrayList<>(
-                JavaCommand.of(temporary, List.of(), Build.nodeClassPath(checkout.resolve("node/target"))));
+        List<String> command = new ArrayList<>(JavaCommand.of(temporary, List.of(), classPath()));
         command.addAll(List.of(QuorumgateProgram.MAIN_CLASS, "serve"));
         return command;
     }

@@ -3,10 +3,8 @@ package dev.quorumgate.clustertests.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.OlderBuild;
-import dev.quorumgate.clustertests.harness.Program;
 import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.kubernetes.Jobs;
 import dev.quorumgate.clustertests.harness.kubernetes.Kubernetes;
@@ -23,14 +21,14 @@ import org.junit.jupiter.api.Timeout;
 class ChangesTest {
     @Test
     void noPushFails(TestRun run) throws Exception {
-        Program older = OlderBuild.orThisOne(run, "c7911ca1");
+        OlderBuild older = OlderBuild.of("c7911ca1");
         Kubernetes cluster = Kubernetes.start(run, 3);
         cluster.run("""
     cd %s
     docker build -t registry.example.org/quorumgate:old && docker push registry.example.org/quorumgate:old
     helm install quorumgate docker/helm/quorumgate --set image.registry=registry.example.org,image.tag=old \
     --values=docker/helm/quorumgate/examples/password.yaml
-    """.formatted(older instanceof OlderBuild build ? build.checkout() : Build.root()));
+    """.formatted(older.checkout()));
         cluster.run(String.join(" && ", Kubernetes.commands("Install").subList(0, 2)));
         cluster.awaitRollout();
         Jobs jobs = new Jobs(cluster);

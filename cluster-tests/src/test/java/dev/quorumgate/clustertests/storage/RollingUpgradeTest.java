@@ -1,7 +1,6 @@
 package dev.quorumgate.clustertests.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.quorumgate.clustertests.harness.Answer;
 import dev.quorumgate.clustertests.harness.ClusterNode;
@@ -55,7 +54,7 @@ class RollingUpgradeTest {
 
     @Test
     void failsNoRequestAndKeepsExactTotals(TestRun run) throws Exception {
-        TestCluster cluster = startWithRules(run, older(run));
+        TestCluster cluster = startWithRules(run, OlderBuild.of(LAST_OF_FORMAT_7));
         inService = cluster.all();
         run.atEnd(() -> isEnding = true);
         long start = nowNanos();
@@ -95,7 +94,7 @@ class RollingUpgradeTest {
 
     @Test
     void canGoBackUntilTheLastVoterAndThenNeedsNoWrite(TestRun run) throws Exception {
-        Program older = older(run);
+        Program older = OlderBuild.of(LAST_OF_FORMAT_7);
         TestCluster cluster = startWithRules(run, older);
         restart(cluster, cluster.node("n1"), Program.QUORUMGATE);
         restart(cluster, cluster.node("n2"), Program.QUORUMGATE);
@@ -109,12 +108,6 @@ class RollingUpgradeTest {
 
         cluster.all().forEach(node -> node.log().awaitSaying(NEWEST_FORMAT));
         cluster.awaitEqualStates();
-    }
-
-    private static Program older(TestRun run) throws Exception {
-        Program older = OlderBuild.orThisOne(run, LAST_OF_FORMAT_7);
-        assumeFalse(older == Program.QUORUMGATE, "there is no older version");
-        return older;
     }
 
     private static TestCluster startWithRules(TestRun run, Program program) throws Exception {

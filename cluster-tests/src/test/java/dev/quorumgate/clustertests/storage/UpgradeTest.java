@@ -1,7 +1,6 @@
 package dev.quorumgate.clustertests.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.quorumgate.cluster.recovery.SurvivingFolders;
 import dev.quorumgate.clustertests.harness.Answer;
@@ -185,8 +184,7 @@ class UpgradeTest {
     @ParameterizedTest
     @ValueSource(strings = {FIRST_PROMISED, FIRST_WITH_RULES})
     void aRollingUpgradeFailsNoPush(String revision, TestRun run) throws Exception {
-        Program older = OlderBuild.orThisOne(run, revision);
-        assumeFalse(older == Program.QUORUMGATE, "there is no older version");
+        Program older = OlderBuild.of(revision);
         ComposedCluster compose = ComposedCluster.create(run, older, Map.of());
         compose.startNodes();
         TestCluster cluster = compose.cluster();
@@ -238,8 +236,7 @@ class UpgradeTest {
     @Tag("long")
     @Test
     void aNonVoterOfTheOldVersionKeepsWorking(TestRun run) throws Exception {
-        Program older = OlderBuild.orThisOne(run, FIRST_WITH_RULES);
-        assumeFalse(older == Program.QUORUMGATE, "there is no older version");
+        Program older = OlderBuild.of(FIRST_WITH_RULES);
         TestCluster cluster = run.cluster().nodes(1).program(older).start();
         ClusterNode voter = cluster.leader();
         ClusterNode nonVoter = cluster.join("n2");

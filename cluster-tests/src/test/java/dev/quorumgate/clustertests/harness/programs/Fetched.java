@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.util.Map;
 
-/** Decides what happens to a test whose peer or client cannot be fetched. */
+/** Decides what happens to a test whose peer, client or older build cannot be fetched. */
 public final class Fetched {
     private Fetched() {}
 
@@ -13,7 +13,8 @@ public final class Fetched {
         require(succeeded, problem, System.getenv());
     }
 
-    static void require(boolean succeeded, String problem, Map<String, String> environment) {
+    /** The same, with other variables than those of this process. */
+    public static void require(boolean succeeded, String problem, Map<String, String> environment) {
         if (!succeeded && "true".equals(environment.get("CI"))) {
             throw new AssertionError("CI=true requires all peers and clients: " + problem);
         }

@@ -1,0 +1,47 @@
+package dev.quorumgate.clustertests.harness;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.opentest4j.TestAbortedException;
+
+/** Goal: no test of an upgrade passes without its older build. */
+class OlderBuildTest {
+    private static final Map<String, String> CI = Map.of("CI", "true");
+
+    @BeforeEach
+    void requirePrograms() {
+        assumeTrue(Shell.has("git") && Shell.has("mvn"), "skipped: the program 'git' or 'mvn' is missing");
+    }
+
+    @Test
+    void aMissingRevisionSkipsTheTestOrFailsItInCi(@TempDir Path folder) {
+        assertThatThrownBy(() -> OlderBuild.of("missing", folder, folder, Map.of()))
+                .isInstanceOf(TestAbortedException.class)
+                .hasMessageContaining("no revision missing");
+        assertThatThrownBy(() -> OlderBuild.of("missing", folder, folder, CI))
+                .isInstanceOf(AssertionError.class)
+                .hasMessageContaining("no revision missing");
+    }
+
+    /** The second call also shows that the failed build was not kept. */
+    @Test
+    void aFailedBuildSkipsTheTestOrFailsItInCi(@TempDir Path repository, @TempDir Path builds) throws Exception {
+        String commitNothing = "cd \"$1\" && git init && git -c user.name=test -c user.email=test@example.org"
+                + " commit --allow-empty --no-gpg-sign --no-verify -m empty";
+        Shell.require(List.of("bash", "-c", commitNothing, "commit", repository.toString()));
+
+        assertThatThrownBy(() -> OlderBuild.of("HEAD", repository, builds, Map.of()))
+                .isInstanceOf(TestAbortedException.class)
+                .hasMessageContaining("cannot be built");
+        assertThatThrownBy(() -> OlderBuild.of("HEAD", repository, builds, CI))
+                .isInstanceOf(AssertionError.class)
+                .hasMessageContaining("cannot be built");
+    }
+}
