@@ -1,0 +1,77 @@
+package dev.quorumgate.clustertests.promises;
+
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** The intended differences from a build. Only a wrong result may be corrected, and each entry says why it was wrong. */
+enum Correction {
+    /** A ping that plainly says "failed" or "started" was stored as a success. It is understood or refused. */
+    PLAIN_RESULT_OF_A_PING(PromisesTest.FORMAT_7),
+
+    /** A failed run set {@code push_time_seconds}, which silenced the alerts on the age of the last success. */
+    PUSH_TIME_OF_A_FAILED_RUN(PromisesTest.FORMAT_7),
+
+    /** The attribute {@code job} of an exported point was dropped, which merged series. It is {@code exported_job}. */
+    JOB_ATTRIBUTE(PromisesTest.FORMAT_7),
+
+    /** An exported counter {@code system_*} is older than its process, so each run added all of it again. */
+    COUNTER_OF_THE_SYSTEM(PromisesTest.FORMAT_7),
+
+    /** Exports ignored {@code gauges: sum} in their rule. */
+    SUM_OF_EXPORTED_GAUGES(PromisesTest.FORMAT_7),
+
+    /** A parameter such as {@code status=200}, {@code result=1500} or {@code s=log} kept a ping from being a success. */
+    VALUE_THAT_IS_NO_RESULT(PromisesTest.FORMAT_8);
+
+    private final String revision;
+
+    Correction(String revision) {
+        this.revision = revision;
+    }
+
+    static List<Correction> of(String revision) {
+        return Stream.of(values())
+                .filter(each -> each.revision.equals(revision))
+                .toList();
+    }
+
+    boolean explains(Step step, List<Step> before) {
+        String ping = step.action() instanceof Action.Http http && http.kind() == Kind.PING
+                ? http.request().target()
+                : "";
+        boolean isExport = step.action().kind() == Kind.EXPORT;
+        return switch (this) {
+            case PLAIN_RESULT_OF_A_PING ->
+                PingWords.sayFailedOrStarted(ping)
+                        && (step.current().code() == 400
+                                || (step.current().isTaken() && !showsSuccess(step.currentSeries())));
+            case PUSH_TIME_OF_A_FAILED_RUN ->
+                !ping.isEmpty() && !showsSuccess(step.olderSeries()) && changesOnly(step, "push_time_seconds.*");
+            case JOB_ATTRIBUTE ->
+                isExport
+                        && changesOnly(step, "(?!push_).*")
+                        && step.currentSeries().stream().anyMatch(line -> line.contains("exported_job="));
+            case COUNTER_OF_THE_SYSTEM -> isExport && changesOnly(step, "system_.*");
+            case SUM_OF_EXPORTED_GAUGES ->
+                isExport
+                        && changesOnly(step, "(queue_size|open_cumulative).*")
+                        && before.stream()
+                                .anyMatch(each -> each.action().toString().contains(": sum"));
+            case VALUE_THAT_IS_NO_RESULT ->
+                PingWords.haveUnclearValue(ping)
+                        && changesOnly(step, "(push|quorumgate)_.*")
+                        && showsSuccess(step.currentSeries()) != PingWords.sayFailedOrStarted(ping);
+        };
+    }
+
+    private static boolean showsSuccess(Set<String> series) {
+        return series.stream().anyMatch(line -> line.matches("quorumgate_last_run_exit_code.* 0"));
+    }
+
+    private static boolean changesOnly(Step step, String lines) {
+        return step.older().endsLike(step.current())
+                && step.missingFields().isEmpty()
+                && step.changedSeries().allMatch(line -> line.matches(lines));
+    }
+}

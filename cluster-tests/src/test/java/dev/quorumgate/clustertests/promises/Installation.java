@@ -1,0 +1,106 @@
+package dev.quorumgate.clustertests.promises;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.clustertests.harness.Cli;
+import dev.quorumgate.clustertests.harness.Gateway;
+import dev.quorumgate.clustertests.harness.NodeAddress;
+import dev.quorumgate.clustertests.harness.Program;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.differential.wire.HttpConnection;
+import dev.quorumgate.differential.wire.Reply;
+import dev.quorumgate.differential.wire.Request;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** One running node of a build, with the command line of the same build. */
+final class Installation {
+    private final NodeAddress address = NodeAddress.onLoopback();
+    private final HttpConnection connection =
+            new HttpConnection(address.httpUri().getPort());
+    private final List<String> serve;
+    private final LoadedCli cli;
+    private final Path folder;
+    private boolean mayHaveRules;
+
+    private Installation(List<String> serve, LoadedCli cli, Path folder) {
+        this.serve = serve;
+        this.cli = cli;
+        this.folder = folder;
+    }
+
+    static Installation start(TestRun run, String name, Program program, String classPath) throws Exception {
+        Installation made =
+                new Installation(program.command(run.temporary(name)), new LoadedCli(classPath), run.folder(name));
+        run.atEnd(made.cli::close);
+        run.process(
+                        name,
+                        made.serveWith(
+                                "--cluster.node-id=n1",
+                                "--cluster.initial-members=" + made.address.member("n1"),
+                                "--web.listen-address=" + made.address.http(),
+                                "--web.enable-admin-api",
+                                "--storage.path=" + made.folder.resolve("data"),
+                                "--shutdown.delay=0s"))
+                .start();
+        run.atEnd(made.connection::close);
+        Gateway gateway = new Gateway(made.address.httpUri());
+        // An old node is ready before it uses its newest log format.
+        Waiting.until(
+                name + " takes pings",
+                () -> gateway.isReady() && gateway.get("/ping/job/first").status() == 200);
+        return made;
+    }
+
+    /** The command that runs a node of this build. */
+    List<String> serveWith(String... flags) {
+        return Stream.concat(serve.stream(), Stream.of(flags)).toList();
+    }
+
+    LoadedCli cli() {
+        return cli;
+    }
+
+    Reply send(Request request) throws IOException {
+        return connection.send(request);
+    }
+
+    /** Sends a request that must succeed. */
+    Reply require(Request request) throws IOException {
+        Reply reply = send(request);
+        if (reply.status() / 100 != 2) {
+            throw new IOException(folder.getFileName() + " answers " + request + " with " + reply);
+        }
+        return reply;
+    }
+
+    /** Runs a command. {@code FILE} has the given content, {@code BACKUP} is another file, and {@code URL} is this node. */
+    Cli.Result run(String line, String content) throws IOException, ReflectiveOperationException {
+        Map<String, String> placeholders = Map.of(
+                "FILE", Files.writeString(folder.resolve("input"), content).toString(),
+                "BACKUP", folder.resolve("backup.qgb").toString(),
+                "URL", address.httpUri().toString());
+        mayHaveRules |= line.startsWith("rules apply");
+        boolean isOffline = line.matches("version|backup (inspect|verify) .*");
+        String whole =
+                line + " -o json" + (isOffline ? "" : " --endpoints=" + address.admin() + " --timeout=" + Cli.TIMEOUT);
+        return cli.run(Stream.of(whole.split(" +"))
+                .map(word -> placeholders.getOrDefault(word, word))
+                .toArray(String[]::new));
+    }
+
+    /** Removes all groups and rules. */
+    void empty() throws IOException, ReflectiveOperationException {
+        if (mayHaveRules) {
+            Cli.Result result = run("rules apply FILE", "rules: []");
+            assertThat(result.exitCode()).as("%s", result).isZero();
+            mayHaveRules = false;
+        }
+        require(Request.of("PUT", "/api/v1/admin/wipe"));
+    }
+}

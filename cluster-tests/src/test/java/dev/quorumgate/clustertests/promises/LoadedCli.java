@@ -1,0 +1,71 @@
+package dev.quorumgate.clustertests.promises;
+
+import dev.quorumgate.clustertests.harness.Cli;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The command line of a build, in a class loader of its own, because a process for each command would take a second. A
+ * command that outlasts all its timeouts halts this JVM, with exit code 8.
+ */
+final class LoadedCli implements AutoCloseable {
+    private final URLClassLoader loader;
+
+    LoadedCli(String classPath) throws IOException, ReflectiveOperationException {
+        List<URL> jars = new ArrayList<>();
+        for (String entry : classPath.split(":", -1)) {
+            try (Stream<Path> files = Files.walk(Path.of(entry.replace("/*", "")))) {
+                for (Path jar : files.filter(Files::isRegularFile).sorted().toList()) {
+                    jars.add(jar.toUri().toURL());
+                }
+            }
+        }
+        loader = new URLClassLoader(jars.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
+        call("dev.quorumgate.app.logging.Logging", "silence", List.of());
+    }
+
+    Cli.Result run(String... arguments) throws ReflectiveOperationException {
+        StringWriter out = new StringWriter();
+        StringWriter err = new StringWriter();
+        Object exitCode = call(
+                "dev.quorumgate.admin.cli.Cli",
+                "run",
+                List.of(List.class, PrintWriter.class, PrintWriter.class),
+                List.of(arguments),
+                new PrintWriter(out),
+                new PrintWriter(err));
+        return new Cli.Result((Integer) exitCode, out.toString(), err.toString());
+    }
+
+    /** The text of {@code quorumgate help}. */
+    String usage() throws ReflectiveOperationException {
+        return (String) call("dev.quorumgate.admin.cli.Cli", "usage", List.of());
+    }
+
+    private Object call(String type, String method, List<Class<?>> parameters, Object... arguments)
+            throws ReflectiveOperationException {
+        Thread thread = Thread.currentThread();
+        ClassLoader usual = thread.getContextClassLoader();
+        thread.setContextClassLoader(loader);
+        try {
+            return loader.loadClass(type)
+                    .getMethod(method, parameters.toArray(Class<?>[]::new))
+                    .invoke(null, arguments);
+        } finally {
+            thread.setContextClassLoader(usual);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        loader.close();
+    }
+}

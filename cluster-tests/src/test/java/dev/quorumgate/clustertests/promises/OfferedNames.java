@@ -1,0 +1,66 @@
+package dev.quorumgate.clustertests.promises;
+
+import dev.quorumgate.clustertests.harness.Shell;
+import dev.quorumgate.differential.wire.Request;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The names that scripts and dashboards rely on. */
+final class OfferedNames {
+    private static final Pattern VERB = Pattern.compile("(?m)^  ([a-z][a-z-]*)  ");
+    private static final Pattern OPTIONS = Pattern.compile("(?m)^ {2,6}(-[\\w.\\[\\]-]+(?:, -[\\w.-]+)*)");
+    private static final Pattern VARIABLE = Pattern.compile("(QUORUMGATE_\\w+)");
+    private static final Pattern TYPE = Pattern.compile("(?m)^# TYPE (.*)");
+    private static final Pattern SERIES = Pattern.compile("(?m)^(\\w+)\\{(.*)");
+    private static final Pattern LABEL = Pattern.compile("(\\w+)=\"(?:[^\"\\\\]|\\\\.)*+\"");
+
+    private OfferedNames() {}
+
+    /** Each verb, also with each of its options and variables, as in {@code group delete --match}. */
+    static Set<String> inHelp(Installation installation) throws Exception {
+        Set<String> names = new TreeSet<>();
+        // Without the descriptions, whose lines may begin with another flag.
+        addOptions("serve", Shell.require(installation.serveWith("--help")).replaceAll("(?m)^ {6}.*", ""), names);
+        addVerbs(installation.cli(), "", installation.cli().usage(), names);
+        return names;
+    }
+
+    /** The node's own metrics, each with its type and with each name of a label. */
+    static Set<String> ofMetrics(Installation installation) throws IOException {
+        String scrape = installation
+                .require(Request.of("GET", "/metrics?collect[]=node"))
+                .text();
+        Set<String> names = new TreeSet<>(all(TYPE, scrape));
+        SERIES.matcher(scrape)
+                .results()
+                .forEach(series ->
+                        all(LABEL, series.group(2)).forEach(label -> names.add(series.group(1) + "{" + label + "}")));
+        return names;
+    }
+
+    private static void addVerbs(LoadedCli cli, String before, String help, Set<String> names)
+            throws ReflectiveOperationException {
+        int list = help.indexOf("Commands:");
+        for (String word : all(VERB, list < 0 ? "" : help.substring(list))) {
+            String verb = before + word;
+            String itsHelp = cli.run((verb + " --help").split(" ", -1)).out();
+            names.add(verb);
+            addOptions(verb, itsHelp, names);
+            addVerbs(cli, verb + " ", itsHelp, names);
+        }
+    }
+
+    private static void addOptions(String verb, String help, Set<String> names) {
+        Stream.concat(all(OPTIONS, help).stream(), all(VARIABLE, help).stream())
+                .flatMap(spellings -> Stream.of(spellings.split(", ")))
+                .forEach(name -> names.add(verb + " " + name));
+    }
+
+    private static List<String> all(Pattern pattern, String text) {
+        return pattern.matcher(text).results().map(found -> found.group(1)).toList();
+    }
+}

@@ -1,0 +1,39 @@
+package dev.quorumgate.clustertests.promises;
+
+import java.util.regex.Pattern;
+
+/** What the target of a ping says to a reader. This is independent of the node's parser on purpose. */
+final class PingWords {
+    private static final String RESULT = "(status|state|result|s|status_code)";
+    private static final String EXIT = "(exit_code|rc)";
+    private static final String FAILED = "(fail|failed|down|error|KILL)";
+    private static final String STARTED = "(start|running)";
+    private static final String CODE = "-?[1-9][0-9]*";
+    private static final String SMALL_CODE = "-?[1-9][0-9]?";
+    private static final String END_OF_PATH = "/?(\\?|$)";
+    private static final String END_OF_VALUE = "(&|$)";
+
+    private static final Pattern PLAIN = Pattern.compile(
+            String.join(
+                    "|",
+                    "/(fail|failed)" + END_OF_PATH,
+                    "/(" + RESULT + "|" + EXIT + "|fail)/" + FAILED + END_OF_PATH,
+                    "/(" + EXIT + "|fail)/" + CODE + END_OF_PATH,
+                    "[?&](status|status_code|s)=" + SMALL_CODE + END_OF_VALUE,
+                    "[?&](" + RESULT + "|" + EXIT + ")=(" + FAILED + "|" + STARTED + ")" + END_OF_VALUE,
+                    "[?&]" + EXIT + "=" + CODE + END_OF_VALUE,
+                    "=[^&]*/(fail|start)" + END_OF_VALUE),
+            Pattern.CASE_INSENSITIVE);
+    private static final Pattern UNCLEAR =
+            Pattern.compile("[?&](" + RESULT + "=" + CODE + "|(" + RESULT + "|" + EXIT + ")=log)" + END_OF_VALUE);
+
+    private PingWords() {}
+
+    static boolean sayFailedOrStarted(String target) {
+        return PLAIN.matcher(target).find();
+    }
+
+    static boolean haveUnclearValue(String target) {
+        return UNCLEAR.matcher(target).find();
+    }
+}

@@ -1,0 +1,101 @@
+package dev.quorumgate.clustertests.promises;
+
+import dev.quorumgate.clustertests.harness.Build;
+import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.OlderBuild;
+import dev.quorumgate.clustertests.harness.Program;
+import dev.quorumgate.clustertests.harness.TestRun;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Goal: what earlier builds offered keeps working. Whatever they took is taken, with the same pushed series and no JSON
+ * field missing, and none of their names is gone. {@link Correction} lists the exceptions.
+ *
+ * <p>Method: a node of the earlier build and one of this build get the same actions. {@code -Dpromises.seed=7} makes
+ * others.
+ */
+@ClusterTest
+@Tag("long")
+@Timeout(value = 20, unit = TimeUnit.MINUTES) // the first run builds the older versions
+class PromisesTest {
+    static final String FORMAT_7 = "c7911ca1";
+    static final String FORMAT_8 = "86159b39";
+
+    private static final long SEED = Long.parseLong(System.getProperty("promises.seed", "1"));
+    private static final int TAKEN_MIN = 50;
+    private static final int SHOWN_MAX = 10;
+
+    private final SoftAssertions softly = new SoftAssertions();
+
+    @ParameterizedTest
+    @ValueSource(strings = {FORMAT_7, FORMAT_8})
+    void whatWorkedKeepsWorking(String revision, TestRun run) throws Exception {
+        OlderBuild build = OlderBuild.of(revision);
+        Installation older = Installation.start(run, "older", build, build.classPath());
+        Installation current = Installation.start(run, "current", Program.QUORUMGATE, Build.nodeClassPath());
+        Comparison comparison = new Comparison(revision, older, current);
+        String title = revision + " with -Dpromises.seed=" + SEED;
+
+        try {
+            comparison.play(Tour.mistakes());
+            softly.assertThat(comparison.play(Tour.actions()).stream()
+                            .filter(step -> step.older().isTaken())
+                            .count())
+                    .as("taken actions of the tour")
+                    .isEqualTo(Tour.actions().size());
+            checkNames(
+                    OfferedNames.ofMetrics(older),
+                    OfferedNames.ofMetrics(current),
+                    "quorumgate_build_info gauge",
+                    "quorumgate_build_info{version}");
+            for (Supplier<List<Action>> episode : new Episodes(SEED).all()) {
+                comparison.play(episode.get());
+            }
+        } catch (IOException | IllegalStateException e) {
+            throw new AssertionError(title + ": " + e.getMessage(), e);
+        }
+        checkNames(
+                OfferedNames.inHelp(older),
+                OfferedNames.inHelp(current),
+                "serve --storage.path",
+                "serve QUORUMGATE_STORAGE_PATH",
+                "status -o",
+                "group delete-series --match");
+        checkActions(comparison, title, run);
+        softly.assertAll();
+    }
+
+    /** The examples show that the names were really read. */
+    private void checkNames(Set<String> older, Set<String> current, String... examples) {
+        softly.assertThat(older).contains(examples);
+        softly.assertThat(Step.without(older, current))
+                .as("names that are gone")
+                .isEmpty();
+    }
+
+    private void checkActions(Comparison comparison, String title, TestRun run) {
+        List<String> breaks = comparison.breaks();
+        run.note(title + ": taken " + comparison.taken() + ", corrected " + comparison.corrected());
+        breaks.forEach(run::note);
+        softly.assertThat(breaks.size())
+                .as(
+                        "broken promises of %s; the notes have all:%n%s%n",
+                        title, breaks.stream().limit(SHOWN_MAX).collect(Collectors.joining("\n")))
+                .isZero();
+        for (Kind kind : Kind.values()) {
+            softly.assertThat(comparison.taken().getOrDefault(kind, 0))
+                    .as("%s: taken of the kind %s", title, kind)
+                    .isGreaterThanOrEqualTo(TAKEN_MIN);
+        }
+    }
+}
