@@ -93,7 +93,11 @@ final class PingParser {
      */
     private static Optional<PingResult> stated(String name, String value, Pattern noExitStatus) {
         return switch (name.toLowerCase(Locale.ROOT)) {
-            case "state", "result" -> PingResult.ofWord(value);
+            // Other signals, such as ILL and IO, are ordinary abbreviations too.
+            case "state", "result" ->
+                value.matches("KILL|TERM|SEGV|ABRT|SIG.*")
+                        ? PingResult.ofWordOrExitCode(value)
+                        : PingResult.ofWord(value);
             case "exit_code", "exit", "rc" -> PingResult.ofWordOrExitCode(value);
             case "status", "status_code", "s" ->
                 noExitStatus.matcher(value).matches() ? Optional.empty() : PingResult.ofWordOrExitCode(value);
