@@ -6,7 +6,10 @@ import java.util.stream.Stream;
 
 /** The intended differences from a build. Only a wrong result may be corrected, and each entry says why it was wrong. */
 enum Correction {
-    /** A ping that plainly says "failed" or "started" was stored as a success. It is understood or refused. */
+    /**
+     * A ping that plainly says "failed" or "started" was stored as a success. It is understood or refused. That includes an exit status in
+     * {@code status}, in Cronitor's {@code status_code} and in the {@code s} of Dead Man's Snitch.
+     */
     PLAIN_RESULT_OF_A_PING(PromisesTest.FORMAT_7),
 
     /** A failed run set {@code push_time_seconds}, which silenced the alerts on the age of the last success. */

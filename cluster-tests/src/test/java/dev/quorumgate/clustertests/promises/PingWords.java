@@ -6,10 +6,10 @@ import java.util.regex.Pattern;
 final class PingWords {
     private static final String RESULT = "(status|state|result|s|status_code)";
     private static final String EXIT = "(exit_code|rc)";
-    private static final String FAILED = "(fail|failed|down|error|KILL)";
+    private static final String FAILED = "(fail|failed|down|error|timeout|KILL)";
     private static final String STARTED = "(start|running)";
     private static final String CODE = "-?[1-9][0-9]*";
-    private static final String SMALL_CODE = "-?[1-9][0-9]?";
+    private static final String SMALL_CODE = "-?([1-9][0-9]?|137|255)";
     private static final String END_OF_PATH = "/?(\\?|$)";
     private static final String END_OF_VALUE = "(&|$)";
 

@@ -11,11 +11,11 @@ final class RandomPings {
     private static final List<String> LABELS = words("instance type action state status result start fail log db1 rc");
     private static final List<String> PARAMETERS =
             words("status state result s status_code exit_code rc msg rid create grace host");
-    private static final List<String> VALUES =
-            words("web1 CA a%20b 0 1 17 200 1500 20261230 -1 log start running fail failed down error KILL ok true");
+    private static final List<String> VALUES = words(
+            "web1 CA a%20b 0 1 17 200 255 1500 20261230 -1 log start running fail failed FAILED down error timeout KILL ok true");
     private static final List<String> SUFFIXES = words("/ /0 /0 /1 /255 /-1 /3221225477 /start /fail /log /fail/");
     private static final List<String> USUAL_PARAMETERS = words(
-            "create=1 create=1/fail create=1/start create=1/0 rid=812/2"
+            "create=1 create=1/fail create=1/start create=1/0 create=1/down rid=812/2"
                     + " rid=5f1c0de2-7a3b-4c1d-9e8f-0a1b2c3d4e5f status=up&msg=OK&ping= path=/var/log grace=10m"
                     + " schedule=0+3+*+*+*&timezone=Europe/Berlin schedule=*/5+*+*+*+* schedule=nightly expected_every=1h");
 

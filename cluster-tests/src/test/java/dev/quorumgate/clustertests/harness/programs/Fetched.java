@@ -16,7 +16,7 @@ public final class Fetched {
     /** The same, with other variables than those of this process. */
     public static void require(boolean succeeded, String problem, Map<String, String> environment) {
         if (!succeeded && "true".equals(environment.get("CI"))) {
-            throw new AssertionError("CI=true requires all peers and clients: " + problem);
+            throw new AssertionError("CI=true requires all peers, clients and older builds: " + problem);
         }
         assumeTrue(succeeded, "skipped: " + problem);
     }
