@@ -91,7 +91,8 @@ final class PingParser {
      *
      * @param noExitStatus the numbers to ignore in a status, which may be that of a process or something else
      */
-    private static Optional<PingResult> stated(String name, String value, Pattern noExitStatus) {
+    private static Optional<PingResult> stated(String name, String written, Pattern noExitStatus) {
+        String value = written.strip(); // a script with Windows line ends appends a carriage return
         return switch (name.toLowerCase(Locale.ROOT)) {
             // Other signals, such as ILL and IO, are ordinary abbreviations too.
             case "state", "result" ->

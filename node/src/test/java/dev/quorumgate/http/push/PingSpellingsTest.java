@@ -59,6 +59,8 @@ class PingSpellingsTest {
         "/type/log?status=down, failed",
         "/0?status=1, ok",
         "/0?s=fail, failed",
+        "?rc=1%0D, failed",
+        "?status=down+, failed",
         "?result=KILL, failed",
         "/0?status=KILL, failed",
         "?create=1/down, ok",
