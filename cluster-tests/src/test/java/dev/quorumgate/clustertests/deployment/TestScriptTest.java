@@ -126,6 +126,17 @@ class TestScriptTest {
                 .containsOnlyOnce("-Pchecks");
     }
 
+    @Test
+    void ciFailsIfOnlyTheChecksFail() throws Exception {
+        stub("scripts/test", read("scripts/test"));
+        write("checks", "echo '[ERROR] warnings found'; exit 1");
+
+        Shell.Result result = Shell.run(List.of("bash", root + "/.ci/run"), environment, "");
+
+        assertThat(result.exitCode()).isEqualTo(1);
+        assertThat(result.output()).contains("FAILED: the checks", "warnings found");
+    }
+
     @ParameterizedTest(name = "on macOS: {0}")
     @ValueSource(booleans = {false, true})
     void aRunWithClustersWaitsForAnotherOne(boolean isMac) throws Exception {
