@@ -417,6 +417,18 @@ tests:
         eval_time: 80m
         exp_samples:
           - {labels: 'ALERTS{alertname="QuorumgateTwoLeaders", alertstate="firing", severity="critical", job="quorumgate-nodes", member="n1"}', value: 1}
+  - name: a node has raised the alarm impaired
+    interval: 1m
+    input_series:
+      - {series: 'quorumgate_build_info{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
+      - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
+      - {series: 'quorumgate_alarm{job="quorumgate-nodes", instance="n1", kind="impaired", member="n1"}', values: '_x30 1x70'}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 29m, exp_samples: []}
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 80m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="QuorumgateMemberImpaired", alertstate="firing", severity="warning", job="quorumgate-nodes", member="n1"}', value: 1}
   - name: a node has raised the alarm clock_skew
     interval: 1m
     input_series:

@@ -45,6 +45,14 @@ groups:
           summary: Member {{ $labels.member }} of Quorumgate leads next to another leader.
           description: Both leaders may acknowledge pushes, and scrapes return only the data of one of them.
           runbook_url: '{{ query "quorumgate_docs:info" | first | label "url" }}/docs?page=docs/runbooks/QuorumgateTwoLeaders.md'
+      - alert: QuorumgateMemberImpaired
+        expr: max by (job, member) (quorumgate_alarm{kind="impaired"}) == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: Member {{ $labels.member }} of Quorumgate runs, but cannot do its part.
+          description: The other members serve without it if they are a healthy majority. 'quorumgate doctor' names the cause.
+          runbook_url: '{{ query "quorumgate_docs:info" | first | label "url" }}/docs?page=docs/runbooks/QuorumgateMemberImpaired.md'
       - alert: QuorumgateMemberDown
         expr: max by (job, member) (quorumgate_raft_follower_silence_seconds) > 30
         for: 1m

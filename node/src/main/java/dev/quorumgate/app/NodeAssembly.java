@@ -16,6 +16,7 @@ import dev.quorumgate.app.lifecycle.ShutdownHook;
 import dev.quorumgate.app.lifecycle.StartupBanner;
 import dev.quorumgate.app.lifecycle.Supervisor;
 import dev.quorumgate.app.lifecycle.WarmUp;
+import dev.quorumgate.app.wiring.ExitNotice;
 import dev.quorumgate.app.wiring.FreeAddress;
 import dev.quorumgate.app.wiring.HeapFlags;
 import dev.quorumgate.app.wiring.HostDiagnosticsCollector;
@@ -176,8 +177,10 @@ final class NodeAssembly implements Closeable {
                 handshake,
                 new JoinLoop.Software(build.version(), LogFormat.NEWEST, GroupStore.FORMAT_VERSION));
         RaftNode node = parts.opened("replication", raftNode(bootstrap, client, tls.map(NodeTls::members)));
+        supervisor.announceBy(new ExitNotice(node, client)::send);
         supervisor.closeAtEnd(node::closeStore);
         parts.opened("alarms", alarms).watch(bootstrap.self().id(), node, client, supervisor.readiness(), supervisor);
+        alarms.watchHealth(node, () -> tls.map(NodeTls::endForMembers));
         alarms.watchFiles(() -> tls.flatMap(NodeTls::problem).or(webConfig::problem));
         TakeoverGate gate = new TakeoverGate(this::unreadyBecause);
         GroupsReader ownReader = new OwnClusterReader(node, node.foreignMembership());
@@ -187,7 +190,11 @@ final class NodeAssembly implements Closeable {
         CommandLog commands = takeover.isEmpty()
                 ? node.commandLog()
                 : gate.before(node.commandLog(), config.push().timeout());
-        supervisor.readiness().askAlso(node.foreignMembership()::refusal);
+        supervisor
+                .readiness()
+                .askAlso(() -> node.foreignMembership()
+                        .refusal()
+                        .or(() -> node.participation().asideBecause()));
         NodeAdmin admin = parts.opened("node admin", nodeAdmin(own, bootstrap, node, client));
         LastBackup lastBackup = new LastBackup(config.storage(), Clock.systemUTC());
         NodeBackups backups =

@@ -72,7 +72,6 @@ final class ServeCommand {
         }
         // A member may return under its DNS name at another address, and Java would use the old address forever.
         Security.setProperty("networkaddress.cache.ttl", "2");
-        System.setProperty("networkaddress.cache.ttl", "2"); // gRPC reads it from there
         Security.setProperty("networkaddress.cache.negative.ttl", "2");
         Logging.configure(config.log());
         try {

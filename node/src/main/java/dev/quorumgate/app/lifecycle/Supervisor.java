@@ -6,6 +6,7 @@ import dev.quorumgate.gateway.telemetry.Readiness;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +28,8 @@ public final class Supervisor implements NodeFaults {
     /** Called before the process ends, whatever has failed; empty while there is nothing to do. */
     private volatile Runnable lastAct = () -> {};
 
+    private volatile Consumer<String> announce = reason -> {};
+
     private record Reason(Fault fault, String detail) {}
 
     public Readiness readiness() {
@@ -36,6 +39,11 @@ public final class Supervisor implements NodeFaults {
     /** Calls {@code closeStore} before the process ends, because it must not end while native code is running. */
     public void closeAtEnd(Runnable closeStore) {
         lastAct = closeStore;
+    }
+
+    /** Passes on the first fault. The action must not block. */
+    public void announceBy(Consumer<String> action) {
+        announce = action;
     }
 
     @Override
@@ -53,6 +61,7 @@ public final class Supervisor implements NodeFaults {
             Thread end = new Thread(this::end, "supervisor");
             end.setDaemon(true);
             end.start();
+            announce.accept(detail);
         }
     }
 

@@ -226,14 +226,17 @@ public final class NodeAdmin implements ClusterAdmin, Closeable {
         return member.id().equals(self().id());
     }
 
-    private static SilentMemberException silent(Member member, @Nullable Throwable failure) {
+    private SilentMemberException silent(Member member, @Nullable Throwable failure) {
         Throwable cause = Futures.cause(failure == null ? new IOException() : failure);
         return new SilentMemberException(
                 member.name(),
                 member.adminAddress(),
                 isOfOlderVersion(cause)
                         ? "it " + OLDER_VERSION
-                        : "no answer from " + member.adminAddress() + ": " + CallFailure.describe(cause));
+                        : "no answer from " + member.adminAddress() + ": " + CallFailure.describe(cause)
+                                + alarms.lastProblemOf(member)
+                                        .map(problem -> "; its last report: " + problem)
+                                        .orElse(""));
     }
 
     private static boolean isOfOlderVersion(Throwable failure) {

@@ -11,9 +11,12 @@ import dev.quorumgate.cluster.alarms.LeaderWatch;
 import dev.quorumgate.cluster.alarms.Leaderless;
 import dev.quorumgate.cluster.alarms.PushAdmission;
 import dev.quorumgate.cluster.alarms.SyncWatch;
+import dev.quorumgate.cluster.health.HealthWatch;
+import dev.quorumgate.cluster.health.MemberReports;
 import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.model.ForeignMembership;
 import dev.quorumgate.cluster.model.HeapPlan;
+import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.peer.PeerClient;
@@ -31,6 +34,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -54,6 +58,7 @@ public final class NodeAlarms implements PeerNotifications, Closeable {
     private final PushAdmission admission;
     private final Leaderless leaderless = new Leaderless();
     private final MemberContacts contacts = new MemberContacts(System::nanoTime);
+    private final MemberReports reports = new MemberReports(System::nanoTime);
     private final Closer watches = new Closer();
     private final ReadMemory readMemory = new ReadMemory(HeapPlan.ofThisProcess());
     private final HeapUse heapUse;
@@ -152,7 +157,7 @@ public final class NodeAlarms implements PeerNotifications, Closeable {
                 "leader's round",
                 new LeaderRound(
                                 self,
-                                new RaftClusterPeers(node, peers, readiness, contacts),
+                                new RaftClusterPeers(node, peers, readiness, contacts, reports),
                                 leaderless,
                                 watch,
                                 leaderWatch,
@@ -180,6 +185,21 @@ public final class NodeAlarms implements PeerNotifications, Closeable {
                                                 self,
                                                 "the node could not start again: " + found),
                                         () -> board.clear(Alarm.Kind.BAD_CONFIG, self)));
+    }
+
+    /** Starts the {@link HealthWatch}. */
+    public void watchHealth(RaftNode node, Supplier<Optional<Instant>> certificateEnd) {
+        watches.opened("health watch", new HealthWatch(node, reports, board, certificateEnd).start());
+    }
+
+    @Override
+    public void exits(NodeId member, String reason) {
+        reports.exits(member, reason);
+    }
+
+    /** Returns the last problem that another member has reported. */
+    Optional<String> lastProblemOf(Member member) {
+        return reports.lastProblem(member.id());
     }
 
     /** Asks the other members now instead of within a second. */
@@ -243,7 +263,7 @@ public final class NodeAlarms implements PeerNotifications, Closeable {
             case SLOW_DISK -> syncs.map(SyncWatch::isFine).orElse(false);
             case NOMEMORY -> heap.map(HeapWatch::hasRoom).orElse(false);
             case BAD_CONFIG -> fileProblem.get().isEmpty();
-            case NO_LEADER, TWO_LEADERS -> false; // the next round decides
+            case NO_LEADER, TWO_LEADERS, IMPAIRED -> false; // the next round decides
         };
         if (isGone && !dryRun) {
             board.clear(alarm.kind(), alarm.member());

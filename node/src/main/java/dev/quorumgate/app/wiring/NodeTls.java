@@ -75,6 +75,11 @@ public final class NodeTls implements Closeable {
         return Map.of("nodes", end(members), "operators", end(operators));
     }
 
+    /** When the certificate for other members expires. */
+    public Instant endForMembers() {
+        return end(members);
+    }
+
     /** The problem of the current files; empty if there is none. */
     public Optional<String> problem() {
         return all.stream().map(ReloadingTls::problem).flatMap(Optional::stream).findFirst();

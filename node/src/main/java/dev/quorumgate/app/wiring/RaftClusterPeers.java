@@ -1,6 +1,7 @@
 package dev.quorumgate.app.wiring;
 
 import dev.quorumgate.cluster.alarms.ClusterPeers;
+import dev.quorumgate.cluster.health.MemberReports;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RaftStatus;
@@ -22,8 +23,11 @@ final class RaftClusterPeers implements ClusterPeers {
     private final PeerClient peers;
     private final Readiness readiness;
     private final MemberContacts contacts;
+    private final MemberReports reports;
 
-    RaftClusterPeers(RaftNode node, PeerClient peers, Readiness readiness, MemberContacts contacts) {
+    RaftClusterPeers(
+            RaftNode node, PeerClient peers, Readiness readiness, MemberContacts contacts, MemberReports reports) {
+        this.reports = reports;
         this.node = node;
         this.peers = peers;
         this.readiness = readiness;
@@ -45,6 +49,11 @@ final class RaftClusterPeers implements ClusterPeers {
     @Override
     public boolean isDrained() {
         return readiness.isDrained();
+    }
+
+    @Override
+    public boolean isAside() {
+        return node.participation().isAside();
     }
 
     @Override
@@ -79,15 +88,21 @@ final class RaftClusterPeers implements ClusterPeers {
 
     @Override
     public CompletableFuture<NodeReport> ask(Member member, boolean pushesRefused, long term, Duration timeout) {
+        long begun = System.nanoTime();
         CompletableFuture<NodeReport> answer = peers.reportToLeader(
                 member,
                 pushesRefused,
                 term,
-                node.leader().isPresent() ? Optional.empty() : Optional.of(node.id()),
+                node.leader().isPresent() || isAside() ? Optional.empty() : Optional.of(node.id()),
                 timeout);
-        Futures.whenDone(
-                answer,
-                (report, failure) -> contacts.record(member, report != null && report.role() != RaftStatus.Role.NONE));
+        Futures.whenDone(answer, (report, failure) -> {
+            contacts.record(member, report != null && report.role() != RaftStatus.Role.NONE);
+            if (report == null) {
+                reports.failed(member.id());
+            } else {
+                reports.answered(member.id(), report, Duration.ofNanos(System.nanoTime() - begun));
+            }
+        });
         return answer;
     }
 

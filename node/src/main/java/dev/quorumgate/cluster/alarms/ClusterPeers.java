@@ -20,6 +20,9 @@ public interface ClusterPeers {
     /** Whether this node is drained and should not lead. */
     boolean isDrained();
 
+    /** Whether this node has stepped aside, and so has no use for a leader. */
+    boolean isAside();
+
     long term();
 
     /** The voters, including this node if it is one. */

@@ -59,7 +59,7 @@ final class DrainedLeaderTransfer {
         Set<NodeId> answering = voters.stream().map(voter -> voter.self().id()).collect(Collectors.toSet());
         voters.stream()
                 .filter(voter -> peers.isDrained() || reachesMore(voter, answering))
-                .filter(NodeReport::isReady)
+                .filter(voter -> voter.isReady() && voter.impairedBecause().isEmpty())
                 .max(Comparator.comparing((NodeReport voter) -> !voter.has(Alarm.Kind.NOSPACE))
                         .thenComparing(NodeReport::appliedIndex))
                 .ifPresent(this::transferTo);

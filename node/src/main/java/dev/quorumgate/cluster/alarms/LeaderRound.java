@@ -107,7 +107,7 @@ public final class LeaderRound implements Closeable {
             inheritedRoom = TableRoom.UNLIMITED;
         }
         clocks.keepOnly(answering().map(Known::report).map(LeaderRound::name).collect(Collectors.toSet()));
-        leaders.check(peers.leader().map(Member::id), peers.voters());
+        leaders.check(peers.leader().map(Member::id), peers.isAside() ? List.of() : peers.voters());
         decide();
         if (leads) {
             askAll();
@@ -116,11 +116,10 @@ public final class LeaderRound implements Closeable {
         askOtherMembers();
     }
 
-    /** Asks members so that they receive a request, and to see which of them run. Followers ask the leader, and without a leader every node asks all others. So each member is asked as long as another one is running. */
+    /** Each member asks all others. So it knows their health and their addresses before it needs them. */
     private void askOtherMembers() {
-        Optional<Member> leader = peers.leader();
         List<Member> alreadyAsked = leads ? peers.voters() : List.of();
-        for (Member member : leads || leader.isEmpty() ? peers.members() : List.of(leader.get())) {
+        for (Member member : peers.members()) {
             if (!alreadyAsked.contains(member) && !member.id().equals(self)) {
                 Futures.whenDone(peers.ask(member, false, 0, TIMEOUT), (report, failure) -> {
                     if (report != null) {

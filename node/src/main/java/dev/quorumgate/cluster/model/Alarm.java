@@ -36,7 +36,9 @@ public record Alarm(Kind kind, String member, Instant since, String detail) {
         /** It has known no leader for much longer than an election takes. */
         NO_LEADER,
         /** It leads, and so does another member. */
-        TWO_LEADERS
+        TWO_LEADERS,
+        /** It cannot do its part, for example because its disk hangs. */
+        IMPAIRED
     }
 
     /** Empty for a kind that this version does not know. */

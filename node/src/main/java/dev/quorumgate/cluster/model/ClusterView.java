@@ -97,14 +97,15 @@ public record ClusterView(Configuration configuration, Map<NodeId, NodeReport> r
         return Optional.ofNullable(reports.get(id));
     }
 
-    /** Whether a member counts for the majority: it answers, takes part, does not lag far, and has free disk space. */
+    /** Whether a member counts for the majority: it answers, takes part, is not impaired, does not lag far, and has free disk space. */
     public boolean isHealthy(NodeId id) {
         return takesPart(id) && !isFull(id);
     }
 
     private boolean takesPart(NodeId id) {
-        return of(id).filter(report ->
-                        report.role() != RaftStatus.Role.NONE && report.appliedIndex() + LAG_MAX >= commitIndex())
+        return of(id).filter(report -> report.role() != RaftStatus.Role.NONE
+                        && !report.has(Alarm.Kind.IMPAIRED)
+                        && report.appliedIndex() + LAG_MAX >= commitIndex())
                 .isPresent();
     }
 

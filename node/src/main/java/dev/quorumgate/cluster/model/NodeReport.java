@@ -98,6 +98,15 @@ public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
         return text(message.getUnreadyBecause());
     }
 
+    /** Why the node cannot do its part; empty if it can. */
+    public Optional<String> impairedBecause() {
+        return text(message.getImpairedBecause());
+    }
+
+    public boolean cannotReach(NodeId member) {
+        return message.getUnreachableList().contains(member.toString());
+    }
+
     /** Whether the node has yet to store the file of its Pushgateway. */
     public boolean isTakingOver() {
         return message.getTakingOver();

@@ -8,6 +8,7 @@ import dev.quorumgate.cluster.raft.base.PeerLink;
 import dev.quorumgate.cluster.raft.base.ProposeResult;
 import dev.quorumgate.cluster.raft.base.ReadIndexResult;
 import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.common.grpc.HostAddresses;
 import dev.quorumgate.common.grpc.PortCheck;
 import dev.quorumgate.common.grpc.RpcChannels;
 import dev.quorumgate.proto.peer.CurrentTermReply;
@@ -46,6 +47,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Sends requests to other nodes. Thread-safe. */
@@ -140,7 +142,11 @@ public final class PeerClient implements PeerLink {
 
     @Override
     public CompletableFuture<Boolean> canConnect(String address, Duration timeout) {
-        return PortCheck.problem(address, timeout).thenApply(Optional::isEmpty);
+        String target = HostAddresses.lastGood(address).stream()
+                .findFirst()
+                .map(known -> known.getAddress().getHostAddress() + ":" + known.getPort())
+                .orElse(address);
+        return PortCheck.problem(target, timeout).thenApply(Optional::isEmpty);
     }
 
     /** Asks another first member whether this node may start. */
@@ -166,7 +172,21 @@ public final class PeerClient implements PeerLink {
                 .setLeaderTerm(term)
                 .setLeaderless(leaderless.map(NodeId::toString).orElse(""));
         // Without this, a call to a node that has just been restarted would fail at once with the old connection.
-        return report(asked, request, CallOptions.DEFAULT.withWaitForReady(), timeout);
+        CompletableFuture<NodeReport> answer = report(asked, request, CallOptions.DEFAULT.withWaitForReady(), timeout);
+        // The name may have moved, even if another node answers at the old address.
+        Futures.whenDone(
+                answer,
+                (report, failure) -> Stream.of(asked.adminAddress(), asked.raftAddress())
+                        .map(HostAddresses::of)
+                        .filter(host -> failure != null || host.lastGood().isEmpty())
+                        .forEach(HostAddresses::refresh));
+        return answer;
+    }
+
+    /** Sends a member the reason for which this node exits. */
+    public CompletableFuture<NodeReport> sendExitReason(Member member, NodeId self, String reason, Duration timeout) {
+        return report(
+                member, ReportRequest.newBuilder().setExiting(self.toString()).setExitReason(reason), timeout);
     }
 
     /**

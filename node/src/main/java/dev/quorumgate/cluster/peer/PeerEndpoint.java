@@ -181,6 +181,10 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase impl
             if (!request.getLeaderless().isEmpty()) {
                 readable(() -> NodeId.of(request.getLeaderless()), observer).ifPresent(notifications::leaderless);
             }
+            if (!request.getExiting().isEmpty()) {
+                readable(() -> NodeId.of(request.getExiting()), observer)
+                        .ifPresent(member -> notifications.exits(member, request.getExitReason()));
+            }
             if (request.hasHoldsTheSame()) {
                 notifications.compared(request.getHoldsTheSame(), request.getComparedIndex());
             }

@@ -10,6 +10,9 @@ public interface PeerNotifications {
     /** The result of a comparison: whether this node has the same data as the majority at a log index. */
     void compared(boolean isSame, long index);
 
+    /** A member is about to exit because of a fault. */
+    void exits(NodeId member, String reason);
+
     /** A member that knows no leader has asked this node. */
     void leaderless(NodeId id);
 

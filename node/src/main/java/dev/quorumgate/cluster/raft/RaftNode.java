@@ -11,6 +11,8 @@ import dev.quorumgate.cluster.model.Membership;
 import dev.quorumgate.cluster.model.NoQuorumException;
 import dev.quorumgate.cluster.model.NodeException;
 import dev.quorumgate.cluster.model.NotLeaderException;
+import dev.quorumgate.cluster.model.Participation;
+import dev.quorumgate.cluster.model.RaftProgress;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.model.ReplicationStatistics;
 import dev.quorumgate.cluster.model.WaitingNode;
@@ -54,7 +56,7 @@ import java.util.function.Supplier;
 /**
  * The Raft part of a node: replicates commands, provides linearizable views and answers other members. Thread-safe. Calls may come
  * before {@link #start}. Commands and reads then wait, as they do during an election. Its only state is
- * whether Raft has been started.
+ * whether Raft has been started, and whether it takes part.
  */
 public final class RaftNode implements GroupsReader, PeerRequests, Membership, Closeable {
 
@@ -69,6 +71,7 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
     private final LeaderPath leaderPath;
     private final Batcher batcher;
     private final CompletableFuture<RunningRaft> started = new CompletableFuture<>();
+    private volatile Participation participation = Participation.FULL;
 
     /**
      * A node that has not been started.
@@ -98,12 +101,12 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
                 () -> settings.beganEmpty() && configuration().all().size() <= 1,
                 System::nanoTime);
         this.leaderPath =
-                new LeaderPath(link, whyNotStarted, () -> latest().position().appliedIndex());
+                new LeaderPath(link, whyNotStarted, () -> latest().position().appliedIndex(), this::participation);
         this.batcher = new Batcher(
                 settings.commandBytesMax(),
                 settings.pushTimeout(),
                 Moment::now,
-                foreignMembership::refusal,
+                () -> foreignMembership.refusal().or(() -> participation().refusesPushesBecause()),
                 leaderPath);
     }
 
@@ -113,7 +116,15 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
      * @throws IOException if the port is in use, or the data folder is damaged or cannot be read; the message says which
      */
     public void start(UUID clusterId) throws IOException {
-        RunningRaft raft = RunningRaft.start(clusterId, settings, link, clock, faults, admission, afterUnloading);
+        RunningRaft raft = RunningRaft.start(
+                clusterId,
+                settings,
+                link,
+                clock,
+                faults,
+                admission,
+                afterUnloading,
+                () -> participation().isAside());
         leaderPath.open(raft.division, raft.appender, raft.housekeeping::leaderless);
         started.complete(raft);
     }
@@ -151,6 +162,10 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
 
     @Override
     public CompletableFuture<Groups> linearizable() {
+        Optional<String> aside = participation().asideBecause();
+        if (aside.isPresent()) {
+            return CompletableFuture.failedFuture(new ReadUnavailableException(aside.get()));
+        }
         return whenRunning(settings.scrapeTimeout(), ReadUnavailableException::new)
                 .thenCompose(raft -> raft.barrier.linearizable());
     }
@@ -173,7 +188,20 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
 
     /** The statistics of Raft, for metrics; empty before the start. */
     public Optional<ReplicationStatistics> statistics() {
-        return running().map(RunningRaft::statistics);
+        return running().map(raft -> raft.statistics(participation().diskWait()));
+    }
+
+    /** Empty unless Raft is running. */
+    public Optional<RaftProgress> progress() {
+        return running().filter(raft -> raft.division.isRunning()).map(raft -> raft.progress(settings.storage()));
+    }
+
+    public Participation participation() {
+        return participation;
+    }
+
+    public void setParticipation(Participation now) {
+        participation = now;
     }
 
     @Override
@@ -231,6 +259,7 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
     /** Proposes a batch that this node has made or checked. */
     CompletableFuture<ProposeResult> proposeHere(Proposal proposal) {
         return running()
+                .filter(raft -> !participation.isAside())
                 .map(raft -> raft.appender.append(proposal))
                 .orElseGet(() -> CompletableFuture.completedFuture(new ProposeResult.NotAppended(whyNotStarted.get())));
     }

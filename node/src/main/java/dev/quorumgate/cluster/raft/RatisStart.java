@@ -12,6 +12,7 @@ import dev.quorumgate.cluster.raft.ratis.RatisProperties;
 import dev.quorumgate.cluster.raft.ratis.RatisTls;
 import dev.quorumgate.cluster.raft.workaround.BoundedAppenders;
 import dev.quorumgate.cluster.raft.workaround.FollowerAnswers;
+import dev.quorumgate.cluster.raft.workaround.LastGoodAddresses;
 import dev.quorumgate.cluster.raft.workaround.LostVote;
 import dev.quorumgate.cluster.raft.workaround.RatisPort;
 import dev.quorumgate.cluster.raft.workaround.VoteFile;
@@ -22,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
@@ -50,9 +52,15 @@ final class RatisStart {
     private final int entryBytesMax;
 
     private final Supplier<GroupStateMachine> stateMachines;
+    private final BooleanSupplier isAside;
 
     private RatisStart(
-            UUID clusterId, RaftSettings settings, Supplier<GroupStateMachine> stateMachines, int largestEntryBytes) {
+            UUID clusterId,
+            RaftSettings settings,
+            Supplier<GroupStateMachine> stateMachines,
+            BooleanSupplier isAside,
+            int largestEntryBytes) {
+        this.isAside = isAside;
         this.stateMachines = stateMachines;
         this.clusterId = clusterId;
         this.settings = settings;
@@ -105,8 +113,10 @@ final class RatisStart {
      * @param stateMachines creates one for each server, because a node that joins may have to start more than one
      * @throws IOException if the port is in use, or the data folder is damaged or refuses access; the message says which
      */
-    static Started start(UUID clusterId, RaftSettings settings, Supplier<GroupStateMachine> stateMachines)
+    static Started start(
+            UUID clusterId, RaftSettings settings, Supplier<GroupStateMachine> stateMachines, BooleanSupplier isAside)
             throws IOException {
+        LastGoodAddresses.install();
         int largest = LogCheck.run(
                 settings.storage(), clusterId.toString(), settings.self().id());
         StoredConfiguration.restore(settings.storage(), clusterId.toString(), settings.self());
@@ -117,7 +127,7 @@ final class RatisStart {
                     group,
                     OfflineRaft.in(settings.storage(), clusterId.toString()).lastTerm());
         }
-        RatisStart start = new RatisStart(clusterId, settings, stateMachines, largest);
+        RatisStart start = new RatisStart(clusterId, settings, stateMachines, isAside, largest);
         if (start.mayVote()) {
             return start.once(RatisProperties.of(settings, start.entryBytesMax));
         }
@@ -148,7 +158,7 @@ final class RatisStart {
                 .setGroup(RaftGroup.valueOf(groupId(), initialPeers()))
                 .setStateMachine(stateMachine)
                 .setProperties(BoundedAppenders.limitedIn(properties))
-                .setParameters(port.parameters())
+                .setParameters(port.parameters(isAside))
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .build();
         log.server = server;

@@ -2,6 +2,7 @@ package dev.quorumgate.cluster.raft;
 
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NotLeaderException;
+import dev.quorumgate.cluster.model.RaftProgress;
 import dev.quorumgate.cluster.model.ReplicationStatistics;
 import dev.quorumgate.cluster.raft.apply.CommonFormat;
 import dev.quorumgate.cluster.raft.apply.GroupStateMachine;
@@ -32,14 +33,17 @@ import dev.quorumgate.common.concurrent.OwnerThread;
 import dev.quorumgate.proto.peer.JoinReply;
 import dev.quorumgate.proto.peer.JoinRequest;
 import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.storage.folder.DataLayout;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
@@ -134,13 +138,15 @@ final class RunningRaft implements Closeable {
             Clock clock,
             NodeFaults faults,
             WriteAdmission admission,
-            Consumer<Groups> afterUnloading)
+            Consumer<Groups> afterUnloading,
+            BooleanSupplier isAside)
             throws IOException {
         RemovalWatch removal = new RemovalWatch(clusterId.toString(), settings, link, faults);
         RatisStart.Started started = RatisStart.start(
                 clusterId,
                 settings,
-                () -> new GroupStateMachine(clusterId, settings, clock, removal, admission, afterUnloading));
+                () -> new GroupStateMachine(clusterId, settings, clock, removal, admission, afterUnloading),
+                isAside);
         try {
             return new RunningRaft(started, clusterId, settings, link, admission, removal);
         } catch (IOException | RuntimeException e) {
@@ -149,7 +155,17 @@ final class RunningRaft implements Closeable {
         }
     }
 
-    ReplicationStatistics statistics() {
+    RaftProgress progress(Path storage) {
+        long written = division.flushedIndex();
+        long applied = stateMachine.applied().get();
+        return new RaftProgress(
+                DataLayout.group(storage, division.groupId().getUuid().toString()),
+                new RaftProgress.Stage(written, division.lastIndex() > written),
+                new RaftProgress.Stage(applied, division.commitIndex() > applied && !stateMachine.isLoading()));
+    }
+
+    /** Ratis measures only finished writes, so a disk that hangs would look fast without {@code diskWait}. */
+    ReplicationStatistics statistics(Duration diskWait) {
         LogSyncTimes syncs = division.logSyncTimes();
         return new ReplicationStatistics(
                 stateMachine.elections(),
@@ -159,7 +175,7 @@ final class RunningRaft implements Closeable {
                 stateMachine.longestApply(),
                 syncs.count(),
                 syncs.median(),
-                syncs.p99(),
+                diskWait.compareTo(syncs.p99()) > 0 ? diskWait : syncs.p99(),
                 stateMachine.checkpoints().newestMillis(),
                 stateMachine.snapshotWriter().storeBytes());
     }

@@ -74,8 +74,9 @@ public final class RpcChannels implements Closeable {
 
     private Line line(String address) {
         // without it, the operating system would go on sending after the connection is closed
-        ManagedChannel channel =
-                builder(address, tls).withOption(ChannelOption.SO_LINGER, 0).build();
+        ManagedChannel channel = builder(MemberNames.target(address), tls)
+                .withOption(ChannelOption.SO_LINGER, 0)
+                .build();
         return new Line(channel, ClientInterceptors.intercept(channel, new TlsFailureLogger(address, refusals)));
     }
 
@@ -102,11 +103,11 @@ public final class RpcChannels implements Closeable {
      * @param tls empty for none
      */
     public static ManagedChannel open(String address, Optional<MutualTls> tls) {
-        return builder(address, tls.map(SslContexts::client)).build();
+        return builder("dns:///" + address, tls.map(SslContexts::client)).build();
     }
 
-    private static NettyChannelBuilder builder(String address, Optional<SslContext> tls) {
-        NettyChannelBuilder builder = NettyChannelBuilder.forTarget("dns:///" + address)
+    private static NettyChannelBuilder builder(String target, Optional<SslContext> tls) {
+        NettyChannelBuilder builder = NettyChannelBuilder.forTarget(target)
                 .directExecutor()
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
                 .maxInboundMessageSize(REPLY_BYTES_MAX)

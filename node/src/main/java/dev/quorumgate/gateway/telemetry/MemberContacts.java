@@ -9,11 +9,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Which members answer this node. A node without a leader asks all members once a second. The result replaces the figures of the
- * leader, which are missing then. Thread-safe.
+ * Which members answer this node. Without a leader, that replaces the figures of the leader. Thread-safe.
  */
 public final class MemberContacts {
-    /** A longer pause means that this node has stopped asking the member, as a follower does. */
+    /** A longer pause means that this node has stopped asking the member, because it was removed. */
     private static final long PAUSE_MAX_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final LongSupplier nanos;

@@ -48,7 +48,7 @@ final class ReplicationMetrics {
                 now -> Optional.of(seconds(now.logSyncMedian())));
         gauge(
                 "quorumgate_raft_log_sync_p99_seconds",
-                "99th percentile of the time of recent writes to the Raft log, until the disk confirmed them.",
+                "99th percentile of the time of recent writes to the Raft log, until the disk confirmed them. A write that still waits counts at once.",
                 now -> Optional.of(seconds(now.logSyncP99())));
         gauge(
                 "quorumgate_raft_snapshot_timestamp_seconds",

@@ -59,6 +59,21 @@ public final class SampleReport {
         return this;
     }
 
+    public SampleReport impaired() {
+        message.setImpairedBecause("its disk hangs");
+        return this;
+    }
+
+    public SampleReport withoutLeader() {
+        message.clearLeader();
+        return this;
+    }
+
+    public SampleReport unreachable(String member) {
+        message.addUnreachable(member);
+        return this;
+    }
+
     public SampleReport drained() {
         message.setDrained(true).setUnreadyBecause("an operator has drained this node");
         return this;

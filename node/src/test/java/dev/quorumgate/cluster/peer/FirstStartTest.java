@@ -85,6 +85,9 @@ class FirstStartTest {
                             CompletableFuture.failedFuture(new IOException("not asked here")),
                     new PeerNotifications() {
                         @Override
+                        public void exits(NodeId member, String reason) {}
+
+                        @Override
                         public void pushesRefused(boolean refused, long term) {}
 
                         @Override

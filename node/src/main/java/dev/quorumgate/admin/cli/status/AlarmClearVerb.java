@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
         })
 public final class AlarmClearVerb extends OnlineVerb {
     private static final String KINDS =
-            "NOSPACE, NOMEMORY, CORRUPT, DIVERGED, CLOCK_SKEW, SLOW_DISK, BAD_CONFIG, NO_LEADER or TWO_LEADERS";
+            "NOSPACE, NOMEMORY, CORRUPT, DIVERGED, CLOCK_SKEW, SLOW_DISK, BAD_CONFIG, NO_LEADER, TWO_LEADERS or IMPAIRED";
 
     @Parameters(
             index = "0",

@@ -110,8 +110,7 @@ public final class GroupStateMachine extends BaseStateMachine {
         this.clock = clock;
         this.faults = faults;
         this.results = new RecentResults(settings.retriedFor());
-        this.snapshotWriter = new SnapshotWriter(
-                clusterId, settings, checkpoints, () -> state, () -> getLifeCycleState() != LifeCycle.State.RUNNING);
+        this.snapshotWriter = new SnapshotWriter(clusterId, settings, checkpoints, () -> state, this::isLoading);
         this.pins = new SnapshotPins(DataLayout.pins(settings.storage()), checkpoints);
         this.appliedMark = new AppliedMark(DataLayout.group(settings.storage(), clusterId.toString()));
     }
@@ -225,6 +224,11 @@ public final class GroupStateMachine extends BaseStateMachine {
     /** Whether {@link #close} is expected. */
     public boolean isClosing() {
         return closing;
+    }
+
+    /** Whether a snapshot is being loaded, during which no entry is applied. */
+    public boolean isLoading() {
+        return getLifeCycleState() != LifeCycle.State.RUNNING;
     }
 
     /** Whether Ratis is blocked because its term cannot be written. */

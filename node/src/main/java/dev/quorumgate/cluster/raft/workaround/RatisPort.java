@@ -36,13 +36,16 @@ public final class RatisPort {
         this.log = log;
     }
 
-    public Parameters parameters() {
+    /** Returns the parameters of a server that is cut off while {@code isAside} holds. */
+    public Parameters parameters(BooleanSupplier isAside) {
+        Isolation isolation = Isolation.install(self, isAside);
         Parameters parameters = new Parameters();
         tls.ifPresent(each -> each.set(parameters));
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> {
             tls.ifPresent(each -> each.set(builder));
             return builder.intercept(new FollowerAnswers(log))
                     .intercept(new RecipientCheck(self))
+                    .intercept(isolation)
                     .intercept(new Gate());
         });
         return parameters;

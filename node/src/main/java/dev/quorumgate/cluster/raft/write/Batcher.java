@@ -55,7 +55,7 @@ public final class Batcher implements CommandLog, AutoCloseable {
 
     private final int commandBytesMax;
     private final Supplier<Moment> clock;
-    private final Supplier<Optional<String>> foreignMembership;
+    private final Supplier<Optional<String>> refusal;
     private final Sender sender;
     private final ByteString clientId = Proposal.newClientId();
     private final HeldLimit held = new HeldLimit(HeapPlan.ofThisProcess().bytesOf(HeapPlan.Part.COMMANDS));
@@ -99,20 +99,20 @@ public final class Batcher implements CommandLog, AutoCloseable {
      * @param commandBytesMax size of the largest command, encoded
      * @param timeout how long a command is held and retried while the log makes no {@link Progress}
      * @param clock for the deadlines of commands
-     * @param foreignMembership why this node must not store anything, because another cluster has it as a member; usually empty
+     * @param refusal why this node must not store anything, for example because another cluster has it as a member; usually empty
      */
     public Batcher(
             int commandBytesMax,
             Duration timeout,
             Supplier<Moment> clock,
-            Supplier<Optional<String>> foreignMembership,
+            Supplier<Optional<String>> refusal,
             Sender sender) {
         this.commandBytesMax = commandBytesMax;
         this.clock = clock;
-        this.foreignMembership = foreignMembership;
+        this.refusal = refusal;
         this.sender = sender;
         this.progress = new Progress(timeout, clock.get(), PauseWatch.ofThisProcess()::endedWithin);
-        this.waiting = new CommandQueue(timeout, progress, sender::leaderless, foreignMembership);
+        this.waiting = new CommandQueue(timeout, progress, sender::leaderless, refusal);
     }
 
     @Override
@@ -127,7 +127,7 @@ public final class Batcher implements CommandLog, AutoCloseable {
         HeldCommand arrived = new HeldCommand(
                 encoded,
                 progress.arrival(clock.get(), waited),
-                () -> foreignMembership.get().isEmpty() && isWanted.getAsBoolean(),
+                () -> refusal.get().isEmpty() && isWanted.getAsBoolean(),
                 new CompletableFuture<>(),
                 alone);
         held.hold(arrived);

@@ -29,21 +29,18 @@ final class CommandQueue {
     private final Duration timeout;
     private final Progress progress;
     private final Supplier<Duration> leaderless;
-    private final Supplier<Optional<String>> foreignMembership;
+    private final Supplier<Optional<String>> refusal;
     private final Deque<HeldCommand> waiting = new ArrayDeque<>();
 
     /** Why the latest batch was not stored; empty if a later one was. */
     private String lastRefusal = "";
 
     CommandQueue(
-            Duration timeout,
-            Progress progress,
-            Supplier<Duration> leaderless,
-            Supplier<Optional<String>> foreignMembership) {
+            Duration timeout, Progress progress, Supplier<Duration> leaderless, Supplier<Optional<String>> refusal) {
         this.timeout = timeout;
         this.progress = progress;
         this.leaderless = leaderless;
-        this.foreignMembership = foreignMembership;
+        this.refusal = refusal;
     }
 
     int size() {
@@ -83,7 +80,7 @@ final class CommandQueue {
             if (next.isLate(now, waitMax)) {
                 failLate(next, now);
             } else if (!next.isWanted().getAsBoolean()) {
-                next.fail(foreignMembership.get().map(NotAppendedException::new).orElseGet(AbandonedException::new));
+                next.fail(refusal.get().map(NotAppendedException::new).orElseGet(AbandonedException::new));
             } else {
                 bytes += next.command().size();
                 batch.add(next);

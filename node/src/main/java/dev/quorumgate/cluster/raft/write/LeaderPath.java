@@ -1,6 +1,7 @@
 package dev.quorumgate.cluster.raft.write;
 
 import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.Participation;
 import dev.quorumgate.cluster.raft.base.PeerLink;
 import dev.quorumgate.cluster.raft.base.ProposeResult;
 import dev.quorumgate.cluster.raft.ratis.Division;
@@ -34,6 +35,7 @@ public final class LeaderPath implements Batcher.Sender {
     private final PeerLink link;
     private final Supplier<String> whyNotStarted;
     private final LongSupplier appliedIndex;
+    private final Supplier<Participation> participation;
 
     /** Null until Raft has started. */
     private volatile @Nullable Local local;
@@ -55,7 +57,12 @@ public final class LeaderPath implements Batcher.Sender {
     private record Local(Division division, EntryAppender appender, Supplier<Duration> leaderless) {}
 
     /** @param whyNotStarted the reason for which batches are refused until {@link #open} */
-    public LeaderPath(PeerLink link, Supplier<String> whyNotStarted, LongSupplier appliedIndex) {
+    public LeaderPath(
+            PeerLink link,
+            Supplier<String> whyNotStarted,
+            LongSupplier appliedIndex,
+            Supplier<Participation> participation) {
+        this.participation = participation;
         this.appliedIndex = appliedIndex;
         this.link = link;
         this.whyNotStarted = whyNotStarted;
@@ -76,7 +83,7 @@ public final class LeaderPath implements Batcher.Sender {
         if (raft == null) {
             return CompletableFuture.completedFuture(new ProposeResult.NotAppended(whyNotStarted.get()));
         }
-        Optional<Member> leader = raft.division.leaderIfRunning();
+        Optional<Member> leader = usableLeader(raft);
         if (leader.isEmpty()) {
             return relay(raft.division, proposal, timeout);
         }
@@ -86,11 +93,23 @@ public final class LeaderPath implements Batcher.Sender {
                 : watched(leader, link.propose(leader.get(), proposal, false, timeout));
     }
 
+    /** A node that has stepped aside hears of no election, so the leader that it knows may be outdated. */
+    private Optional<Member> usableLeader(Local raft) {
+        Participation now = participation.get();
+        return raft.division
+                .leaderIfRunning()
+                .filter(leader -> !now.isAside() && !now.unreachable().contains(leader.id()));
+    }
+
     /** Calls to other nodes have a deadline. Attempts of this leader have none, because a timer for each batch would wake another thread. */
     @Override
     public void endOverdue(CompletableFuture<ProposeResult> attempt) {
         if (!underWay.containsKey(attempt)) {
-            attempt.complete(new ProposeResult.Unknown("this node leads and could not reach a majority"));
+            attempt.complete(new ProposeResult.Unknown(participation
+                    .get()
+                    .cause()
+                    .map(cause -> "this node leads, and " + cause)
+                    .orElse("this node leads and could not reach a majority")));
         }
     }
 
@@ -104,7 +123,7 @@ public final class LeaderPath implements Batcher.Sender {
         if (raft == null || underWay.isEmpty()) {
             return;
         }
-        Optional<Member> leader = raft.division.leaderIfRunning();
+        Optional<Member> leader = usableLeader(raft);
         underWay.forEach((result, leaderThen) -> {
             if (!leader.equals(leaderThen)) {
                 result.complete(new ProposeResult.Unknown("the leader changed, or is not heard any more"));

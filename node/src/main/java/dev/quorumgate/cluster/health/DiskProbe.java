@@ -1,0 +1,72 @@
+package dev.quorumgate.cluster.health;
+
+import dev.quorumgate.common.concurrent.OwnerThread;
+import dev.quorumgate.common.text.FileFailure;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Opens, writes and syncs a small file beside the log once a second. So a node notices a bad disk or a lack of file descriptors before the next
+ * push, and notices the recovery although it writes no log. One thread calls it, and another one waits for the disk.
+ */
+final class DiskProbe implements Closeable {
+    private static final String FILE = "disk-probe";
+
+    /** A full disk has its own alarm and its own rules. */
+    private static final long FULL_BYTES = 4 << 20;
+
+    private final OwnerThread thread = new OwnerThread("disk-probe");
+    private volatile boolean isWriting;
+    private volatile Optional<String> failure = Optional.empty();
+    private long ticksSinceStart;
+    private long ticksOfThisWrite;
+    private long ticksOfLastWrite;
+
+    /** Returns the time of the last write, or that of the current one if it is longer already. */
+    Duration tick(Path folder) {
+        ticksSinceStart++;
+        if (isWriting) {
+            ticksOfThisWrite++;
+        } else {
+            ticksOfLastWrite = ticksOfThisWrite;
+            if (ticksSinceStart >= Ticks.PER_SECOND) {
+                ticksSinceStart = 0;
+                ticksOfThisWrite = 0;
+                isWriting = true;
+                thread.run(() -> write(folder));
+            }
+        }
+        return Duration.ofMillis(Math.max(ticksOfLastWrite, ticksOfThisWrite) * Ticks.MILLIS);
+    }
+
+    /** Returns why the last write has failed. */
+    Optional<String> failure() {
+        return failure;
+    }
+
+    private void write(Path folder) {
+        try (FileChannel file =
+                FileChannel.open(folder.resolve(FILE), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            file.write(ByteBuffer.allocate(1));
+            file.force(false);
+            failure = Optional.empty();
+        } catch (IOException e) {
+            failure = folder.toFile().getUsableSpace() < FULL_BYTES
+                    ? Optional.empty()
+                    : Optional.of("it cannot write to '" + folder + "': " + FileFailure.describe(e));
+        } finally {
+            isWriting = false;
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.close();
+    }
+}

@@ -1,0 +1,114 @@
+package dev.quorumgate.cluster.health;
+
+import dev.quorumgate.cluster.alarms.AlarmBoard;
+import dev.quorumgate.cluster.model.Alarm;
+import dev.quorumgate.cluster.model.Configuration;
+import dev.quorumgate.cluster.model.Participation;
+import dev.quorumgate.cluster.model.Participation.Impairment;
+import dev.quorumgate.cluster.model.RaftProgress;
+import dev.quorumgate.cluster.raft.RaftNode;
+import dev.quorumgate.common.concurrent.OwnerThread;
+import java.io.Closeable;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checks four times a second whether this node can do its part, and sets its {@link Participation}. The cluster survives a dead member, so a
+ * member that only half works acts like one. All state belongs to the thread {@code health-watch}.
+ */
+public final class HealthWatch implements Closeable {
+    private static final Logger logger = LoggerFactory.getLogger(HealthWatch.class);
+
+    private static final Duration WRITE_MAX = Duration.ofSeconds(1);
+    private static final Duration APPLY_MAX = Duration.ofSeconds(3);
+
+    private final RaftNode node;
+    private final AlarmBoard board;
+    private final Supplier<Optional<Instant>> certificateEnd;
+    private final DiskProbe disk = new DiskProbe();
+    private final Stall writing = new Stall();
+    private final Stall applying = new Stall();
+    private final LinkWatch links;
+    private final StepAsideRule rule;
+    private final OwnerThread thread = new OwnerThread("health-watch");
+
+    /** @param certificateEnd of the certificate for other members; empty without TLS */
+    public HealthWatch(
+            RaftNode node, MemberReports reports, AlarmBoard board, Supplier<Optional<Instant>> certificateEnd) {
+        this.node = node;
+        this.board = board;
+        this.certificateEnd = certificateEnd;
+        this.links = new LinkWatch(node.id(), reports);
+        this.rule = new StepAsideRule(node.id(), reports);
+    }
+
+    public HealthWatch start() {
+        thread.every(Ticks.MILLIS, () -> node.progress().ifPresent(this::tick));
+        return this;
+    }
+
+    private void tick(RaftProgress progress) {
+        Configuration members = node.configuration();
+        // A single node has no use for an early warning, so its idle disk may sleep.
+        boolean isProbing = members.all().size() > 1 || rule.impairment().isPresent();
+        Duration ofProbe = isProbing ? disk.tick(progress.folder()) : Duration.ZERO;
+        Duration ofLog = writing.tick(progress.written());
+        Duration diskWait = ofProbe.compareTo(ofLog) > 0 ? ofProbe : ofLog;
+        Optional<Impairment> ofLinks = links.tick(members);
+        Duration applyWait = applying.tick(progress.applied());
+        rule.tick(ownFault(diskWait, applyWait).or(this::expiredCertificate).or(() -> ofLinks), members.voters());
+        Participation before = node.participation();
+        Participation now = new Participation(rule.impairment(), rule.isAside(), links.unreachable(), diskWait);
+        node.setParticipation(now); // first, because a line of the log may wait for the same disk
+        report(before, now);
+    }
+
+    private Optional<Impairment> ownFault(Duration diskWait, Duration applyWait) {
+        if (diskWait.compareTo(WRITE_MAX) >= 0) {
+            return Optional.of(Impairment.forwardingPushes(
+                    "its disk takes " + diskWait.toSeconds() + " s or more to confirm a write"));
+        }
+        if (applyWait.compareTo(APPLY_MAX) >= 0) {
+            return Optional.of(
+                    Impairment.forwardingPushes("it has applied no log entry for " + applyWait.toSeconds() + " s"));
+        }
+        // Without file descriptors, it cannot connect to a new leader either.
+        return disk.failure().map(Impairment::refusingPushes);
+    }
+
+    private Optional<Impairment> expiredCertificate() {
+        return certificateEnd
+                .get()
+                .filter(Instant.now()::isAfter)
+                .map(end -> Impairment.refusingPushes("its certificate expired at " + end));
+    }
+
+    private void report(Participation before, Participation now) {
+        String self = node.id().name();
+        if (rule.isLasting()) {
+            board.raise(
+                    Alarm.Kind.IMPAIRED,
+                    self,
+                    now.cause().orElseThrow()
+                            + (now.isAside()
+                                    ? "; it has stepped aside, and returns by itself when the cause ends"
+                                    : "; it stays in service, because there is no healthy majority without it"));
+        } else {
+            board.clear(Alarm.Kind.IMPAIRED, self);
+        }
+        if (before.isAside() != now.isAside()) {
+            now.asideBecause().ifPresentOrElse(logger::warn, () -> logger.info("this node takes part again"));
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.run(links::close);
+        thread.close();
+        disk.close();
+    }
+}

@@ -1,0 +1,49 @@
+package dev.quorumgate.cluster.model;
+
+import dev.quorumgate.storage.folder.NodeId;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Whether this node can do its part, and whether it has stepped aside because it cannot.
+ *
+ * @param impairment why it cannot; empty if it can
+ * @param isAside whether it neither leads nor votes nor replicates, because the others are a healthy majority
+ * @param unreachable the members to which it cannot connect
+ * @param diskWait how long a write has waited for the disk so far
+ */
+public record Participation(
+        Optional<Impairment> impairment, boolean isAside, Set<NodeId> unreachable, Duration diskWait) {
+    public static final Participation FULL = new Participation(Optional.empty(), false, Set.of(), Duration.ZERO);
+
+    /**
+     * A reason why a node cannot do its part.
+     *
+     * @param cause a sentence about "it"
+     * @param canForward whether the node can still pass pushes on to the others in good time
+     */
+    public record Impairment(String cause, boolean canForward) {
+        public static Impairment forwardingPushes(String cause) {
+            return new Impairment(cause, true);
+        }
+
+        public static Impairment refusingPushes(String cause) {
+            return new Impairment(cause, false);
+        }
+    }
+
+    public Optional<String> cause() {
+        return impairment.map(Impairment::cause);
+    }
+
+    /** Why this node is not ready and refuses reads; empty unless it has stepped aside. */
+    public Optional<String> asideBecause() {
+        return isAside ? cause().map(cause -> "this node has stepped aside, because " + cause) : Optional.empty();
+    }
+
+    /** A quick refusal lets a load balancer repeat the push on another node, which a timeout would not. */
+    public Optional<String> refusesPushesBecause() {
+        return impairment.filter(each -> !each.canForward).flatMap(any -> asideBecause());
+    }
+}

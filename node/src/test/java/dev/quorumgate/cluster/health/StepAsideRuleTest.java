@@ -1,0 +1,76 @@
+package dev.quorumgate.cluster.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.cluster.model.Participation;
+import dev.quorumgate.cluster.model.SampleReport;
+import dev.quorumgate.storage.folder.NodeId;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class StepAsideRuleTest {
+    private static final boolean SICK = true;
+    private static final boolean WELL = false;
+
+    private final AtomicLong nanos = new AtomicLong();
+    private final MemberReports reports = new MemberReports(nanos::get);
+    private final StepAsideRule rule = new StepAsideRule(NodeId.of("n1"), reports);
+    private final SampleReport n2 = SampleReport.of("n2");
+    private final SampleReport n3 = SampleReport.of("n3");
+
+    @Test
+    void stepsAsideAfterAGraceAndReturnsAfterARecovery() {
+        assertThat(isAsideAfter(2, SICK, n2, n3)).isFalse();
+        assertThat(isAsideAfter(1, SICK, n2, n3)).isTrue();
+        assertThat(isAsideAfter(2, WELL, n2, n3)).isTrue();
+        assertThat(isAsideAfter(1, WELL, n2, n3)).isFalse();
+        assertThat(rule.impairment()).isEmpty();
+    }
+
+    @Test
+    void hiccupsDoNotAddUp() {
+        for (int i = 0; i < 5; i++) {
+            assertThat(isAsideAfter(2, SICK, n2, n3)).isFalse();
+            assertThat(isAsideAfter(1, WELL, n2, n3)).isFalse();
+        }
+        assertThat(rule.isLasting()).isFalse();
+    }
+
+    @Test
+    void staysIfAnotherVoterHasTroubleToo() {
+        assertThat(isAsideAfter(60, SICK, n2, n3.impaired())).isFalse();
+        assertThat(rule.isLasting()).isTrue();
+    }
+
+    @Test
+    void aMemberWithoutAVoteIsNoSubstitute() {
+        assertThat(isAsideAfter(60, SICK, n2, SampleReport.of("n4"))).isFalse();
+    }
+
+    @Test
+    void missedReportsDoNotBringItBackUntilTheOthersLackALeader() {
+        isAsideAfter(3, SICK, n2, n3);
+
+        assertThat(isAsideAfter(5, SICK, n2)).isTrue();
+        assertThat(isAsideAfter(1, SICK, n2.withoutLeader())).isFalse();
+    }
+
+    private boolean isAsideAfter(int seconds, boolean isSick, SampleReport... answering) {
+        for (int i = 0; i < seconds * Ticks.PER_SECOND; i++) {
+            nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(Ticks.MILLIS));
+            Stream.of(answering)
+                    .map(SampleReport::build)
+                    .forEach(report -> reports.answered(report.self().id(), report, Duration.ZERO));
+            rule.tick(
+                    isSick
+                            ? Optional.of(Participation.Impairment.forwardingPushes("its disk hangs"))
+                            : Optional.empty(),
+                    SampleReport.MEMBERS.voters());
+        }
+        return rule.isAside();
+    }
+}
