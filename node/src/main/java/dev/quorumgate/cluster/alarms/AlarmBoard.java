@@ -21,7 +21,9 @@ public final class AlarmBoard {
 
     private final Clock clock;
     private final Runnable announce;
-    private List<Alarm> raised = List.of();
+
+    /** Readers take no lock, because its holder may wait to write a log line. */
+    private volatile List<Alarm> raised = List.of();
 
     /**
      * @param clock timestamps for alarms
@@ -33,11 +35,11 @@ public final class AlarmBoard {
     }
 
     /** All alarms, sorted by member and kind. */
-    public synchronized List<Alarm> all() {
+    public List<Alarm> all() {
         return raised;
     }
 
-    public synchronized boolean has(Alarm.Kind kind, String member) {
+    public boolean has(Alarm.Kind kind, String member) {
         return raised.stream().anyMatch(isOf(kind, member));
     }
 

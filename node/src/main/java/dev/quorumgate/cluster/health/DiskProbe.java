@@ -57,7 +57,7 @@ final class DiskProbe implements Closeable {
             file.force(false);
             failure = Optional.empty();
         } catch (IOException e) {
-            failure = folder.toFile().getUsableSpace() < FULL_BYTES
+            failure = folder.toFile().getTotalSpace() > 0 && folder.toFile().getUsableSpace() < FULL_BYTES
                     ? Optional.empty()
                     : Optional.of("it cannot write to '" + folder + "': " + FileFailure.describe(e));
         } finally {

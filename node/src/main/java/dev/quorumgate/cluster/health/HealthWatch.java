@@ -11,6 +11,8 @@ import dev.quorumgate.common.concurrent.OwnerThread;
 import java.io.Closeable;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -18,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Checks four times a second whether this node can do its part, and sets its {@link Participation}. The cluster survives a dead member, so a
- * member that only half works acts like one. All state belongs to the thread {@code health-watch}.
+ * member that only half works acts like one.
  */
 public final class HealthWatch implements Closeable {
     private static final Logger logger = LoggerFactory.getLogger(HealthWatch.class);
@@ -36,6 +38,13 @@ public final class HealthWatch implements Closeable {
     private final StepAsideRule rule;
     private final OwnerThread thread = new OwnerThread("health-watch");
 
+    /** Asks Ratis and writes log lines. Both may wait for the disk, which must not stop the watch. */
+    private final OwnerThread reporter = new OwnerThread("health-report");
+
+    private volatile Optional<RaftProgress> latest = Optional.empty();
+    private volatile Participation lasting = Participation.FULL;
+    private boolean wasAside;
+
     /** @param certificateEnd of the certificate for other members; empty without TLS */
     public HealthWatch(
             RaftNode node, MemberReports reports, AlarmBoard board, Supplier<Optional<Instant>> certificateEnd) {
@@ -47,7 +56,11 @@ public final class HealthWatch implements Closeable {
     }
 
     public HealthWatch start() {
-        thread.every(Ticks.MILLIS, () -> node.progress().ifPresent(this::tick));
+        thread.every(Ticks.MILLIS, () -> latest.ifPresent(this::tick));
+        reporter.every(Ticks.MILLIS, () -> {
+            report(lasting);
+            latest = node.progress();
+        });
         return this;
     }
 
@@ -57,14 +70,14 @@ public final class HealthWatch implements Closeable {
         boolean isProbing = members.all().size() > 1 || rule.impairment().isPresent();
         Duration ofProbe = isProbing ? disk.tick(progress.folder()) : Duration.ZERO;
         Duration ofLog = writing.tick(progress.written());
-        Duration diskWait = ofProbe.compareTo(ofLog) > 0 ? ofProbe : ofLog;
+        Duration diskWait = Collections.max(List.of(ofProbe, ofLog, writing.lastStep()));
         Optional<Impairment> ofLinks = links.tick(members);
         Duration applyWait = applying.tick(progress.applied());
         rule.tick(ownFault(diskWait, applyWait).or(this::expiredCertificate).or(() -> ofLinks), members.voters());
-        Participation before = node.participation();
+
         Participation now = new Participation(rule.impairment(), rule.isAside(), links.unreachable(), diskWait);
-        node.setParticipation(now); // first, because a line of the log may wait for the same disk
-        report(before, now);
+        node.setParticipation(now);
+        lasting = rule.isLasting() ? now : Participation.FULL;
     }
 
     private Optional<Impairment> ownFault(Duration diskWait, Duration applyWait) {
@@ -87,9 +100,9 @@ public final class HealthWatch implements Closeable {
                 .map(end -> Impairment.refusingPushes("its certificate expired at " + end));
     }
 
-    private void report(Participation before, Participation now) {
+    private void report(Participation now) {
         String self = node.id().name();
-        if (rule.isLasting()) {
+        if (now.impairment().isPresent()) {
             board.raise(
                     Alarm.Kind.IMPAIRED,
                     self,
@@ -100,7 +113,8 @@ public final class HealthWatch implements Closeable {
         } else {
             board.clear(Alarm.Kind.IMPAIRED, self);
         }
-        if (before.isAside() != now.isAside()) {
+        if (wasAside != now.isAside()) {
+            wasAside = now.isAside();
             now.asideBecause().ifPresentOrElse(logger::warn, () -> logger.info("this node takes part again"));
         }
     }
@@ -109,6 +123,7 @@ public final class HealthWatch implements Closeable {
     public void close() {
         thread.run(links::close);
         thread.close();
+        reporter.close();
         disk.close();
     }
 }

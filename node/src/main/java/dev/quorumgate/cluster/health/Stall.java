@@ -7,10 +7,21 @@ import java.time.Duration;
 final class Stall {
     private RaftProgress.Stage before = new RaftProgress.Stage(-1, false);
     private long ticks;
+    private long ticksOfLastStep;
 
     Duration tick(RaftProgress.Stage now) {
+        if (!now.equals(before)) {
+            ticksOfLastStep = ticks;
+        } else if (!now.hasWork()) {
+            ticksOfLastStep = 0;
+        }
         ticks = now.hasWork() && now.equals(before) ? ticks + 1 : 0;
         before = now;
         return Duration.ofMillis(ticks * Ticks.MILLIS);
+    }
+
+    /** The time of the step before the current one; zero once the stage is idle. */
+    Duration lastStep() {
+        return Duration.ofMillis(ticksOfLastStep * Ticks.MILLIS);
     }
 }

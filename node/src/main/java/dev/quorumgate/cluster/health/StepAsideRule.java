@@ -1,5 +1,6 @@
 package dev.quorumgate.cluster.health;
 
+import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.Participation.Impairment;
@@ -9,6 +10,7 @@ import dev.quorumgate.storage.folder.NodeId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** A node steps aside while it is impaired and the other voters are a healthy majority. For one thread. */
@@ -18,6 +20,9 @@ final class StepAsideRule {
 
     private static final int RECOVERY_TICKS = 3 * Ticks.PER_SECOND;
 
+    /** After the others could not elect a leader. Each further attempt may cost another outage. */
+    private static final int PAUSE_TICKS = 600 * Ticks.PER_SECOND;
+
     /** A node with bad links misses many reports. */
     private static final Duration REPORT_AGE_MAX = Duration.ofSeconds(15);
 
@@ -26,6 +31,7 @@ final class StepAsideRule {
     private Optional<Impairment> impairment = Optional.empty();
     private long badTicks;
     private long goodTicks;
+    private long pauseTicks;
     private boolean isLasting;
     private boolean isAside;
 
@@ -41,9 +47,20 @@ final class StepAsideRule {
             impairment = found;
         }
         isLasting = impairment.isPresent() && (isLasting || badTicks > GRACE_TICKS);
-        isAside = isAside
-                ? isLasting && !isNeeded(voters)
-                : badTicks > GRACE_TICKS && areHealthyMajority(voters, MemberReports.RECENT);
+        pauseTicks = isLasting ? Math.max(0, pauseTicks - 1) : 0;
+        if (!isAside) {
+            isAside = badTicks > GRACE_TICKS
+                    && pauseTicks == 0
+                    && areMajority(
+                            voters,
+                            MemberReports.RECENT,
+                            report -> report.impairedBecause().isEmpty());
+        } else if (cannotElect(voters)) {
+            isAside = false;
+            pauseTicks = PAUSE_TICKS;
+        } else {
+            isAside = isLasting && !isNeeded(voters);
+        }
     }
 
     /** The current impairment, or one that has only just ended. */
@@ -63,16 +80,28 @@ final class StepAsideRule {
     private boolean isNeeded(List<Member> voters) {
         boolean areLed = others(voters, MemberReports.RECENT)
                 .allMatch(report -> report.leader().isPresent());
-        return !areHealthyMajority(voters, areLed ? REPORT_AGE_MAX : MemberReports.RECENT);
+        return !areMajority(
+                voters, areLed ? REPORT_AGE_MAX : MemberReports.RECENT, report -> !report.has(Alarm.Kind.IMPAIRED));
     }
 
-    private boolean areHealthyMajority(List<Member> voters, Duration ageMax) {
-        return others(voters, ageMax)
-                        .filter(report -> report.role() != RaftStatus.Role.NONE
-                                && report.impairedBecause().isEmpty()
-                                && !report.mayStop())
-                        .count()
-                >= QuorumSafety.majorityOf(voters.size());
+    /** The others may look healthy and still need this node, for example if a Raft port is blocked between them. */
+    private boolean cannotElect(List<Member> voters) {
+        return others(voters, MemberReports.RECENT).anyMatch(report -> report.has(Alarm.Kind.NO_LEADER))
+                && others(voters, MemberReports.RECENT).noneMatch(report -> report.role() == RaftStatus.Role.LEADER);
+    }
+
+    /** Whether one of the other voters reaches a majority of healthy ones. */
+    private boolean areMajority(List<Member> voters, Duration ageMax, Predicate<NodeReport> isWell) {
+        List<NodeReport> healthy = others(voters, ageMax)
+                .filter(isWell)
+                .filter(report ->
+                        report.role() != RaftStatus.Role.NONE && !report.mayStop() && !report.has(Alarm.Kind.NOSPACE))
+                .toList();
+        return healthy.stream()
+                .anyMatch(one -> healthy.stream()
+                                .filter(other -> !one.cannotReach(other.self().id()))
+                                .count()
+                        >= QuorumSafety.majorityOf(voters.size()));
     }
 
     private Stream<NodeReport> others(List<Member> voters, Duration ageMax) {

@@ -234,6 +234,11 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
 
     @Override
     public CompletableFuture<ProposeResult> propose(Proposal proposal, Duration handOnWithin) {
+        Optional<String> aside = participation.asideBecause();
+        if (aside.isPresent()) {
+            return CompletableFuture.completedFuture(
+                    new ProposeResult.NotAppended(id().name() + " answers: " + aside.get()));
+        }
         Optional<Member> leader = leader();
         if (!handOnWithin.isZero() && leader.isPresent() && !leader.get().id().equals(id())) {
             return link.propose(leader.get(), proposal, false, handOnWithin);
@@ -259,7 +264,6 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
     /** Proposes a batch that this node has made or checked. */
     CompletableFuture<ProposeResult> proposeHere(Proposal proposal) {
         return running()
-                .filter(raft -> !participation.isAside())
                 .map(raft -> raft.appender.append(proposal))
                 .orElseGet(() -> CompletableFuture.completedFuture(new ProposeResult.NotAppended(whyNotStarted.get())));
     }

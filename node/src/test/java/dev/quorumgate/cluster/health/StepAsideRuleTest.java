@@ -2,6 +2,7 @@ package dev.quorumgate.cluster.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.model.Participation;
 import dev.quorumgate.cluster.model.SampleReport;
 import dev.quorumgate.storage.folder.NodeId;
@@ -57,6 +58,28 @@ class StepAsideRuleTest {
 
         assertThat(isAsideAfter(5, SICK, n2)).isTrue();
         assertThat(isAsideAfter(1, SICK, n2.withoutLeader())).isFalse();
+    }
+
+    @Test
+    void staysIfItIsTheOnlyLinkBetweenTheOthers() {
+        assertThat(isAsideAfter(60, SICK, n2.unreachable("n3"), n3.unreachable("n2")))
+                .isFalse();
+    }
+
+    @Test
+    void returnsForALongTimeIfTheOthersCannotElect() {
+        assertThat(isAsideAfter(3, SICK, n2, n3)).isTrue();
+        assertThat(isAsideAfter(1, SICK, n2, SampleReport.of("n3").alarm(Alarm.Kind.NO_LEADER, "")))
+                .isFalse();
+        assertThat(isAsideAfter(500, SICK, n2, n3)).isFalse();
+    }
+
+    @Test
+    void onlyALastingImpairmentOfAnotherVoterBringsItBack() {
+        isAsideAfter(3, SICK, n2, n3);
+
+        assertThat(isAsideAfter(2, SICK, n2, n3.impaired())).isTrue();
+        assertThat(isAsideAfter(1, SICK, n2, n3.alarm(Alarm.Kind.IMPAIRED, ""))).isFalse();
     }
 
     private boolean isAsideAfter(int seconds, boolean isSick, SampleReport... answering) {
