@@ -26,9 +26,20 @@ public final class Gateway {
             .build();
 
     private final URI base;
+    private final Duration patience;
 
     public Gateway(URI base) {
+        this(base, PATIENCE);
+    }
+
+    private Gateway(URI base, Duration patience) {
         this.base = base;
+        this.patience = patience;
+    }
+
+    /** The same, for a client that gives up after this time. */
+    public Gateway withTimeout(Duration timeout) {
+        return new Gateway(base, timeout);
     }
 
     /** {@code http://host:port}. */
@@ -138,7 +149,7 @@ public final class Gateway {
     }
 
     private HttpRequest.Builder request(String path) {
-        return HttpRequest.newBuilder(URI.create(base + path)).timeout(PATIENCE);
+        return HttpRequest.newBuilder(URI.create(base + path)).timeout(patience);
     }
 
     private static Answer send(HttpRequest.Builder request) throws IOException, InterruptedException {

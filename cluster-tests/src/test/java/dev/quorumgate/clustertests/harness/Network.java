@@ -8,6 +8,11 @@ public interface Network {
     /** Makes a place for a node. */
     NodeAddress join(String node) throws IOException, InterruptedException;
 
+    /** The address by which the other members know a node. */
+    default NodeAddress advertised(String node, NodeAddress address) {
+        return address;
+    }
+
     /** The prefix that makes a command run on the machine of that node. */
     default List<String> commandPrefix(String node) {
         return List.of();

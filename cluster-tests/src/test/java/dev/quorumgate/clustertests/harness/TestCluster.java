@@ -77,7 +77,7 @@ public final class TestCluster {
             return this;
         }
 
-        /** The prefix of the command of one node. */
+        /** The prefix of the command of one node, and of those that join in its place. */
         public Builder prefixOf(String node, List<String> prefix) {
             ownPrefixes.put(node, prefix);
             return this;
@@ -106,7 +106,8 @@ public final class TestCluster {
                 addresses.put("n" + i, network.join("n" + i));
             }
             String members = addresses.entrySet().stream()
-                    .map(each -> each.getValue().member(each.getKey()))
+                    .map(each ->
+                            network.advertised(each.getKey(), each.getValue()).member(each.getKey()))
                     .collect(Collectors.joining(","));
             Map<String, ClusterNode> nodes = new TreeMap<>();
             for (Map.Entry<String, NodeAddress> each : addresses.entrySet()) {
@@ -134,7 +135,7 @@ public final class TestCluster {
         private ClusterNode node(
                 String name, String label, String place, NodeAddress address, Path storage, List<String> membership) {
             List<String> command = new ArrayList<>(network.commandPrefix(place));
-            command.addAll(ownPrefixes.getOrDefault(label, List.of()));
+            command.addAll(ownPrefixes.getOrDefault(place, List.of()));
             command.addAll(program.command(run.temporary(label)));
             List<String> all = new ArrayList<>(List.of(
                     "--cluster.node-id=" + name,
@@ -172,7 +173,8 @@ public final class TestCluster {
         List<String> membership = List.of(
                 "--cluster.join=" + others,
                 "--cluster.listen-address=" + address.raft(),
-                "--cluster.advertise-address=" + address.raft(),
+                "--cluster.advertise-address="
+                        + plan.network.advertised(place, address).raft(),
                 "--admin.listen-address=" + address.admin());
         plan.flagsOf(label, own);
         ClusterNode node = plan.node(name, label, place, address, storage, membership);
@@ -260,11 +262,14 @@ public final class TestCluster {
         }
     }
 
+    /** One node, as in {@code member replace}. */
+    public String member(ClusterNode node) {
+        return plan.network.advertised(node.name(), node.address()).member(node.name());
+    }
+
     /** All nodes, as in {@code --cluster.initial-members}. */
     public String members() {
-        return nodes.values().stream()
-                .map(node -> node.address().member(node.name()))
-                .collect(Collectors.joining(","));
+        return nodes.values().stream().map(this::member).collect(Collectors.joining(","));
     }
 
     /** Waits until each node has just heard from a majority that it is current. */

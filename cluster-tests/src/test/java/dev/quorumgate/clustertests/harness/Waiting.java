@@ -1,6 +1,7 @@
 package dev.quorumgate.clustertests.harness;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.Callable;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
@@ -19,6 +20,11 @@ public final class Waiting {
                 .pollDelay(Duration.ZERO)
                 .pollInterval(POLL)
                 .until(condition);
+    }
+
+    /** Only for times that are part of a fault or of a promise. */
+    public static void until(Instant time) {
+        until("it is " + time, () -> Instant.now().isAfter(time));
     }
 
     /** Until the assertions pass. */

@@ -32,7 +32,9 @@ public final class PushLoad {
     private final AtomicLong acknowledged = new AtomicLong();
     private final AtomicLong slowestNanos = new AtomicLong();
     private final List<String> failures = new ArrayList<>();
+    private final Timeline timeline = new Timeline();
     private volatile List<Gateway> targets = List.of();
+    private volatile long pauseNanos = PAUSE_NANOS;
     private volatile boolean ending;
 
     private PushLoad(String name, History history, int paddingBytes) {
@@ -85,6 +87,11 @@ public final class PushLoad {
         resume();
     }
 
+    /** From now on, each client waits so long between two pushes. */
+    public void pace(Duration pause) {
+        pauseNanos = pause.toNanos();
+    }
+
     /** Waits until so many more pushes have been acknowledged. */
     public void awaitMore(long count) {
         long goal = acknowledged.get() + count;
@@ -106,6 +113,10 @@ public final class PushLoad {
         synchronized (failures) {
             return List.copyOf(failures);
         }
+    }
+
+    public Timeline timeline() {
+        return timeline;
     }
 
     /** Lets the pushes under way end, and pushes no more. */
@@ -140,7 +151,7 @@ public final class PushLoad {
                         permits.release();
                     }
                     turn++;
-                    LockSupport.parkNanos(PAUSE_NANOS);
+                    LockSupport.parkNanos(pauseNanos);
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
@@ -153,6 +164,7 @@ public final class PushLoad {
             Instant sent = Instant.now();
             try {
                 Answer answer = target.push(register.group(), body(register, value));
+                timeline.answered(sent, answer);
                 if (answer.status() == 200) {
                     register.acknowledge(sent, Instant.now());
                     acknowledged.incrementAndGet();
@@ -165,6 +177,7 @@ public final class PushLoad {
                     return;
                 }
             } catch (IOException e) {
+                timeline.failed(sent, e.toString());
                 failed(register, value, target, e.toString());
             }
             register.doubt();

@@ -92,6 +92,11 @@ public final class Scenario {
         return begun(loadsThatMayFail, "reckless", PushLoad.gateways(targets), 0);
     }
 
+    /** The same through a load balancer. Scenarios that share a cluster need different names for their loads. */
+    public PushLoad recklessLoad(String name, Gateway balancer) {
+        return begun(loadsThatMayFail, name, List.of(balancer), 0);
+    }
+
     private PushLoad begun(List<PushLoad> all, String name, List<Gateway> targets, int paddingBytes) {
         PushLoad load = PushLoad.start(name + all.size(), history, targets, paddingBytes);
         run.atEnd(load::end);

@@ -5,6 +5,7 @@ import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.Waiting;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,7 @@ public final class ScrapeWatch {
     private final Map<String, AtomicLong> answered = new ConcurrentSkipListMap<>();
     private final AtomicLong unavailable = new AtomicLong();
     private final List<String> failures = new ArrayList<>();
+    private final Timeline timeline = new Timeline();
     private volatile boolean ending;
 
     /** The target: a node, or a load balancer. */
@@ -112,6 +114,11 @@ public final class ScrapeWatch {
         }
     }
 
+    /** Of the steady scrapes, without bursts. */
+    public Timeline timeline() {
+        return timeline;
+    }
+
     /** Lets the scrapes under way end, and scrapes no more. */
     public void end() throws InterruptedException {
         ending = true;
@@ -131,9 +138,13 @@ public final class ScrapeWatch {
 
     private void scrapeOnce(Target target) {
         History.Floor floor = history.floor();
+        Instant begun = Instant.now();
         try {
-            take(target, floor, target.gateway().scrapePushed());
+            Answer answer = target.gateway().scrapePushed();
+            timeline.answered(begun, answer);
+            take(target, floor, answer);
         } catch (IOException e) {
+            timeline.failed(begun, e.toString());
             failed(target, e.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

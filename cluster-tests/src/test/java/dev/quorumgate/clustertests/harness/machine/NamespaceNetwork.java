@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -32,6 +33,7 @@ public final class NamespaceNetwork implements Network {
     /** 198.18.0.0/15 is set aside for tests (RFC 2544). */
     private static final String SUBNET_PREFIX = "198.18.";
 
+    private static final String SECOND_SUBNET_PREFIX = "198.19.";
     private static final int SUBNETS = 250;
     private static final int MOVED_BY = 100;
     private static final String LINK = "eth0";
@@ -43,6 +45,7 @@ public final class NamespaceNetwork implements Network {
     private final String bridge = "qb" + id;
     private final String subnet;
     private final Map<String, NodeAddress> addresses = new LinkedHashMap<>();
+    private final Map<String, String> secondAddresses = new LinkedHashMap<>();
 
     private NamespaceNetwork(String subnet) {
         this.subnet = subnet;
@@ -126,6 +129,52 @@ public final class NamespaceNetwork implements Network {
         return moved;
     }
 
+    /** Gives a node an address in a further subnet, which only the nodes use. */
+    void addSecondAddress(String node) throws IOException, InterruptedException {
+        setSecondAddress(node, address(node).host().replace(SUBNET_PREFIX, SECOND_SUBNET_PREFIX));
+    }
+
+    /** By the names of the nodes. */
+    Map<String, String> secondAddresses() {
+        return Map.copyOf(secondAddresses);
+    }
+
+    void exchangeSecondAddresses(String one, String other) throws IOException, InterruptedException {
+        String ofOne = Objects.requireNonNull(secondAddresses.get(one));
+        setSecondAddress(one, Objects.requireNonNull(secondAddresses.get(other)));
+        setSecondAddress(other, ofOne);
+        // Real machines announce a new address to their neighbours.
+        for (String node : addresses.keySet()) {
+            ip("-n", namespace(node), "neigh", "flush", "dev", LINK);
+        }
+    }
+
+    private void setSecondAddress(String node, String host) throws IOException, InterruptedException {
+        String old = secondAddresses.put(node, host);
+        if (old != null) {
+            ip("-n", namespace(node), "addr", "del", old + "/24", "dev", LINK);
+        }
+        ip("-n", namespace(node), "addr", "add", host + "/24", "dev", LINK);
+    }
+
+    /**
+     * Drops packets that arrive at a node from other nodes, until {@link #stopDropping}. Needs {@code nft}.
+     *
+     * @param match selects the packets, in the language of nftables
+     */
+    public void drop(ClusterNode node, String match) throws IOException, InterruptedException {
+        assumeTrue(Shell.has("nft"), "skipped: the program 'nft' (Debian: nftables) is missing");
+        inside(node, "nft", """
+                add table ip faults
+                add chain ip faults arriving { type filter hook input priority 0; }
+                add rule ip faults arriving iifname %s ip saddr != %s1 %s drop
+                """.formatted(LINK, subnet, match));
+    }
+
+    public void stopDropping(ClusterNode node) throws IOException, InterruptedException {
+        inside(node, "nft", "delete table ip faults");
+    }
+
     /** Cuts all paths between {@code node} and the others, both ways. */
     public void isolate(ClusterNode node) throws IOException, InterruptedException {
         isolate(node.name());
@@ -190,7 +239,7 @@ public final class NamespaceNetwork implements Network {
                 namespace(from),
                 "neigh",
                 "replace",
-                address(to).host(),
+                secondAddresses.getOrDefault(to, address(to).host()),
                 "lladdr",
                 NOBODYS_MAC,
                 "dev",

@@ -1,0 +1,222 @@
+package dev.quorumgate.clustertests.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonElement;
+import dev.quorumgate.clustertests.harness.Certificates;
+import dev.quorumgate.clustertests.harness.Cli;
+import dev.quorumgate.clustertests.harness.ClusterNode;
+import dev.quorumgate.clustertests.harness.FaultyBuild;
+import dev.quorumgate.clustertests.harness.Gateway;
+import dev.quorumgate.clustertests.harness.Shell;
+import dev.quorumgate.clustertests.harness.TestCluster;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.machine.FaultyDisks;
+import dev.quorumgate.clustertests.harness.machine.NamedNetwork;
+import dev.quorumgate.clustertests.harness.machine.NamespaceNetwork;
+import dev.quorumgate.clustertests.harness.shipped.Balancers;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Three members with names and mutual TLS behind the shipped HAProxy. Each can be given any {@link Sickness}. */
+final class SickCluster {
+    private static final Duration SLOW_SYNC = Duration.ofSeconds(2);
+    /** Long enough for the node to load the certificate while it is valid. */
+    private static final Duration CERTIFICATE_LIFE = Duration.ofSeconds(5);
+    /** Longer than a node holds a request. A client that waited for ever would not notice that the service is back. */
+    private static final Duration CLIENT_TIMEOUT = Duration.ofSeconds(8);
+
+    private static final String OPERATOR = "olga";
+    private static final String WEB_CONFIG = "http_server_config: {headers: {X-Frame-Options: deny}}\n";
+    private static final String STICKS = """
+            while (new java.io.File(System.getProperty("java.io.tmpdir"), "stuck").exists()) {
+                java.util.concurrent.locks.LockSupport.parkNanos(20_000_000);
+            }
+            """;
+
+    private final TestRun run;
+    private final NamespaceNetwork network;
+    private final NamedNetwork names;
+    private final FaultyDisks disks;
+    private final Certificates certificates;
+    private final TestCluster cluster;
+    private final Balancers.Balancer balancer;
+
+    /** Starts the nodes and the balancer, which end with {@code run}. */
+    SickCluster(TestRun run) throws Exception {
+        this.run = run;
+        network = NamespaceNetwork.create(run);
+        names = new NamedNetwork(run, network);
+        disks = FaultyDisks.create(run);
+        certificates = Certificates.make(run.folder("tls"), OPERATOR);
+        TestCluster.Builder builder = run.cluster().network(names).program(FaultyBuild.with(run, STICKS));
+        for (String node : List.of("n1", "n2", "n3")) {
+            builder.prefixOf(node, disks.prefix(node))
+                    .flagsOf(
+                            node,
+                            "--web.config.file=" + Files.writeString(webConfig(node), WEB_CONFIG),
+                            "--cluster.tls-cert-file=" + certificates.certificate(node),
+                            "--cluster.tls-key-file=" + certificates.key(node),
+                            "--cluster.tls-ca-file=" + certificates.authority());
+        }
+        cluster = builder.build();
+        // With all names in each certificate, it is the member that notices a wrong address, and not TLS.
+        String hosts = cluster.all().stream()
+                .map(node -> NamedNetwork.host(node.name()))
+                .collect(Collectors.joining(","));
+        for (ClusterNode node : cluster.all()) {
+            certificates.add(
+                    365, node.name() + "=" + hosts + "," + node.address().host());
+        }
+        cluster.startAll();
+        cluster.awaitAllReady();
+        List<String> addresses =
+                cluster.all().stream().map(node -> node.address().http()).toList();
+        balancer = Balancers.startHaProxy(run, "haproxy", addresses, "", List.of());
+        Waiting.until("HAProxy passes requests on", balancer.gateway()::isReady);
+    }
+
+    TestCluster nodes() {
+        return cluster;
+    }
+
+    FaultyDisks disks() {
+        return disks;
+    }
+
+    Gateway balancer() {
+        return balancer.gateway().withTimeout(CLIENT_TIMEOUT);
+    }
+
+    void awaitAllInTheBalancer() {
+        Waiting.until(
+                "HAProxy uses all nodes",
+                () -> balancer.metrics().scrape().text().contains("haproxy_backend_active_servers{proxy=\"ready\"} 3"));
+    }
+
+    /** A member that no sickness of the victim touches. */
+    ClusterNode witness(ClusterNode victim) {
+        return cluster.except(victim).get(0);
+    }
+
+    /** The warnings and errors of {@code doctor}, asked at this member. */
+    List<String> findings(ClusterNode asked) throws IOException, InterruptedException {
+        Cli.Result result = Cli.of(run, List.of(asked.address().admin()))
+                .with("QUORUMGATE_TLS_CA_FILE", certificates.authority().toString())
+                .with(
+                        "QUORUMGATE_TLS_CERT_FILE",
+                        certificates.certificate(OPERATOR).toString())
+                .with("QUORUMGATE_TLS_KEY_FILE", certificates.key(OPERATOR).toString())
+                .run("doctor", "-o", "json", "--timeout=10s");
+        assertThat(result.out()).as("doctor ended with %s", result).isNotBlank();
+        return result.json().getAsJsonArray("findings").asList().stream()
+                .filter(each ->
+                        !each.getAsJsonObject().get("result").getAsString().equals("ok"))
+                .map(JsonElement::toString)
+                .toList();
+    }
+
+    /** Returns when the fault is in effect. The result ends its cause, and starts no node. */
+    Faults.Step begin(Sickness sickness, ClusterNode victim) throws Exception {
+        String ports = "{ %d, %d }"
+                .formatted(victim.address().raftPort(), victim.address().adminPort());
+        return switch (sickness) {
+            case HANGING_DISK -> {
+                disks.hang(victim);
+                yield () -> disks.heal(victim);
+            }
+            case SLOW_DISK -> {
+                disks.slowDown(victim, SLOW_SYNC);
+                yield () -> disks.heal(victim);
+            }
+            case IO_ERRORS -> {
+                disks.fail(victim);
+                yield () -> disks.heal(victim);
+            }
+            case STUCK_APPLY -> {
+                Path stuck = Files.createFile(run.temporary(victim.name()).resolve("stuck"));
+                yield () -> Files.delete(stuck);
+            }
+            case NO_DNS -> {
+                names.withdrawNames();
+                victim.kill();
+                yield names::publishNames;
+            }
+            case EXCHANGED_ADDRESSES ->
+                names.exchangeAddresses(victim, cluster.except(victim).get(1))::get;
+            case NO_WAY_IN -> drop(victim, "tcp dport " + ports);
+            case NO_WAY_OUT -> dropFrom(victim, "tcp dport " + ports);
+            case PACKET_LOSS -> dropBothWays(victim, "numgen random mod 100 < 20");
+            case NO_DESCRIPTORS -> takeDescriptors(victim);
+            case BROKEN_WEB_CONFIG -> {
+                Files.writeString(webConfig(victim.name()), WEB_CONFIG.replace("server", "sever"));
+                yield () -> Files.writeString(webConfig(victim.name()), WEB_CONFIG);
+            }
+            case EXPIRED_CERTIFICATE -> expireCertificate(victim);
+        };
+    }
+
+    private Faults.Step drop(ClusterNode victim, String match) throws Exception {
+        network.drop(victim, match);
+        return () -> network.stopDropping(victim);
+    }
+
+    /** The receivers drop the packets, because a sender would notice its own filter and send them again at once. */
+    private Faults.Step dropFrom(ClusterNode victim, String match) throws Exception {
+        for (ClusterNode other : cluster.except(victim)) {
+            network.drop(other, "ip saddr " + names.address(victim) + " " + match);
+        }
+        return () -> {
+            for (ClusterNode other : cluster.except(victim)) {
+                network.stopDropping(other);
+            }
+        };
+    }
+
+    private Faults.Step dropBothWays(ClusterNode victim, String match) throws Exception {
+        Faults.Step healIn = drop(victim, match);
+        Faults.Step healOut = dropFrom(victim, match);
+        return () -> {
+            healIn.take();
+            healOut.take();
+        };
+    }
+
+    /** Open files stay open. The standard streams use up the limit, so closing a file does not help. */
+    private static Faults.Step takeDescriptors(ClusterNode victim) throws Exception {
+        String pid = "--pid=" + victim.process().pid();
+        String limit = Shell.require(List.of("prlimit", pid, "--nofile", "--output=SOFT", "--noheadings"))
+                .strip();
+        Shell.require(List.of("prlimit", pid, "--nofile=3:"));
+        return () -> {
+            if (victim.isRunning()) {
+                Shell.require(List.of("prlimit", pid, "--nofile=" + limit + ":"));
+            }
+        };
+    }
+
+    private Faults.Step expireCertificate(ClusterNode victim) throws Exception {
+        Path file = certificates.certificate(victim.name());
+        String valid = Files.readString(file);
+        long before = linesWith(victim, "authorities reloaded");
+        Instant end = Instant.now().plus(CERTIFICATE_LIFE);
+        certificates.endAt(victim.name(), end);
+        Waiting.until(victim + " loads the certificate", () -> linesWith(victim, "authorities reloaded") > before);
+        Waiting.until(end);
+        return () -> Files.writeString(file, valid);
+    }
+
+    private static long linesWith(ClusterNode node, String text) {
+        return node.log().lines().stream().filter(line -> line.contains(text)).count();
+    }
+
+    private Path webConfig(String node) {
+        return run.folder("web").resolve(node + ".yml");
+    }
+}

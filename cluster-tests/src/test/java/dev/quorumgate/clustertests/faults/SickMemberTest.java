@@ -1,0 +1,233 @@
+package dev.quorumgate.clustertests.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.clustertests.harness.ClusterNode;
+import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.TestCluster;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.history.PushLoad;
+import dev.quorumgate.clustertests.history.Scenario;
+import dev.quorumgate.clustertests.history.Timeline;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.assertj.core.api.SoftAssertions;
+import org.awaitility.Awaitility;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Goal: a member that half works never stops a healthy majority. Service returns within ten seconds, nothing acknowledged is
+ * lost, {@code doctor} names the member and the cause, and the member returns when the cause ends.
+ *
+ * <p>Method: each {@link Sickness} goes to the leader and to a follower, under pushes and scrapes through HAProxy. The tests share
+ * a cluster until one fails. {@code -Dsick.only=REGEX} selects rows by a part of their name, such as {@code HANGING_DISK on the LEADER}.
+ */
+@Tag("long")
+@ClusterTest
+class SickMemberTest {
+    private static final Duration PROMISED = Duration.ofSeconds(10);
+    private static final Duration WATCHED = PROMISED.plusSeconds(4);
+    private static final Duration PATIENCE = Duration.ofSeconds(25);
+    private static final Duration PUSH_PAUSE = Duration.ofMillis(150);
+    private static final int PUSHES = 20;
+
+    private static @Nullable TestRun sharedRun;
+    private static @Nullable SickCluster shared;
+    private static int clusters;
+    private static int loads;
+
+    private boolean passed;
+
+    enum Role {
+        LEADER,
+        FOLLOWER
+    }
+
+    record Row(Sickness sickness, Role role) {
+        @Override
+        public String toString() {
+            return sickness + " on the " + role;
+        }
+    }
+
+    static Stream<Row> rows() {
+        Pattern only = Pattern.compile(System.getProperty("sick.only", ""));
+        return Stream.of(Sickness.values())
+                .flatMap(sickness -> Stream.of(Role.values()).map(role -> new Row(sickness, role)))
+                .filter(row -> only.matcher(row.toString()).find());
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("rows")
+    void theOthersGoOn(Row row, TestRun run) throws Exception {
+        SickCluster cluster = healthyCluster(run);
+        Scenario scenario = Scenario.beginBehind(run, cluster.nodes(), cluster.balancer());
+        PushLoad load = lightLoad(scenario, cluster);
+        Timeline pushes = load.timeline();
+        Timeline scrapes = scenario.watch().timeline();
+        ClusterNode victim = row.role() == Role.LEADER
+                ? cluster.nodes().leader()
+                : cluster.nodes().followers().get(0);
+        String finding =
+                "(?=.*\\b" + victim + "\\b).*" + Pattern.quote(row.sickness().cause()) + ".*";
+        SoftAssertions softly = new SoftAssertions();
+
+        Faults.Step heal = cluster.begin(row.sickness(), victim);
+        Instant begun = Instant.now();
+        run.note(victim + " is sick since " + begun);
+        List<String> findings = awaitFinding(cluster, victim, finding);
+        softly.assertThat(findings)
+                .as("findings of doctor, of which one must match %s", finding)
+                .anyMatch(each -> each.matches(finding));
+        run.note("doctor after %d ms: %s".formatted(millisSince(begun), findings));
+        softly.assertThat(awaitService(begun, pushes, scrapes))
+                .as("pushes and scrapes succeed during the fault")
+                .isTrue();
+        run.note("the last failed or slow push ended after %d ms, and the last such scrape after %d ms"
+                .formatted(
+                        pushes.troubleSince(begun).toMillis(),
+                        scrapes.troubleSince(begun).toMillis()));
+
+        heal.take();
+        awaitReturn(run, victim);
+        cluster.nodes().awaitAllReady();
+        load.awaitMore(PUSHES);
+        Waiting.untilAsserted(
+                "doctor sees that the cause has ended",
+                () -> assertThat(cluster.findings(cluster.witness(victim))).noneMatch(each -> each.matches(finding)));
+
+        softly.check(scenario::endAndCheck);
+        softly.assertThat(pushes.failuresBegunAfter(begun.plus(PROMISED)))
+                .as("late pushes that failed")
+                .isEmpty();
+        softly.assertThat(scrapes.failuresBegunAfter(begun.plus(PROMISED)))
+                .as("late scrapes that failed")
+                .isEmpty();
+        softly.assertAll();
+        passed = true;
+    }
+
+    /** Another leader would be no better, and a balancer without members would be worse. */
+    @ParameterizedTest(name = "each sync takes {0}")
+    @ValueSource(strings = {"PT1.2S", "PT1H"})
+    void nobodyStepsAsideIfAllDisksAreSick(Duration eachSync, TestRun run) throws Exception {
+        SickCluster cluster = healthyCluster(run);
+        Scenario scenario = Scenario.beginBehind(run, cluster.nodes(), cluster.balancer());
+        PushLoad load = lightLoad(scenario, cluster);
+        List<ClusterNode> nodes = cluster.nodes().all();
+        long term = scenario.lastTerm();
+
+        for (ClusterNode node : nodes) {
+            cluster.disks().slowDown(node, eachSync);
+        }
+        assertNobodyStepsAside(nodes, PROMISED);
+        for (ClusterNode node : nodes) {
+            cluster.disks().heal(node);
+        }
+        // The member that recovers last must not step aside either.
+        assertNobodyStepsAside(nodes, PROMISED.dividedBy(2));
+        cluster.nodes().awaitAllReady();
+        load.awaitMore(PUSHES);
+
+        scenario.endAndCheck();
+        assertThat(scenario.lastTerm()).as("the term").isEqualTo(term);
+        passed = true;
+    }
+
+    @AfterEach
+    void endTheClusterOfAFailedTest() {
+        if (!passed) {
+            endTheCluster();
+        }
+    }
+
+    @AfterAll
+    static void endTheCluster() {
+        TestRun ending = sharedRun;
+        sharedRun = null;
+        shared = null;
+        if (ending != null) {
+            ending.close();
+        }
+    }
+
+    private static SickCluster healthyCluster(TestRun run) throws Exception {
+        if (shared == null) {
+            sharedRun = new TestRun(Path.of("SickMemberTest", "cluster-" + ++clusters));
+            shared = new SickCluster(sharedRun);
+        }
+        run.note("the logs of the nodes are in ../cluster-" + clusters);
+        shared.awaitAllInTheBalancer();
+        return shared;
+    }
+
+    private static PushLoad lightLoad(Scenario scenario, SickCluster cluster) {
+        PushLoad load = scenario.recklessLoad("row" + ++loads + "-", cluster.balancer());
+        load.pace(PUSH_PAUSE);
+        load.awaitMore(PUSHES);
+        return load;
+    }
+
+    /** Gives the last findings, also if none matches in time, so that the row still measures the rest. */
+    private static List<String> awaitFinding(SickCluster cluster, ClusterNode victim, String finding) {
+        Instant end = Instant.now().plus(PATIENCE);
+        return Awaitility.await("doctor answers")
+                .atMost(PATIENCE.multipliedBy(2))
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofSeconds(1)) // each run starts a JVM
+                .until(
+                        () -> cluster.findings(cluster.witness(victim)),
+                        all -> all.stream().anyMatch(each -> each.matches(finding))
+                                || Instant.now().isAfter(end));
+    }
+
+    /** Whether a push and a scrape succeed that begin some seconds after the promised time. */
+    private static boolean awaitService(Instant begun, Timeline pushes, Timeline scrapes) {
+        Instant late = begun.plus(WATCHED);
+        return Awaitility.await("the service returns")
+                .atMost(PATIENCE.multipliedBy(2))
+                .until(
+                        () -> pushes.hasSuccessBegunAfter(late) && scrapes.hasSuccessBegunAfter(late),
+                        isBack -> isBack || Instant.now().isAfter(begun.plus(PATIENCE)));
+    }
+
+    private static void awaitReturn(TestRun run, ClusterNode victim) throws Exception {
+        Instant healed = Instant.now();
+        Waiting.until(
+                victim + " is ready or has ended",
+                () -> !victim.isRunning() || victim.gateway().isReady());
+        if (!victim.isRunning()) {
+            run.note(victim + " has ended with exit code " + victim.process().awaitExit() + ", and is restarted");
+            victim.start();
+            TestCluster.awaitReady(victim);
+        }
+        run.note("%s is back %d ms after the cause has ended".formatted(victim, millisSince(healed)));
+    }
+
+    private static void assertNobodyStepsAside(List<ClusterNode> nodes, Duration time) {
+        Instant end = Instant.now().plus(time);
+        Awaitility.await().atMost(time.plus(PATIENCE)).until(() -> {
+            for (ClusterNode node : nodes) {
+                assertThat(node.gateway().get("/-/ready").text())
+                        .as(node.name())
+                        .doesNotContain("stepped aside");
+            }
+            return Instant.now().isAfter(end);
+        });
+    }
+
+    private static long millisSince(Instant time) {
+        return Duration.between(time, Instant.now()).toMillis();
+    }
+}

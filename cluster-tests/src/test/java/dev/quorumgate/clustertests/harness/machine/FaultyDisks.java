@@ -1,0 +1,69 @@
+package dev.quorumgate.clustertests.harness.machine;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.quorumgate.clustertests.harness.Build;
+import dev.quorumgate.clustertests.harness.ClusterNode;
+import dev.quorumgate.clustertests.harness.Shell;
+import dev.quorumgate.clustertests.harness.TestRun;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+/** Makes the disks of running nodes hang, slow down or fail, with a preloaded library. Needs a C compiler. */
+public final class FaultyDisks {
+    private static final String SOURCE = "cluster-tests/src/test/c/faulty-disk.c";
+
+    private final Path library;
+
+    private FaultyDisks(Path library) {
+        this.library = library;
+    }
+
+    /** Compiles the library; skips the test where that cannot be done. */
+    public static FaultyDisks create(TestRun run) throws IOException, InterruptedException {
+        assumeTrue(Shell.has("cc"), "skipped: the program 'cc' (Debian: build-essential) is missing");
+        Path library = run.folder("disks").resolve("faulty-disk.so");
+        Shell.require(List.of(
+                "cc",
+                "-shared",
+                "-fPIC",
+                "-o",
+                library.toString(),
+                Build.root().resolve(SOURCE).toString()));
+        return new FaultyDisks(library);
+    }
+
+    /** The prefix for the command of a node. */
+    public List<String> prefix(String node) {
+        return List.of("env", "LD_PRELOAD=" + library, "FAULTY_DISK=" + link(node));
+    }
+
+    /** Each sync waits until {@link #heal}. */
+    public void hang(ClusterNode node) throws IOException {
+        set(node, Long.MAX_VALUE);
+    }
+
+    public void slowDown(ClusterNode node, Duration eachSync) throws IOException {
+        set(node, eachSync.toMillis());
+    }
+
+    /** Each sync ends with an I/O error. */
+    public void fail(ClusterNode node) throws IOException {
+        set(node, -1);
+    }
+
+    public void heal(ClusterNode node) throws IOException {
+        Files.delete(link(node.name()));
+    }
+
+    private void set(ClusterNode node, long millis) throws IOException {
+        Files.createSymbolicLink(link(node.name()), Path.of(Long.toString(millis)));
+    }
+
+    private Path link(String node) {
+        return library.resolveSibling(node);
+    }
+}

@@ -1,0 +1,50 @@
+package dev.quorumgate.clustertests.history;
+
+import dev.quorumgate.clustertests.harness.Answer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+
+/** When requests failed or were slow. Each request is reported as it ends. Calls may overlap. */
+public final class Timeline {
+    private static final Duration SLOW = Duration.ofSeconds(1);
+
+    private final List<Failure> failures = new ArrayList<>();
+    private Instant lastSuccessBegun = Instant.MIN;
+    private Instant lastTroubleEnded = Instant.MIN;
+
+    /** A request that was not answered with 200. */
+    public record Failure(Instant begun, String why) {}
+
+    synchronized void answered(Instant begun, Answer answer) {
+        if (answer.status() != 200) {
+            failed(begun, answer.toString());
+            return;
+        }
+        if (begun.isAfter(lastSuccessBegun)) {
+            lastSuccessBegun = begun;
+        }
+        if (answer.latency().compareTo(SLOW) > 0) {
+            lastTroubleEnded = Instant.now();
+        }
+    }
+
+    synchronized void failed(Instant begun, String why) {
+        failures.add(new Failure(begun, why));
+        lastTroubleEnded = Instant.now();
+    }
+
+    public synchronized boolean hasSuccessBegunAfter(Instant time) {
+        return lastSuccessBegun.isAfter(time);
+    }
+
+    public synchronized List<Failure> failuresBegunAfter(Instant time) {
+        return failures.stream().filter(each -> each.begun().isAfter(time)).toList();
+    }
+
+    /** From {@code time} to the end of the last request that failed or took over a second; zero if there was none since. */
+    public synchronized Duration troubleSince(Instant time) {
+        return lastTroubleEnded.isAfter(time) ? Duration.between(time, lastTroubleEnded) : Duration.ZERO;
+    }
+}
