@@ -7,6 +7,8 @@ import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.machine.FaultyDisks;
+import dev.quorumgate.clustertests.harness.machine.NamedNetwork;
 import dev.quorumgate.clustertests.harness.machine.NamespaceNetwork;
 import dev.quorumgate.clustertests.harness.machine.SmallDisk;
 import dev.quorumgate.clustertests.history.PushLoad;
@@ -49,8 +51,13 @@ class ChaosTest {
         Instant end =
                 Instant.now().plus(Duration.ofMinutes(Long.parseLong(System.getProperty("chaos.minutes", MINUTES))));
         NamespaceNetwork network = NamespaceNetwork.create(run);
+        NamedNetwork names = new NamedNetwork(run, network);
+        FaultyDisks faultyDisks = FaultyDisks.create(run);
         TestCluster cluster = run.cluster()
-                .network(network)
+                .network(names)
+                .prefixOf("n1", faultyDisks.prefix("n1"))
+                .prefixOf("n2", faultyDisks.prefix("n2"))
+                .prefixOf("n3", faultyDisks.prefix("n3"))
                 .flags("--raft.snapshot-entries=300", "--storage.reserve=24MiB")
                 .build();
         Map<String, SmallDisk> disks = new HashMap<>();
@@ -60,7 +67,7 @@ class ChaosTest {
         cluster.startAll();
         cluster.awaitAllReady();
         Scenario scenario = Scenario.begin(run, cluster);
-        Faults faults = new Faults(run, cluster, network, disks, scenario.watch(), random);
+        Faults faults = new Faults(run, cluster, network, names, faultyDisks, disks, scenario.watch(), random);
         PushLoad safe = scenario.load(cluster.all());
         PushLoad reckless = scenario.recklessLoad(cluster.all());
         ShortRuns shortRuns =
@@ -78,6 +85,12 @@ class ChaosTest {
                 faults.begin(kind, victim);
                 faults.end();
                 safe.resumeTo(cluster.all());
+            } else if (kind.takesTimeToNotice()) {
+                safe.pause();
+                faults.begin(kind, victim);
+                safe.resumeTo(cluster.except(victim));
+                safe.awaitMore(pushesMeanwhile);
+                faults.end();
             } else {
                 safe.sendTo(kind.leavesAMajority() ? cluster.all() : cluster.except(victim));
                 faults.begin(kind, victim);

@@ -9,6 +9,8 @@ import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.machine.FaultyDisks;
+import dev.quorumgate.clustertests.harness.machine.NamedNetwork;
 import dev.quorumgate.clustertests.harness.machine.NamespaceNetwork;
 import dev.quorumgate.clustertests.harness.machine.SmallDisk;
 import dev.quorumgate.clustertests.history.ScrapeWatch;
@@ -16,6 +18,8 @@ import dev.quorumgate.clustertests.storage.DamagedFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +37,10 @@ final class Faults {
     /** The store or the log cannot be written, or the node stops in time. */
     private static final Integer[] WITHOUT_SPACE = {10, 11, 14};
 
+    /** The time within which the others go on without a sick member. */
+    private static final Duration NOTICED = Duration.ofSeconds(10);
+
+    private static final Duration SLOW_SYNC = Duration.ofSeconds(2);
     private static final int DELAY_MICROS = 100_000;
     private static final int SLOW_MEGABITS = 4;
     private static final String LARGE_GROUP = "/job/large";
@@ -52,13 +60,23 @@ final class Faults {
         FULL_DISK,
         FULL_DISKS_IN_AN_ELECTION,
         LOST_DISK,
+        HANGING_DISK,
+        SLOW_DISK,
+        IO_ERRORS,
+        NO_DNS,
+        EXCHANGED_ADDRESSES,
         FULL_HEAPS,
         LARGE_DELETION,
         LARGE_EXPIRY;
 
         /** Whether no node can take pushes. */
         boolean stopsAllPushes() {
-            return this == FULL_DISKS_IN_AN_ELECTION || this == FULL_HEAPS;
+            return this == FULL_DISKS_IN_AN_ELECTION || this == FULL_HEAPS || this == EXCHANGED_ADDRESSES;
+        }
+
+        /** Whether pushes to any node may fail until {@link Faults#begin} returns. */
+        boolean takesTimeToNotice() {
+            return this == HANGING_DISK || this == SLOW_DISK || this == IO_ERRORS;
         }
 
         /** Whether the node can still take pushes. */
@@ -71,6 +89,8 @@ final class Faults {
     private final TestRun run;
     private final TestCluster cluster;
     private final NamespaceNetwork network;
+    private final NamedNetwork names;
+    private final FaultyDisks faultyDisks;
     private final Map<String, SmallDisk> disks;
     private final ScrapeWatch watch;
     private final Random random;
@@ -90,12 +110,16 @@ final class Faults {
             TestRun run,
             TestCluster cluster,
             NamespaceNetwork network,
+            NamedNetwork names,
+            FaultyDisks faultyDisks,
             Map<String, SmallDisk> disks,
             ScrapeWatch watch,
             Random random) {
         this.run = run;
         this.cluster = cluster;
         this.network = network;
+        this.names = names;
+        this.faultyDisks = faultyDisks;
         this.disks = Map.copyOf(disks);
         this.watch = watch;
         this.random = random;
@@ -133,6 +157,11 @@ final class Faults {
             case FULL_DISK -> fillDisk(victim);
             case FULL_DISKS_IN_AN_ELECTION -> electOnFullDisks();
             case LOST_DISK -> loseDisk(victim);
+            case HANGING_DISK -> sickenDisk(victim, () -> faultyDisks.hang(victim));
+            case SLOW_DISK -> sickenDisk(victim, () -> faultyDisks.slowDown(victim, SLOW_SYNC));
+            case IO_ERRORS -> sickenDisk(victim, () -> faultyDisks.fail(victim));
+            case NO_DNS -> killWithoutNames(victim);
+            case EXCHANGED_ADDRESSES -> exchangeAddresses(victim);
             case FULL_HEAPS -> DataFaults.fillHeaps(cluster, victim);
             case LARGE_DELETION -> DataFaults.killDuringADeletion(cluster, victim);
             case LARGE_EXPIRY -> DataFaults.expireManyGroups(cluster, victim);
@@ -144,9 +173,40 @@ final class Faults {
         end.take();
     }
 
-    private void cutLink(ClusterNode victim) throws Exception {
+    private Step sickenDisk(ClusterNode victim, Step fault) throws Exception {
+        fault.take();
+        Waiting.until(Instant.now().plus(NOTICED));
+        return () -> {
+            faultyDisks.heal(victim);
+            restartUntilReady(List.of(victim));
+        };
+    }
+
+    private Step killWithoutNames(ClusterNode victim) throws Exception {
+        names.withdrawNames();
+        victim.kill();
+        return () -> {
+            names.publishNames();
+            victim.start();
+        };
+    }
+
+    private Step exchangeAddresses(ClusterNode victim) throws Exception {
+        Instant noticed = Instant.now().plus(NOTICED);
+        names.exchangeAddresses(victim, anyOther(victim)).get();
+        return () -> {
+            Waiting.until(noticed);
+            cluster.awaitAllReady();
+        };
+    }
+
+    private ClusterNode anyOther(ClusterNode victim) {
         List<ClusterNode> others = cluster.except(victim);
-        ClusterNode other = others.get(random.nextInt(others.size()));
+        return others.get(random.nextInt(others.size()));
+    }
+
+    private void cutLink(ClusterNode victim) throws Exception {
+        ClusterNode other = anyOther(victim);
         network.cutOneWay(victim, other);
         if (random.nextBoolean()) {
             network.cutOneWay(other, victim);
@@ -237,7 +297,7 @@ final class Faults {
                 .count();
     }
 
-    /** Starts the nodes that a full disk has stopped, as a service manager does. */
+    /** Starts the nodes that a full or failing disk has stopped, as a service manager does. */
     private static void restartUntilReady(List<ClusterNode> nodes) {
         Waiting.until(nodes + " are ready", () -> {
             boolean areReady = true;
@@ -286,13 +346,7 @@ final class Faults {
             ClusterNode coming = cluster.joinAt(victim.address(), victim.storage(), victim.name());
             coming.start();
             coming.log().awaitSaying("quorumgate member replace " + victim.name());
-            others.require(
-                    "member",
-                    "replace",
-                    victim.name(),
-                    victim.address().member(victim.name()),
-                    "--wait=30s",
-                    "--timeout=60s");
+            others.require("member", "replace", victim.name(), cluster.member(victim), "--wait=30s", "--timeout=60s");
             watch.add(coming);
         };
     }
