@@ -2,6 +2,7 @@ package dev.quorumgate.clustertests.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.clustertests.harness.ClassArchive;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.TestCluster;
@@ -79,8 +80,10 @@ class SickMemberTest {
         ClusterNode victim = row.role() == Role.LEADER
                 ? cluster.nodes().leader()
                 : cluster.nodes().followers().get(0);
+        // The victim is dead then, and the survivors lack DNS.
+        ClusterNode named = row.sickness() == Sickness.NO_DNS ? cluster.witness(victim) : victim;
         String finding =
-                "(?=.*\\b" + victim + "\\b).*" + Pattern.quote(row.sickness().cause()) + ".*";
+                "(?=.*\\b" + named + "\\b).*" + Pattern.quote(row.sickness().cause()) + ".*";
         SoftAssertions softly = new SoftAssertions();
 
         Faults.Step heal = cluster.begin(row.sickness(), victim);
@@ -165,6 +168,7 @@ class SickMemberTest {
     private static SickCluster healthyCluster(TestRun run) throws Exception {
         if (shared == null) {
             sharedRun = new TestRun(Path.of("SickMemberTest", "cluster-" + ++clusters));
+            ClassArchive.options(); // otherwise the first doctor would make it, within the measured time
             shared = new SickCluster(sharedRun);
         }
         run.note("the logs of the nodes are in ../cluster-" + clusters);

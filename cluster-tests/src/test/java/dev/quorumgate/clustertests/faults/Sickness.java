@@ -12,7 +12,7 @@ enum Sickness {
     /** The connections of the others to the victim are dropped, while its own work. */
     NO_WAY_IN("cannot reach"),
     /** The connections of the victim are dropped, while those to it work. */
-    NO_WAY_OUT("cannot reach"),
+    NO_WAY_OUT("no connection"),
     PACKET_LOSS("loses packets"),
     NO_DESCRIPTORS("Too many open files"),
     BROKEN_WEB_CONFIG("BAD_CONFIG"),

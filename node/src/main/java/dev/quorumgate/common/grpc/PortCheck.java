@@ -36,7 +36,7 @@ public final class PortCheck {
             return Optional.of("'" + address + "' is not HOST:PORT");
         }
         if (target.isUnresolved()) {
-            return Optional.of("no host '" + target.getHostString() + "' is known here");
+            return Optional.of("DNS cannot resolve '" + target.getHostString() + "'");
         }
         try (Socket socket = new Socket()) {
             socket.connect(target, Math.max(1, (int) timeout.toMillis()));

@@ -72,8 +72,11 @@ final class NodeCheck {
                         "ports",
                         name + " to " + reach.getMember(),
                         reach.getAddress() + ": " + reach.getProblem(),
-                        "is " + reach.getMember() + " running, does it listen there, and do all firewalls " + "allow "
-                                + name + "?");
+                        reach.getProblem().contains("DNS")
+                                ? "repair the DNS of " + name
+                                        + " before you restart it; until then, it uses the last good address"
+                                : "is " + reach.getMember() + " running, does it listen there, and do all firewalls "
+                                        + "allow " + name + "?");
             }
         }
         if (!reached.isEmpty()) {
