@@ -183,7 +183,7 @@ public final class NodeAlarms implements PeerNotifications, Closeable {
                                         found -> board.raise(
                                                 Alarm.Kind.BAD_CONFIG,
                                                 self,
-                                                "the node could not start again: " + found),
+                                                "correct this before the node restarts: " + found),
                                         () -> board.clear(Alarm.Kind.BAD_CONFIG, self)));
     }
 

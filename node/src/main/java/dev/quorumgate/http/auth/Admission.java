@@ -15,8 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether a request may go on, over HTTP and over gRPC: it checks that the web configuration is valid, then the rate limit, and then the
- * password. Thread-safe.
+ * Decides whether a request may go on, over HTTP and over gRPC: it checks the rate limit, and then the password. Thread-safe.
  *
  * <p>Source: {@code docs/pushgateway.md}, "Web configuration file". Texts and order are those of the Pushgateway.
  */
@@ -30,7 +29,6 @@ public final class Admission implements AutoCloseable {
 
     /** Why a request is not admitted. */
     public enum Denial {
-        BROKEN_CONFIGURATION(500, "Internal Server Error"),
         RATE_LIMIT(429, "Too Many Requests"),
         NO_PASSWORD(401, "Unauthorized"),
         TOO_MANY_PASSWORDS(503, "too many passwords are being checked; try again soon");
@@ -86,9 +84,6 @@ public final class Admission implements AutoCloseable {
     public CompletableFuture<Decision> decide(
             @Nullable String authorization, Supplier<String> address, Supplier<Optional<X509Certificate>> certificate) {
         WebConfigFile.State now = state.get();
-        if (now.isBroken()) {
-            return CompletableFuture.completedFuture(Decision.deny(Denial.BROKEN_CONFIGURATION));
-        }
         if (rateLimit.isPresent() && !rateLimit.get().tryAcquire()) {
             return CompletableFuture.completedFuture(Decision.deny(Denial.RATE_LIMIT));
         }

@@ -75,7 +75,7 @@ public final class AuthHandler implements Handler {
 
     private void follow(Admission.Decision decision, Context ctx) {
         Admission.Denial denial = decision.denial().orElse(null);
-        if (denial != Admission.Denial.BROKEN_CONFIGURATION && denial != Admission.Denial.RATE_LIMIT) {
+        if (denial != Admission.Denial.RATE_LIMIT) {
             admission.config().headers().forEach(ctx::header);
         }
         if (denial == null) {

@@ -28,20 +28,15 @@ public final class WebConfigFile implements Closeable {
     private final FileWatcher watcher = new FileWatcher(this::reload);
     private final OwnerThread thread = new OwnerThread("web-config");
 
-    private volatile State state = new State(WebConfig.NONE, Optional.empty(), false);
+    private volatile State state = new State(WebConfig.NONE, Optional.empty());
     private volatile Optional<String> problem = Optional.empty();
 
     /**
-     * The current state.
+     * The last valid content of the files.
      *
      * @param tls the certificates and keys of {@code config.tls()}, if there are any
-     * @param isBroken whether the file has become unusable; {@code config} is the last valid one then
      */
-    public record State(WebConfig config, Optional<TlsMaterial> tls, boolean isBroken) {
-        private State broken() {
-            return new State(config, tls, true);
-        }
-    }
+    public record State(WebConfig config, Optional<TlsMaterial> tls) {}
 
     private WebConfigFile(Optional<Path> file) {
         this.file = file;
@@ -63,7 +58,7 @@ public final class WebConfigFile implements Closeable {
                 throw new InvalidWebConfigException(problems.all());
             }
             config.warnings().forEach(logger::warn);
-            opened.state = new State(config, material, false);
+            opened.state = new State(config, material);
         }
         return opened;
     }
@@ -99,18 +94,17 @@ public final class WebConfigFile implements Closeable {
         State before = state;
         Problems<Place> problems = new Problems<>();
         WebConfig config = config(changed, problems);
-        Optional<String> found = problem(problems);
+        // A file that was cut short is often valid, and must not open the node to everybody.
         if (!before.config().passwords().isEmpty() && config.passwords().isEmpty() && problems.isEmpty()) {
             problems.add(
                     Place.beginOf(changed),
                     "basic_auth_users has no users any more; restart the node to give everybody access");
         }
         if (!problems.isEmpty()) {
-            problem = found;
-            state = before.broken();
+            problem = problem(problems);
             logger.error(
-                    "the web configuration is invalid, and requests are answered with 500 until it is"
-                            + " repaired: {}",
+                    "the web configuration is invalid; the node keeps the last valid one{}: {}",
+                    before.config().passwords().isEmpty() ? ", which asks for no password" : "",
                     problems);
             return;
         }
@@ -119,12 +113,13 @@ public final class WebConfigFile implements Closeable {
         if (!problems.isEmpty()) {
             logger.error("the new certificates are unusable; the node keeps the old ones: {}", problems);
         }
+        boolean isRepaired = problem.isPresent() && problems.isEmpty();
         problem = problem(problems);
         boolean keepsTls = !problems.isEmpty() || config.tls().isEmpty();
         State next = keepsTls
-                ? new State(withTls(config, before.config().tls()), before.tls(), false)
-                : new State(config, material, false);
-        if (!next.equals(before)) {
+                ? new State(withTls(config, before.config().tls()), before.tls())
+                : new State(config, material);
+        if (!next.equals(before) || isRepaired) {
             config.warnings().forEach(logger::warn);
             state = next;
             listeners.forEach(listener -> listener.accept(next));

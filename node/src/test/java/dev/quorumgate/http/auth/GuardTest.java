@@ -185,7 +185,7 @@ class GuardTest {
     }
 
     @Test
-    void reloadsTheFileAndRefusesAllRequestsWhileItIsInvalid() throws IOException {
+    void reloadsTheFileAndKeepsTheLastValidOne() throws IOException {
         Path file = Files.writeString(folder.resolve("web.yml"), USERS);
         try (TestServer server = TestServer.with().webConfig(file).start();
                 Logs logs = Logs.open(Level.WARN, WebConfigFile.class)) {
@@ -196,14 +196,18 @@ class GuardTest {
             assertThat(server.get("/-/healthy", basic("carol:secret")).status()).isEqualTo(200);
 
             Files.writeString(file, USERS + "unknown: 1\n");
-            await().until(() -> server.get("/-/healthy", ALICE).status() == 500);
-            assertThat(server.get("/-/healthy").text()).isEqualTo("Internal Server Error\n");
+            await().until(() -> logs.events().toString().contains("keeps the last valid one"));
+            assertThat(server.put(GROUP, "m 1\n", basic("carol:secret")).status())
+                    .isEqualTo(200);
+            assertThat(server.put(GROUP, "m 1\n", ALICE).status()).isEqualTo(401);
 
             Files.writeString(file, USERS);
             await().until(() -> server.get("/-/healthy", ALICE).status() == 200);
 
             Files.writeString(file, "");
-            await().until(() -> server.get("/-/healthy").status() == 500);
+            await().until(() -> logs.events().toString().contains("no users any more"));
+            assertThat(server.put(GROUP, "m 1\n", ALICE).status()).isEqualTo(200);
+            assertThat(server.put(GROUP, "m 1\n").status()).isEqualTo(401);
             await().untilAsserted(() -> assertThat(logs.events())
                     .filteredOn(event -> !event.getLoggerName().endsWith("FailedLogins"))
                     .hasSize(2)
