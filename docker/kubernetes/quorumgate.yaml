@@ -548,6 +548,8 @@ spec:
           env:
             - name: QUORUMGATE_CLUSTER_NODE_ID
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
+            - name: NODES_NAMESPACE
+              valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
             - {name: QUORUMGATE_CLUSTER_ADVERTISE_ADDRESS, value: "$(QUORUMGATE_CLUSTER_NODE_ID).quorumgate-nodes:9191"}
             # On all addresses, because the name of the pod may not be known yet when it starts.
             - {name: QUORUMGATE_CLUSTER_LISTEN_ADDRESS, value: ":9191"}
@@ -595,7 +597,8 @@ spec:
           lifecycle:
             preStop:
               # Moves leadership away before this node stops. If another node is down, the rest may be no majority without this
-              # one. It then serves and votes until that node is back. It does not wait if all nodes are being stopped.
+              # one. It then serves and votes until that node is back. It does not wait if all nodes report that they are
+              # being stopped, or if their service was deleted. Bash tells a name that does not exist from a DNS that fails.
               # The command needs the name in the certificate of the node, and must not depend on the DNS.
               exec:
                 command:
@@ -605,7 +608,15 @@ spec:
                     case " $QUORUMGATE_MAINTENANCE " in *" $QUORUMGATE_CLUSTER_NODE_ID "*) exit ;; esac
                     host=$QUORUMGATE_CLUSTER_NODE_ID.quorumgate-nodes
                     echo "127.0.0.1 $host" >/tmp/own-host && export QUORUMGATE_JAVA_OPTS=-Djdk.net.hosts.file=/tmp/own-host
-                    quorumgate drain "$QUORUMGATE_CLUSTER_NODE_ID" --endpoints "$host:9192" --wait 86340s || true
+                    quorumgate drain "$QUORUMGATE_CLUSTER_NODE_ID" --endpoints "$host:9192" --allow-full-stop --wait 86340s &
+                    drain=$!
+                    lookup() { LC_ALL=C bash -c ": </dev/udp/$1.svc.cluster.local./9" 2>&1; }
+                    {
+                      until lookup "quorumgate-nodes.$NODES_NAMESPACE" | grep -q 'not known' && lookup kubernetes.default; do sleep 2; done
+                      kill $drain
+                    } >/dev/null 2>&1 &
+                    wait $drain
+                    kill $! 2>/dev/null || true
           securityContext:
             allowPrivilegeEscalation: false
             capabilities:

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -134,8 +135,11 @@ class DrainTest {
         ClusterNode staying = cluster.node("n2");
         lost.kill();
 
-        Cli.Result needed = cluster.cli().run("drain", "n3", "--wait=1s");
+        // Both wait for longer than the 30 s after which a node without a majority may stop.
+        CompletableFuture<Cli.Result> other = CompletableFuture.supplyAsync(() -> drain(cluster, "n2", "--wait=38s"));
+        Cli.Result needed = drain(cluster, "n3", "--wait=38s", "--allow-full-stop");
 
+        assertThat(other.get().exitCode()).as(other.get().toString()).isEqualTo(REFUSED);
         assertThat(needed.exitCode()).as(needed.toString()).isEqualTo(REFUSED);
         assertThat(needed.err()).contains("not ready: n1", "do not stop n3");
         assertThat(staying.gateway().push("/job/any", "m 1\n").status()).isEqualTo(200);
@@ -145,9 +149,10 @@ class DrainTest {
         cluster.cli().require("drain", "n3", "--wait=60s");
         assertThat(lost.gateway().isReady()).isTrue();
 
-        // All of them will be stopped, so they wait only for half a minute.
-        CompletableFuture<Cli.Result> second = CompletableFuture.supplyAsync(() -> drain(cluster, "n2"));
-        assertThat(drain(cluster, "n1").exitCode()).isZero();
+        CompletableFuture<Cli.Result> second =
+                CompletableFuture.supplyAsync(() -> drain(cluster, "n2", "--wait=3m", "--allow-full-stop"));
+        assertThat(drain(cluster, "n1", "--wait=3m", "--allow-full-stop").exitCode())
+                .isZero();
         assertThat(second.get().exitCode()).as(second.get().toString()).isZero();
     }
 
@@ -181,7 +186,7 @@ class DrainTest {
 
         List<CompletableFuture<Cli.Result>> drains = leaving.stream()
                 .map(node -> CompletableFuture.supplyAsync(
-                        () -> drain(cluster, node.name()), task -> new Thread(task).start()))
+                        () -> drain(cluster, node.name(), "--wait=3m"), task -> new Thread(task).start()))
                 .toList();
         Waiting.until("one node may stop", () -> drains.stream().anyMatch(CompletableFuture::isDone));
         int first = drains.get(0).isDone() ? 0 : 1;
@@ -205,9 +210,10 @@ class DrainTest {
         scenario.endAndCheck();
     }
 
-    private static Cli.Result drain(TestCluster cluster, String name) {
+    private static Cli.Result drain(TestCluster cluster, String... arguments) {
         try {
-            return cluster.cli().run("drain", name, "--wait=3m");
+            return cluster.cli()
+                    .run(Stream.concat(Stream.of("drain"), Stream.of(arguments)).toArray(String[]::new));
         } catch (IOException | InterruptedException e) {
             throw new CompletionException(e);
         }

@@ -69,7 +69,7 @@ final class DrainCalls {
         }
         // A check without any time left would find no majority.
         boolean before = drain(others, deadline.left().dividedBy(2));
-        return answer(before, stopCheck.run(others, request.getAcceptNoMajority(), deadline));
+        return answer(before, stopCheck.run(others, request, deadline));
     }
 
     /** Drains this node, and waits for another leader. Returns whether it was drained before. */

@@ -1,5 +1,6 @@
 package dev.quorumgate.admin.service;
 
+import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NodeReport;
@@ -24,9 +25,15 @@ record OtherVoters(ClusterView view, Member self, boolean isForced) {
                 || reports().filter(this::isGivenUp).count() == members().count();
     }
 
-    /** Whether a voter answers and is not to be stopped. */
-    boolean hasStaying() {
-        return reports().anyMatch(report -> !isLeaving(report));
+    /** Whether each of them reports that it is to be stopped. A silent one may have failed, so it does not count. */
+    boolean areAllLeaving() {
+        return reports().filter(this::isLeaving).count() == members().count();
+    }
+
+    /** Whether there is a leader, and those that answer are a majority together with this node. */
+    boolean showWorkingCluster() {
+        return view.leader().isPresent()
+                && reports().count() + 1 >= view.safety().majority();
     }
 
     /** Whether a majority keeps running and has applied a log index. */
@@ -49,7 +56,6 @@ record OtherVoters(ClusterView view, Member self, boolean isForced) {
      */
     boolean olderVersionGoesFirst() {
         return !needNoMajority()
-                && hasStaying()
                 && !mayBeMajority()
                 && reports().anyMatch(report -> isOlderAndDrained(report) && isLater(report));
     }
@@ -69,15 +75,19 @@ record OtherVoters(ClusterView view, Member self, boolean isForced) {
     }
 
     private boolean isLeaving(NodeReport report) {
-        return isGivenUp(report) || report.stopState() == StopState.QUEUED;
+        return mayStop(report) || report.stopState() == StopState.QUEUED;
     }
 
+    /** A claim is not enough, because it may be refused. */
     private boolean isGivenUp(NodeReport report) {
-        return mayStop(report) || (isForced && report.drained());
+        return report.stopState() == StopState.PERMITTED || (isForced && report.drained());
     }
 
-    private static boolean keepsRunning(NodeReport report) {
-        return !mayStop(report) && (report.isReady() || report.drained());
+    /** A full disk does not stop a member from voting, and the remedy may be to restart one member after the other. */
+    private boolean keepsRunning(NodeReport report) {
+        return !mayStop(report)
+                && (report.isReady() || report.drained())
+                && (view.isHealthy(report.self().id()) || report.has(Alarm.Kind.NOSPACE));
     }
 
     private static boolean mayStop(NodeReport report) {

@@ -5,6 +5,7 @@ import dev.quorumgate.admin.service.base.Round;
 import dev.quorumgate.cluster.model.ClusterAdmin;
 import dev.quorumgate.cluster.model.StopPermission.Claim;
 import dev.quorumgate.proto.admin.SetDrainedReply.Stop;
+import dev.quorumgate.proto.admin.SetDrainedRequest;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -31,10 +32,9 @@ final class StopCheck {
 
     /**
      * @param others recent reports, so that a node without a chance makes no claim that holds up the others
-     * @param acceptsNoMajority whether {@link Stop#COSTS_NOTHING} is a permission, too
      */
-    Result run(OtherVoters others, boolean acceptsNoMajority, CallDeadline deadline) throws InterruptedException {
-        if (others.needNoMajority()) {
+    Result run(OtherVoters others, SetDrainedRequest request, CallDeadline deadline) throws InterruptedException {
+        if (others.needNoMajority() || (request.getAllowFullStop() && others.areAllLeaving())) {
             return grantUnchecked(Stop.SAFE, others);
         }
         if (others.mayBeMajority()) {
@@ -42,10 +42,13 @@ final class StopCheck {
             Optional<Long> mark = mark(deadline);
             return mark.isPresent() ? claim(others, mark.get(), deadline) : new Result(Stop.COSTS_MAJORITY, others);
         }
-        if (others.hasStaying() && hasMajority(deadline)) {
+        // A slow cluster may fail to confirm its leader in time, although it stores pushes.
+        if (others.showWorkingCluster() || hasMajority(deadline)) {
             return new Result(Stop.COSTS_MAJORITY, others);
         }
-        return acceptsNoMajority ? grantUnchecked(Stop.COSTS_NOTHING, others) : new Result(Stop.COSTS_NOTHING, others);
+        return request.getAcceptNoMajority()
+                ? grantUnchecked(Stop.COSTS_NOTHING, others)
+                : new Result(Stop.COSTS_NOTHING, others);
     }
 
     private Result claim(OtherVoters before, long mark, CallDeadline deadline) throws InterruptedException {

@@ -36,6 +36,12 @@ public class FakeCluster implements ClusterAdmin {
 
     final Set<String> drained = new TreeSet<>();
 
+    /** Members that answer, but take no part in the replication. */
+    final Set<String> unhealthy = new TreeSet<>();
+
+    /** The member that reports that it leads. */
+    String leading = "";
+
     /** Members of a version that reports no permission to stop. */
     final Set<String> older = new TreeSet<>();
 
@@ -100,7 +106,7 @@ public class FakeCluster implements ClusterAdmin {
         return new NodeReport(dev.quorumgate.proto.admin.NodeReport.newBuilder()
                 .setMember(member.toMessage())
                 .setVersion("1")
-                .setRole(Role.FOLLOWER)
+                .setRole(role(member.name()))
                 .setTerm(1)
                 .setCommitIndex(marked)
                 .setAppliedIndex(marked)
@@ -120,6 +126,13 @@ public class FakeCluster implements ClusterAdmin {
                 .setMarkedGroups(groups)
                 .addAllFollowers(followers(member))
                 .build());
+    }
+
+    private Role role(String name) {
+        if (unhealthy.contains(name)) {
+            return Role.SILENT;
+        }
+        return name.equals(leading) ? Role.LEADER : Role.FOLLOWER;
     }
 
     private List<Follower> followers(Member leader) {

@@ -26,6 +26,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Goal: the nodes that have a permission to stop leave a majority, and a node waits for no other reason. */
 class StopCheckTest {
     private FakeCluster cluster = new FakeCluster();
+    private boolean isSlow;
     private Runnable beforeReport = () -> {};
     private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
 
@@ -51,16 +53,16 @@ class StopCheckTest {
         "3, '',    '',    n2,    '',    SAFE",
         "3, '',    '',    '',    n3,    COSTS_MAJORITY",
         "3, '',    n2,    '',    n3,    COSTS_MAJORITY",
-        "3, '',    '',    n2,    n3,    COSTS_NOTHING",
+        "3, '',    '',    n2,    n3,    COSTS_MAJORITY",
         "3, n2,    n3,    '',    '',    COSTS_MAJORITY",
-        "3, n2,    '',    n3,    '',    COSTS_NOTHING",
+        "3, n2,    '',    n3,    '',    COSTS_MAJORITY",
         "3, n2 n3, '',    '',    '',    COSTS_NOTHING",
         "5, n2,    '',    n3,    '',    SAFE",
         "5, '',    '',    '',    n3,    SAFE",
         "5, n2,    '',    '',    n3,    COSTS_MAJORITY",
         "5, '',    '',    '',    n4 n5, COSTS_MAJORITY",
     })
-    void waitsOnlyForThoseWhoStay(
+    void waitsWhileTheMajorityNeedsIt(
             int voters, String silent, String drained, String queued, String permitted, Stop expected)
             throws Exception {
         hasVoters(voters);
@@ -94,17 +96,62 @@ class StopCheckTest {
 
     /** The first one may only restart, or a client that seems to wait may have been killed. */
     @Test
-    void ifAllNodesAskOneStopsAtOnceAndTheOthersWhenTheirClientsHaveWaited() throws Exception {
+    void ifAllNodesAskOneStopsAtOnceAndTheOthersOnlyIfAFullStopIsAllowed() throws Exception {
         for (int seed = 0; seed < 30; seed++) {
             hasVoters(3);
 
             assertThat(interleave(names("n1 n2 n3"), seed)).as("seed %d", seed).isOne();
             assertThat(interleave(names("n1 n2 n3"), seed)).as("seed %d", seed).isOne();
             for (String name : names("n1 n2 n3")) {
+                StopState before = state(name);
                 call(request(name).setAcceptNoMajority(true));
+                assertThat(state(name)).as("seed %d", seed).isEqualTo(before);
+            }
+            for (String name : names("n1 n2 n3")) {
+                call(request(name).setAllowFullStop(true));
                 assertThat(state(name)).as("seed %d", seed).isEqualTo(StopState.PERMITTED);
             }
         }
+    }
+
+    @Test
+    void aSilentVoterIsNoPartOfAFullStop() throws Exception {
+        hasVoters(3);
+        cluster.silent.add("n3");
+
+        for (String name : names("n1 n2 n1 n2")) {
+            assertThat(call(request(name).setAcceptNoMajority(true).setAllowFullStop(true))
+                            .getStop())
+                    .isEqualTo(Stop.COSTS_MAJORITY);
+        }
+    }
+
+    @Test
+    void theClaimsOfAllOthersAreNoPermission() throws Exception {
+        hasVoters(3);
+        names("n1 n2").forEach(name -> cluster.permissionOf(name).claim());
+
+        assertThat(stop("n3")).isEqualTo(Stop.COSTS_MAJORITY);
+    }
+
+    @Test
+    void anUnhealthyVoterIsNoSupportButMayStop() throws Exception {
+        hasVoters(3);
+        cluster.unhealthy.add("n3");
+        cluster.drained.add("n3");
+
+        assertThat(stop("n1")).isEqualTo(Stop.COSTS_MAJORITY);
+        assertThat(stop("n3")).isEqualTo(Stop.SAFE);
+    }
+
+    @Test
+    void aSlowConfirmationIsNoLostMajority() throws Exception {
+        hasVoters(3);
+        cluster.silent.add("n3");
+        cluster.leading = "n2";
+        isSlow = true;
+
+        assertThat(call(request("n1").setAcceptNoMajority(true)).getStop()).isEqualTo(Stop.COSTS_MAJORITY);
     }
 
     @Test
@@ -266,7 +313,7 @@ class StopCheckTest {
 
         @Override
         public CompletableFuture<Member> confirmedLeader(Duration timeout) {
-            return cluster.confirmedLeader(timeout);
+            return isSlow ? CompletableFuture.failedFuture(new TimeoutException()) : cluster.confirmedLeader(timeout);
         }
 
         @Override

@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
             "Move clients and leadership away from a node before it is stopped. Lasts until its next start.",
             "With --wait, also wait for the permission to stop it: the other members must be a majority without it and "
                     + "without all nodes that have this permission. The node keeps serving and voting meanwhile. "
-                    + "The command waits only 30 s if all others are being stopped, too, or if there is no majority anyway.",
+                    + "It also gets the permission if it has found no majority for 30 s, even with its own vote.",
             "Exit code 6: do not stop the node."
         })
 public final class DrainVerb extends OnlineVerb {
@@ -59,6 +59,13 @@ public final class DrainVerb extends OnlineVerb {
             description = "Maximum time to wait until the node may be stopped.")
     private Optional<Duration> wait = Optional.empty();
 
+    @Option(
+            names = "--allow-full-stop",
+            description =
+                    "With --wait, also permit the stop if every other voter answers, and waits for that permission "
+                            + "or has it. This stops the whole cluster.")
+    private boolean allowsFullStop;
+
     private String printed = "";
 
     @Override
@@ -80,6 +87,7 @@ public final class DrainVerb extends OnlineVerb {
     private SetDrainedReply untilItMayBeStopped(Endpoints endpoints) throws InterruptedException {
         long end = System.nanoTime() + wait.orElse(Duration.ZERO).toNanos();
         long lastNeeded = System.nanoTime();
+        long lastAnswer = lastNeeded;
         Optional<RuntimeException> unanswered = Optional.empty();
         boolean wasDrained = true;
         do {
@@ -92,7 +100,9 @@ public final class DrainVerb extends OnlineVerb {
                                 .setWaitMillis(Math.max(
                                         0, TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime()) - PAUSE_MILLIS))
                                 .setAcceptNoMajority(!isNeeded)
+                                .setAllowFullStop(allowsFullStop)
                                 .build());
+                lastAnswer = System.nanoTime();
                 unanswered = Optional.empty();
                 wasDrained &= reply.getWasDrained(); // later calls find the node drained by the first one
                 if (reply.getStop() == Stop.STOP_UNSPECIFIED) {
@@ -110,9 +120,10 @@ public final class DrainVerb extends OnlineVerb {
                 }
                 print(reply);
             } catch (CliException | StatusRuntimeException e) {
-                if (!isNeeded || isFinal(e)) {
+                if (System.nanoTime() - lastAnswer >= BRIEF.toNanos() || isFinal(e)) {
                     throw e;
                 }
+                lastNeeded = System.nanoTime(); // a failed call does not show that the majority is lost
                 unanswered = Optional.of(e);
                 endpoints.startOver();
             }
