@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.clustertests.harness.Answer;
 import dev.quorumgate.clustertests.harness.Burst;
+import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Exposition;
@@ -111,6 +112,38 @@ class SmallHeapTest {
         assertThat(answer.status()).as(answer.text()).isEqualTo(507);
         assertThat(small.log().lines())
                 .anyMatch(line -> line.matches(".*it holds about this: .*groups [0-9.]+ MiB.*delete groups.*"));
+    }
+
+    @Test
+    void aSmallNewMemberCausesAWarningAndLowersTheShare(TestRun run) throws Exception {
+        TestCluster cluster =
+                run.cluster().nodes(1).prefixOf("n2", Midnight.SMALL_HEAP).start();
+        Cli cli = cluster.cli();
+        ClusterNode large = cluster.node("n1");
+        double before = trashShare(large);
+        ClusterNode small = cluster.join("n2");
+        String member = small.address().member("n2");
+        String warning = "warning: n2 has a heap of only";
+        small.start();
+
+        Waiting.until(
+                "a dry run warns",
+                () -> cli.require("member", "replace", "n1", member, "--dry-run")
+                        .err()
+                        .contains(warning));
+        assertThat(cli.require("member", "add", member).err()).containsOnlyOnce(warning);
+
+        TestCluster.awaitReady(small);
+        Waiting.untilAsserted("both show the smaller share", () -> {
+            large.gateway().push("/job/any", "m 1\n");
+            assertThat(trashShare(large)).isLessThan(before).isEqualTo(trashShare(small));
+        });
+    }
+
+    private static double trashShare(ClusterNode node) throws Exception {
+        return node.gateway()
+                .nodeMetrics()
+                .value("quorumgate_heap_share_bytes{instance=\"" + node.name() + "\",part=\"trash\"}");
     }
 
     /** Sends more than the shares of the smallest node hold, which is the last one. */

@@ -150,7 +150,7 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase i
         pushes = new PushCalls(pushService);
         top = new TopCalls(admin, reader, new RefusedJobs(admin, forwarding, refusals));
         backups = new BackupCalls(backupSource);
-        members = new MembershipCalls(admin, membership, flagsOfNewNodes);
+        members = new MembershipCalls(admin, membership, flagsOfNewNodes, deletions::trashBytesMax);
     }
 
     /** The service for a gRPC server, with deadlines and with the mark of forwarded calls. */

@@ -20,6 +20,7 @@ public final class HeapUse implements HeapWatch.Contents {
     private final TableRoom tightRoom;
     private final Map<HeapPlan.Part, LongSupplier> parts = new ConcurrentSkipListMap<>();
     private volatile Supplier<Groups> latest = () -> Groups.EMPTY;
+    private volatile Supplier<TableRoom> room;
 
     /**
      * The memory of one part.
@@ -33,6 +34,7 @@ public final class HeapUse implements HeapWatch.Contents {
     public HeapUse(HeapPlan plan, long senderBytes) {
         this.tightRoom = plan.tables(senderBytes, true);
         this.plan = plan;
+        this.room = () -> plan.tables(senderBytes, false);
     }
 
     public HeapPlan plan() {
@@ -51,11 +53,26 @@ public final class HeapUse implements HeapWatch.Contents {
         add(HeapPlan.Part.KEYS, () -> views.get().history().usedRoom().keys() * HeapPlan.KEY_BYTES);
     }
 
+    /** Adds a limit for the shares of the replicated tables, which other members and flags may lower. */
+    public synchronized void limitTables(Supplier<TableRoom> limit) {
+        Supplier<TableRoom> before = room;
+        room = () -> before.get().min(limit.get());
+    }
+
+    private long shareOf(HeapPlan.Part part) {
+        return switch (part) {
+            case TRASH -> room.get().trashBytes();
+            case SENDERS -> room.get().senderBytes();
+            case KEYS -> room.get().keys() * HeapPlan.KEY_BYTES;
+            default -> plan.bytesOf(part);
+        };
+    }
+
     /** Returns the groups, and then the other parts. To measure the groups visits each of them. */
     public List<Holder> holders() {
         List<Holder> holders = new ArrayList<>();
         holders.add(new Holder("groups", "groups", this::storeBytes, plan.groupBytes()));
-        parts.forEach((part, used) -> holders.add(new Holder(part.label(), part.words(), used, plan.bytesOf(part))));
+        parts.forEach((part, used) -> holders.add(new Holder(part.label(), part.words(), used, shareOf(part))));
         return holders;
     }
 

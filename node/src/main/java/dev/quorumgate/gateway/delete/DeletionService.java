@@ -60,6 +60,11 @@ public final class DeletionService {
         this.trashBytesMax = trashBytesMax;
     }
 
+    /** The room that the trash would have now if this node were the leader. */
+    public long trashBytesMax() {
+        return trashBytesMax.getAsLong();
+    }
+
     /** Deletes the group that a key means: the first of its {@linkplain GroupingKey#readings readings} that exists. */
     public CompletableFuture<Outcome.Accepted> deleteGroup(Client client, GroupingKey key) {
         return deleteFirst(client, key.readings().iterator());

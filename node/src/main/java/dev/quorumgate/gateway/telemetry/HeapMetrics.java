@@ -21,7 +21,7 @@ final class HeapMetrics {
                 registry,
                 use,
                 "quorumgate_heap_share_bytes",
-                "Part of the heap that is planned for each of them. The groups may also use what the others leave free.",
+                "Part of the heap that is planned for each of them. The groups may also use what the others leave free. For trash, senders and keys, it is what the flags and the smallest member allowed at the last change.",
                 HeapUse.Holder::shareBytes);
         GaugeWithCallback.builder()
                 .name("quorumgate_pushes_waiting")

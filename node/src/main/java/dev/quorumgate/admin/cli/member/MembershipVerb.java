@@ -59,6 +59,7 @@ abstract class MembershipVerb extends OnlineVerb {
         private Optional<Duration> wait = Optional.empty();
 
         private boolean hasBegun;
+        private boolean hasWarned;
 
         /** Catching up takes time. The leader cancels the change if the node receives nothing. */
         @Override
@@ -83,6 +84,10 @@ abstract class MembershipVerb extends OnlineVerb {
                 if (!text.equals(printed) && !force().isDryRun()) {
                     say(text);
                     printed = text;
+                }
+                if (!hasWarned && !last.getWarning().isEmpty()) {
+                    say("warning: " + last.getWarning());
+                    hasWarned = true;
                 }
                 startCommand = last.getStartCommand().isEmpty() ? startCommand : last.getStartCommand();
             }

@@ -21,6 +21,7 @@ import dev.quorumgate.proto.admin.ReplaceMemberRequest;
 import io.grpc.Status;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 
 /** Adds, promotes and removes members. Runs on the leader. */
 public final class MembershipCalls {
@@ -31,9 +32,10 @@ public final class MembershipCalls {
     private final ReplaceCall replacing;
 
     /** @param flags the flags of this node that a new node needs as well */
-    public MembershipCalls(ClusterAdmin admin, Membership membership, List<String> flags) {
+    public MembershipCalls(ClusterAdmin admin, Membership membership, List<String> flags, LongSupplier trashBytes) {
         this.admin = admin;
-        this.newNodes = new NewNodes(membership, new StartCommand(admin.self(), flags));
+        this.newNodes = new NewNodes(
+                membership, new StartCommand(admin.self(), flags), new HeapWarning(admin, trashBytes)::about);
         this.changes = new ChangeRun(membership);
         this.replacing = new ReplaceCall(admin, membership, newNodes);
     }
@@ -64,6 +66,7 @@ public final class MembershipCalls {
                     "quorumgate member replace " + waiting.previousId().get().name() + " " + waiting.node(),
                     false);
         }
+        out.send(newNodes.awaited(wanted, before.all(), quorum, false));
         Configuration from = admin.configuration();
         if (isMember(from, wanted, deadline, out)) {
             return; // another operator has added it in the meantime

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -35,8 +36,10 @@ final class NewNodes {
 
     private final Membership membership;
     private final StartCommand start;
+    private final Function<Member, String> warnings;
 
-    NewNodes(Membership membership, StartCommand start) {
+    NewNodes(Membership membership, StartCommand start, Function<Member, String> warnings) {
+        this.warnings = warnings;
         this.membership = membership;
         this.start = start;
     }
@@ -90,10 +93,13 @@ final class NewNodes {
         return "--cluster.join=" + others.stream().map(Member::adminAddress).collect(Collectors.joining(","));
     }
 
-    /** The first message of a change. It has the command that starts the node, unless the node already waits. */
+    /** The first message of a change. It has the command that starts the node, unless the node already waits. It is repeated once the node waits, because only then its warning is known. */
     MemberProgress awaited(MemberAddress wanted, List<Member> members, QuorumChange quorum, boolean isDryRun) {
-        return Progress.awaited(
-                wanted, isDryRun || find(wanted).isEmpty() ? startCommand(wanted, members) : "", quorum);
+        Optional<WaitingNode> found = find(wanted);
+        return Progress.awaited(wanted, isDryRun || found.isEmpty() ? startCommand(wanted, members) : "", quorum)
+                .toBuilder()
+                .setWarning(found.map(WaitingNode::node).map(warnings).orElse(""))
+                .build();
     }
 
     /** The command that starts the node. */

@@ -83,6 +83,9 @@ final class ReplaceCall {
         }
         Member newMember =
                 added.isPresent() ? expected : awaitNode(plan, wanted, before, request.getWaitMillis(), deadline);
+        if (added.isEmpty()) {
+            out.send(newNodes.awaited(wanted, before.all(), quorum, false));
+        }
         Replacement sure = new Replacement(oldMember, newMember, plan.votes());
         if (sure.removesOldFirst()) {
             requireConnection(newMember, deadline);

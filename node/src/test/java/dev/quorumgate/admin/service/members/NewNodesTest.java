@@ -33,7 +33,7 @@ class NewNodesTest {
     @Test
     void stopsWaitingWhenTheCallerDisconnects() {
         StartCommand start = new StartCommand(new Member("n1", "host1", 9191, 9192), List.of());
-        NewNodes newNodes = new NewNodes(new UnchangingMembership(), start);
+        NewNodes newNodes = new NewNodes(new UnchangingMembership(), start, node -> "");
         Context.CancellableContext call = Context.current().withDeadlineAfter(1, TimeUnit.HOURS, clock);
         call.cancel(null);
 

@@ -103,7 +103,7 @@ class ReplaceCallTest {
                 .setComing(coming)
                 .build();
         StartCommand start = new StartCommand(new Member("n1", "host1", 9191, 9192), List.of());
-        ReplaceCall call = new ReplaceCall(cluster, membership, new NewNodes(membership, start));
+        ReplaceCall call = new ReplaceCall(cluster, membership, new NewNodes(membership, start, node -> ""));
         Context.current().withDeadlineAfter(1, TimeUnit.HOURS, clock).call(() -> {
             call.replace(request, CallDeadline.ofCall(), new FlowControlledStream<>(answers));
             return null;

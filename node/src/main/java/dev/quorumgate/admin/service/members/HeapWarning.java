@@ -1,0 +1,39 @@
+package dev.quorumgate.admin.service.members;
+
+import dev.quorumgate.admin.service.base.Round;
+import dev.quorumgate.cluster.model.Alarm;
+import dev.quorumgate.cluster.model.ClusterAdmin;
+import dev.quorumgate.cluster.model.HeapPlan;
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.common.text.ByteCount;
+import java.util.function.LongSupplier;
+
+/**
+ * Warns of a new node whose heap is so small that the trash of all members shrinks.
+ *
+ * @param trashBytes the room that the trash has now, so ask before the node is added
+ */
+record HeapWarning(ClusterAdmin admin, LongSupplier trashBytes) {
+    /** Returns the warning; empty if there is no reason for one, or if the node does not report its heap. */
+    String about(Member node) {
+        return admin.reportOf(node, 0, Round.TIME)
+                .thenApply(report ->
+                        report.heap().map(heap -> text(node, heap.plan())).orElse(""))
+                .exceptionally(failure -> "")
+                .join();
+    }
+
+    private String text(Member node, HeapPlan plan) {
+        long before = trashBytes.getAsLong();
+        long after = plan.bytesOf(HeapPlan.Part.TRASH);
+        // Machines of the same size have slightly different heaps.
+        if (after >= before - before / 100) {
+            return "";
+        }
+        return node.name() + " has a heap of only " + ByteCount.text(plan.heapBytes())
+                + ". With it, the trash of all members shrinks from " + ByteCount.text(before) + " to "
+                + ByteCount.text(after)
+                + ", and forgets the oldest deletions that do not fit. The room for OTLP senders"
+                + " and idempotency keys may shrink too. Give it more memory (" + Alarm.HEAP_SETTING + ")";
+    }
+}
