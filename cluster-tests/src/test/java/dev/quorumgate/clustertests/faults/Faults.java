@@ -193,7 +193,8 @@ final class Faults {
 
     private Step exchangeAddresses(ClusterNode victim) throws Exception {
         Instant noticed = Instant.now().plus(NOTICED);
-        names.exchangeAddresses(victim, anyOther(victim)).get();
+        names.exchangeAddresses(victim, anyOther(victim));
+        names.publishNames();
         return () -> {
             Waiting.until(noticed);
             cluster.awaitAllReady();

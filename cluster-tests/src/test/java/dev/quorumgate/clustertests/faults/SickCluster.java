@@ -148,8 +148,10 @@ final class SickCluster {
                 victim.kill();
                 yield names::publishNames;
             }
-            case EXCHANGED_ADDRESSES ->
-                names.exchangeAddresses(victim, cluster.except(victim).get(1))::get;
+            case EXCHANGED_ADDRESSES -> {
+                names.exchangeAddresses(victim, cluster.except(victim).get(1));
+                yield names::publishNames;
+            }
             case NO_WAY_IN -> drop(victim, "tcp dport " + ports);
             case NO_WAY_OUT -> dropFrom(victim, "tcp dport " + ports);
             case PACKET_LOSS -> dropBothWays(victim, "numgen random mod 100 < 20");

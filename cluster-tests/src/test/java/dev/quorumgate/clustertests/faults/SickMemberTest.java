@@ -94,6 +94,11 @@ class SickMemberTest {
                 .as("findings of doctor, of which one must match %s", finding)
                 .anyMatch(each -> each.matches(finding));
         run.note("doctor after %d ms: %s".formatted(millisSince(begun), findings));
+        if (row.sickness() == Sickness.EXCHANGED_ADDRESSES) {
+            // Two of three members cannot be found until their names follow, so the time counts from then.
+            heal.take();
+            begun = Instant.now();
+        }
         softly.assertThat(awaitService(begun, pushes, scrapes))
                 .as("pushes and scrapes succeed during the fault")
                 .isTrue();

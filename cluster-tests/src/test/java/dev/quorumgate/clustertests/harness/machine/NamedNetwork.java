@@ -14,7 +14,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 
 /**
@@ -25,8 +24,6 @@ public final class NamedNetwork implements Network {
     private static final String LOCALHOST = "127.0.0.1 localhost\n";
     /** Longer than the two seconds for which a node caches a name. */
     private static final Duration CACHES_EXPIRE = Duration.ofSeconds(3);
-
-    private static final Duration NAMES_FOLLOW = Duration.ofSeconds(3);
 
     private final NamespaceNetwork network;
     private final Path file;
@@ -85,17 +82,10 @@ public final class NamedNetwork implements Network {
                 .collect(Collectors.joining("", LOCALHOST, "")));
     }
 
-    /** Two nodes exchange their addresses now. The names follow three seconds later, which completes the result. */
-    public FutureTask<?> exchangeAddresses(ClusterNode one, ClusterNode other)
-            throws IOException, InterruptedException {
+    /** Two nodes exchange their addresses. Their names are wrong until {@link #publishNames}. */
+    public void exchangeAddresses(ClusterNode one, ClusterNode other) throws IOException, InterruptedException {
         network.exchangeSecondAddresses(one.name(), other.name());
-        FutureTask<?> followed = new FutureTask<>(() -> {
-            Waiting.until(Instant.now().plus(NAMES_FOLLOW));
-            publishNames();
-            return true;
-        });
-        new Thread(followed, "late-names").start();
-        return followed;
+        Waiting.until(Instant.now().plus(CACHES_EXPIRE));
     }
 
     /** No lookup may see half of the file. */
