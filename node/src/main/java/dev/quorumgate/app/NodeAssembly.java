@@ -292,16 +292,15 @@ final class NodeAssembly implements Closeable {
         HeapUse use = alarms.heapUse();
         services.metrics().showHeap(use, limits.pushes()::waiting);
         HttpServer http = parts.opened("HTTP", api.serve());
-        use.add(
-                HeapPlan.Part.CONNECTIONS,
-                () -> (long) http.connections() * limits.connections().bytesEach());
+        use.add(HeapPlan.Part.CONNECTIONS, http::connectionBytes);
         use.add(HeapPlan.Part.HEADERS, limits.headers()::usedBytes);
         use.add(HeapPlan.Part.PUSHES, limits.pushes()::usedBytes);
-        use.add(HeapPlan.Part.BODIES, limits.bodies()::usedBytes);
+        use.add(HeapPlan.Part.BODIES, limits.bodies().memory()::usedBytes);
         use.add(HeapPlan.Part.PARSING, parsing::usedBytes);
         if (config.otlp().grpcAddress().isPresent()) {
             parts.opened(
-                    "OTLP over gRPC", serveOtlp(api, config.otlp().grpcAddress().get()));
+                    "OTLP over gRPC",
+                    serveOtlp(api, http, config.otlp().grpcAddress().get()));
         }
         return http;
     }
@@ -511,9 +510,9 @@ final class NodeAssembly implements Closeable {
         }
     }
 
-    private static OtlpGrpcServer serveOtlp(NodeApi api, ListenAddress address) throws IOException {
+    private static OtlpGrpcServer serveOtlp(NodeApi api, HttpServer http, ListenAddress address) throws IOException {
         try {
-            return api.serveOtlp(address);
+            return api.serveOtlp(address, http);
         } catch (IOException | RuntimeException e) {
             throw FreeAddress.refusal("--otlp.grpc-listen-address", address, e);
         }

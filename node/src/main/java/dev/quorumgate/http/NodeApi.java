@@ -102,8 +102,8 @@ public final class NodeApi {
      *
      * @throws IOException if it cannot
      */
-    public OtlpGrpcServer serveOtlp(ListenAddress address) throws IOException {
-        return new OtlpGrpcServer(address, new OtlpReceiver(node.pushes()), admission, webConfig, web);
+    public OtlpGrpcServer serveOtlp(ListenAddress address, HttpServer http) throws IOException {
+        return new OtlpGrpcServer(address, new OtlpReceiver(node.pushes()), admission, webConfig, web, limits, http);
     }
 
     /** Serves the routes that store metrics to this process alone. */
@@ -133,8 +133,7 @@ public final class NodeApi {
     private void aroundEachRequest(JavalinConfig config, Cors cors) {
         CsrfCheck csrf = new CsrfCheck(web);
         AuthHandler auth = new AuthHandler(admission, web, limits.bodies());
-        config.jetty.modifyServer(
-                server -> server.insertHandler(new PushQueueHandler(limits.pushes(), auth::decideEarly)));
+        config.jetty.modifyServer(server -> server.insertHandler(new PushQueueHandler(limits, auth::decideEarly)));
         if (!web.trustedProxies().isEmpty()) {
             config.jetty.modifyHttpConfiguration(http -> http.addCustomizer(new TrustedProxies(web.trustedProxies())));
         }

@@ -144,7 +144,7 @@ public final class TestServer implements AutoCloseable {
         queue = setup.queue;
         bodies = new RequestBodies(
                 new BodyLimit(BODY_BYTES_MAX, false),
-                setup.bodyMemory / 4,
+                setup.arrivingMemory,
                 new RequestBodies.Pace(setup.grace, setup.bytesPerSecond, setup.slowAfter));
         NodeConfig.Web web = new NodeConfig.Web(
                 List.of(new ListenAddress(setup.host, 0)),
@@ -169,7 +169,7 @@ public final class TestServer implements AutoCloseable {
                         headers,
                         bodies,
                         setup.scrapes,
-                        new ServerLimits.Connections(10_000, setup.restingMax, 0, setup.idleTimeout)));
+                        new ServerLimits.Connections(10_000, setup.restingMax, 12 << 10, setup.idleTimeout)));
         server = api.serve();
     }
 
@@ -201,7 +201,7 @@ public final class TestServer implements AutoCloseable {
 
     /** Opens the port for OTLP over gRPC. */
     public OtlpGrpcServer serveOtlp() throws IOException {
-        return api.serveOtlp(new ListenAddress("localhost", 0));
+        return api.serveOtlp(new ListenAddress("localhost", 0), server);
     }
 
     /** Creates the admin service of the same node. It has only the calls about groups and rules. */
@@ -256,6 +256,7 @@ public final class TestServer implements AutoCloseable {
         private Optional<String> instance = Optional.empty();
         private String host = "localhost";
         private long bodyMemory = 64L << 20;
+        private long arrivingMemory = bodyMemory / 4;
         private Duration grace = RequestBodies.Pace.DEFAULT.grace();
         private long bytesPerSecond = RequestBodies.Pace.DEFAULT.bytesPerSecond();
         private Duration slowAfter = RequestBodies.Pace.DEFAULT.slowAfter();
@@ -363,6 +364,12 @@ public final class TestServer implements AutoCloseable {
         /** How many bytes of memory all bodies may take together. */
         public Setup bodyMemory(long bytes) {
             bodyMemory = bytes;
+            return arrivingMemory(bytes / 4);
+        }
+
+        /** The memory for bodies that have not arrived completely. */
+        public Setup arrivingMemory(long bytes) {
+            arrivingMemory = bytes;
             return this;
         }
 

@@ -14,6 +14,7 @@ import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * The sender of one request, whatever its protocol is.
@@ -22,7 +23,7 @@ import java.util.function.BooleanSupplier;
  * @param userNames the user of the password, or the names in a verified certificate; empty for an anonymous client
  * @param actor its name and address, as the audit log shows them
  * @param idempotencyKey marks the retries of this request
- * @param waited how long the request has waited for its turn
+ * @param waited how long the request has waited so far
  * @param isGone whether it has closed its connection; any thread may ask, and does not wait
  * @param executor continues the request after a wait. The thread that ends the wait serves all clients
  */
@@ -32,9 +33,19 @@ public record Client(
         Actor actor,
         RequestLine request,
         Optional<UUID> idempotencyKey,
-        Duration waited,
+        Supplier<Waited> waited,
         BooleanSupplier isGone,
         Executor executor) {
+    /**
+     * The waits of a request on this node. Both make it late.
+     *
+     * @param forTurn behind requests that the log had to store
+     * @param forMemory behind the bodies of other clients. That says nothing about the log, so it does not count for its timeout
+     */
+    public record Waited(Duration forTurn, Duration forMemory) {
+        public static final Waited NONE = new Waited(Duration.ZERO, Duration.ZERO);
+    }
+
     /** A client of the admin port, or the node itself. */
     public static Client operator(Actor actor) {
         return operator(actor, RequestLine.NONE, Optional.empty());
@@ -43,7 +54,7 @@ public record Client(
     public static Client operator(Actor actor, RequestLine request, Optional<UUID> idempotencyKey) {
         // Given the common pool itself, a future on a small machine starts a thread for each task.
         Executor executor = task -> ForkJoinPool.commonPool().execute(task);
-        return new Client(true, List.of(), actor, request, idempotencyKey, Duration.ZERO, () -> false, executor);
+        return new Client(true, List.of(), actor, request, idempotencyKey, () -> Waited.NONE, () -> false, executor);
     }
 
     /** Returns a hash, so that keys of any length take the same room. */

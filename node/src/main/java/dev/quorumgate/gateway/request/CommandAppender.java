@@ -66,14 +66,15 @@ public record CommandAppender(CommandLog log, PauseWatch pauses, Duration held) 
 
     private CompletableFuture<Outcome> appendUnlessAbandoned(Client client, Command command) {
         BooleanSupplier isGone = client.isGone();
+        Client.Waited waited = client.waited().get();
         if (client.isOperator() || !pauses.endedWithin(AFTER_A_PAUSE)) {
-            Moment begun = Moment.now().minus(client.waited());
-            return log.append(command, client.waited(), () -> !begun.isPast(held) || !isGone.getAsBoolean());
+            Moment begun = Moment.now().minus(waited.forTurn().plus(waited.forMemory()));
+            return log.append(command, waited.forTurn(), () -> !begun.isPast(held) || !isGone.getAsBoolean());
         }
         Executor later =
                 CompletableFuture.delayedExecutor(END_ARRIVES_MILLIS, TimeUnit.MILLISECONDS, client.executor());
         return CompletableFuture.runAsync(() -> {}, later)
-                .thenCompose(done -> log.append(command, client.waited(), () -> !isGone.getAsBoolean()));
+                .thenCompose(done -> log.append(command, waited.forTurn(), () -> !isGone.getAsBoolean()));
     }
 
     private static RequestException refusal(Client client, Throwable cause) {

@@ -1,63 +1,59 @@
 package dev.quorumgate.http.otlp;
 
 import dev.quorumgate.common.concurrent.Futures;
-import dev.quorumgate.gateway.push.MemoryBudget;
+import dev.quorumgate.gateway.push.RawBody;
 import dev.quorumgate.gateway.request.BodyLimit;
 import dev.quorumgate.gateway.request.Reason;
 import dev.quorumgate.gateway.request.RequestException;
+import dev.quorumgate.http.server.BodyMemory;
+import dev.quorumgate.http.server.PushQueue;
+import dev.quorumgate.http.server.ServerLimits;
 import dev.quorumgate.metrics.format.ByteBuilder;
 import io.grpc.Context;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/**
- * The request of one gRPC call on its way. gRPC limits only each message by itself, so this counts the bytes of all calls against one budget as
- * they arrive. Thread-safe.
- */
+/** The request of one gRPC call on its way. It waits for its memory and its turn like a body of HTTP. Thread-safe. */
 final class ArrivingMessage extends ServerStreamTracer {
     /** That of the present call. */
     static final Context.Key<ArrivingMessage> CURRENT = Context.key("arriving message");
 
-    /** Longer than the timeout of any SDK. */
+    /** Longer than the timeout of any SDK. The time in the queue does not count. */
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    /** A call and its headers, before any of its message has arrived. */
-    private static final int EACH_BYTES = 8 << 10;
+    /** A message begins with a flag for compression, and its length. */
+    private static final int PREFIX_BYTES = 5;
 
     private static final int BLOCK_BYTES = 8 << 10;
 
+    private final ByteBuffer prefix = ByteBuffer.allocate(PREFIX_BYTES);
+    private final CompletableFuture<Void> announced = new CompletableFuture<>();
     private final CompletableFuture<ByteBuilder> bytes = new CompletableFuture<>();
-    private final MemoryBudget.Share memory;
+    private final BodyMemory.Share memory;
+    private final PushQueue.Place place;
     private final BodyLimit limit;
-    private long wireBytes;
-    private boolean isOver;
+    private final Executor executor;
+    private volatile long length;
+    private volatile boolean isCompressed;
+    private long receivedBytes;
+    private boolean isAwaited;
 
-    ArrivingMessage(MemoryBudget budget, BodyLimit limit) {
-        this.memory = budget.share();
-        this.limit = limit;
-        Futures.whenDone(bytes.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS), (done, failure) -> release());
-        take(EACH_BYTES);
+    ArrivingMessage(ServerLimits limits, Executor executor) {
+        this.memory = limits.bodies().memory().share();
+        this.place = limits.pushes().place(memory, executor);
+        this.limit = limits.bodies().limit();
+        this.executor = executor;
     }
 
-    /** Returns the decompressed message. The future fails with {@link RequestException}, and goes on with this executor. */
-    CompletableFuture<ByteBuilder> bytes(Executor executor) {
-        return bytes.handleAsync(
-                (arrived, failure) -> {
-                    if (failure == null) {
-                        return arrived;
-                    }
-                    throw failure instanceof RequestException refusal
-                            ? refusal
-                            : new RequestException(
-                                    Reason.TIMEOUT, "the request arrived too slowly; nothing was stored");
-                },
-                executor);
+    PushQueue.Place place() {
+        return place;
     }
 
     @Override
@@ -65,32 +61,95 @@ final class ArrivingMessage extends ServerStreamTracer {
         return context.withValue(CURRENT, this);
     }
 
-    /** gRPC calls this on one thread. */
-    @Override
-    public void inboundWireSize(long more) {
-        wireBytes += more;
-        if (wireBytes > limit.bytes()) {
-            bytes.completeExceptionally(limit.refusal());
-        } else {
-            take(more);
+    /** Notes a frame, which gRPC keeps until the message is asked for. One thread calls this. */
+    void notice(ByteBuffer frame, boolean isLast) {
+        synchronized (this) {
+            receivedBytes += frame.remaining();
+            memory.received(frame.remaining());
+            awaitRest();
+        }
+        while (prefix.hasRemaining() && frame.hasRemaining()) {
+            prefix.put(frame.get());
+        }
+        if (!prefix.hasRemaining()) {
+            isCompressed = prefix.get(0) != 0;
+            length = Integer.toUnsignedLong(prefix.getInt(1));
+            if (length > limit.bytes()) {
+                fail(limit.refusal());
+            }
+            announced.complete(null);
+        }
+        if (isLast && !isComplete()) {
+            end("the call has ended before its request");
         }
     }
 
-    /** Reads the message, which gRPC has received completely and decompresses meanwhile. */
+    private synchronized boolean isComplete() {
+        return receivedBytes >= PREFIX_BYTES + length;
+    }
+
+    private synchronized void awaitRest() {
+        if (isAwaited && !isComplete()) {
+            memory.awaitClient(this::fail);
+        }
+    }
+
+    /** The future completes when the message has its memory, or with false if the call can only be refused. */
+    CompletableFuture<Boolean> makeRoom() {
+        return announced
+                .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                .thenCompose(known -> {
+                    place.announce(length, isCompressed);
+                    place.buffer(Math.min(length, ServerLimits.STREAM_WINDOW_BYTES));
+                    return isComplete() ? announced : memory.growTo(length, length);
+                })
+                .handle((room, failure) -> {
+                    if (failure != null) {
+                        fail(Futures.cause(failure));
+                    }
+                    return !bytes.isDone();
+                });
+    }
+
+    /** @param request asks gRPC for the message */
+    RawBody body(Runnable request) {
+        return new RawBody(isCompressed ? "gzip" : "", () -> {
+            place.requireTurn();
+            if (!bytes.isDone()) {
+                stepAsideUnlessComplete();
+                request.run();
+            }
+            return bytes.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                    .exceptionallyAsync(ArrivingMessage::refuse, executor)
+                    .thenCompose(all -> place.comeBack(all.length()).thenApply(turn -> all));
+        });
+    }
+
+    private synchronized void stepAsideUnlessComplete() {
+        if (!isComplete()) {
+            isAwaited = true;
+            awaitRest();
+            place.stepAside();
+        }
+    }
+
+    private static ByteBuilder refuse(Throwable failure) {
+        throw failure instanceof RequestException refusal
+                ? refusal
+                : new RequestException(Reason.TIMEOUT, "the request arrived too slowly; nothing was stored");
+    }
+
+    /** Copies the message, which gRPC has received completely. */
     void read(InputStream message) {
-        ByteBuilder all = new ByteBuilder(BLOCK_BYTES);
+        ByteBuilder all = new ByteBuilder((int) length);
         byte[] block = new byte[BLOCK_BYTES];
         try {
-            for (int length = message.read(block); length >= 0 && !bytes.isDone(); length = message.read(block)) {
-                if (length > limit.bytes() - all.length()) {
-                    bytes.completeExceptionally(limit.refusal());
-                }
-                take(length);
-                all.append(block, 0, length);
+            for (int count = message.read(block); count >= 0; count = message.read(block)) {
+                all.append(block, 0, count);
             }
             bytes.complete(all);
         } catch (IOException e) {
-            end("its compression is invalid: " + e.getMessage());
+            end("the request cannot be read: " + e.getMessage());
         }
     }
 
@@ -102,24 +161,14 @@ final class ArrivingMessage extends ServerStreamTracer {
     /** Gives up, unless the message has arrived. */
     void end(String why) {
         if (!bytes.isDone()) {
-            bytes.completeExceptionally(new RequestException(Reason.MALFORMED, why + "; nothing was stored"));
+            fail(new RequestException(Reason.MALFORMED, why + "; nothing was stored"));
         }
     }
 
-    private void take(long more) {
-        try {
-            synchronized (this) {
-                if (!isOver) {
-                    memory.take(more);
-                }
-            }
-        } catch (RequestException e) {
-            bytes.completeExceptionally(e);
+    private void fail(Throwable reason) {
+        if (bytes.completeExceptionally(reason)) {
+            announced.completeExceptionally(reason);
+            memory.close();
         }
-    }
-
-    private synchronized void release() {
-        isOver = true;
-        memory.close();
     }
 }

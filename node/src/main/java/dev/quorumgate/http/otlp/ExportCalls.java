@@ -3,12 +3,12 @@ package dev.quorumgate.http.otlp;
 import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.common.text.ControlCharacters;
 import dev.quorumgate.gateway.audit.Actor;
-import dev.quorumgate.gateway.push.RawBody;
 import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.Reason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.gateway.request.RequestLine;
 import dev.quorumgate.http.auth.Admission;
+import dev.quorumgate.http.server.PushQueue;
 import dev.quorumgate.http.server.TrustedProxies;
 import dev.quorumgate.metrics.parse.otlp.OtlpEncoding;
 import io.grpc.Grpc;
@@ -22,7 +22,6 @@ import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -35,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers the gRPC calls that export metrics. A message is asked for only once its client may push. */
+/** Answers the gRPC calls that export metrics. A message is asked for only once its client may push, and has its turn. */
 final class ExportCalls implements ServerCallHandler<InputStream, ExportMetricsServiceResponse> {
     private static final Logger logger = LoggerFactory.getLogger(ExportCalls.class);
 
@@ -65,17 +64,23 @@ final class ExportCalls implements ServerCallHandler<InputStream, ExportMetricsS
         ArrivingMessage message = ArrivingMessage.CURRENT.get();
         InetSocketAddress source = source(call, headers);
         String idempotencyKey = Objects.requireNonNullElse(headers.get(IDEMPOTENCY_KEY), "");
-        RawBody body = new RawBody("", () -> {
-            call.request(1);
-            return message.bytes(executor);
+        PushQueue.Place place = message.place();
+        CompletableFuture<Admission.Decision> decided = admission.decide(
+                headers.get(AUTHORIZATION), source.getAddress()::getHostAddress, () -> certificate(call));
+        CompletableFuture<Void> turn = new CompletableFuture<>();
+        CompletableFuture<ExportMetricsServiceResponse> response = turn.thenCompose(begun -> decided)
+                .thenCompose(decision -> receiver.export(
+                        client(decision, source, idempotencyKey, call, place),
+                        OtlpEncoding.PROTOBUF,
+                        message.body(() -> call.request(1))));
+        Futures.whenDone(response, (known, failure) -> {
+            place.leave();
+            answer(call, known, failure);
         });
-        CompletableFuture<ExportMetricsServiceResponse> response = admission
-                .decide(headers.get(AUTHORIZATION), source.getAddress()::getHostAddress, () -> certificate(call))
-                .thenComposeAsync(
-                        decision -> receiver.export(
-                                client(decision, source, idempotencyKey, call), OtlpEncoding.PROTOBUF, body),
-                        executor);
-        Futures.whenDone(response, (known, failure) -> answer(call, known, failure));
+        place.enter(
+                decided.thenApply(decision -> decision.denial().isEmpty()),
+                message::makeRoom,
+                () -> turn.complete(null));
         return new ServerCall.Listener<>() {
             @Override
             public void onMessage(InputStream bytes) {
@@ -90,7 +95,11 @@ final class ExportCalls implements ServerCallHandler<InputStream, ExportMetricsS
     }
 
     private Client client(
-            Admission.Decision decision, InetSocketAddress source, String idempotencyKey, ServerCall<?, ?> call) {
+            Admission.Decision decision,
+            InetSocketAddress source,
+            String idempotencyKey,
+            ServerCall<?, ?> call,
+            PushQueue.Place place) {
         decision.denial().ifPresent(denial -> {
             Status status = denial == Admission.Denial.NO_PASSWORD ? Status.UNAUTHENTICATED : Status.UNAVAILABLE;
             throw status.withDescription(denial.text()).asRuntimeException();
@@ -101,7 +110,7 @@ final class ExportCalls implements ServerCallHandler<InputStream, ExportMetricsS
                 Actor.of(decision.userNames(), source.getAddress().getHostAddress() + ":" + source.getPort()),
                 RequestLine.ofGrpc(call.getMethodDescriptor().getFullMethodName()),
                 Client.hashOfKey(idempotencyKey),
-                Duration.ZERO,
+                place::waited,
                 call::isCancelled,
                 executor);
     }

@@ -1,24 +1,24 @@
 package dev.quorumgate.http.otlp;
 
-import dev.quorumgate.cluster.model.HeapPlan;
 import dev.quorumgate.config.ListenAddress;
 import dev.quorumgate.config.NodeConfig;
-import dev.quorumgate.gateway.push.MemoryBudget;
-import dev.quorumgate.gateway.request.BodyLimit;
 import dev.quorumgate.http.auth.Admission;
+import dev.quorumgate.http.server.HttpServer;
 import dev.quorumgate.http.server.ServerLimits;
 import dev.quorumgate.http.server.TrustedProxies;
 import dev.quorumgate.http.server.jetty.StoppingConnector;
 import dev.quorumgate.http.webconfig.WebConfigFile;
 import io.grpc.Attributes;
+import io.grpc.Decompressor;
+import io.grpc.DecompressorRegistry;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.ServerStreamTracer;
 import io.grpc.ServerTransportFilter;
 import io.grpc.Status;
+import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiators;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -33,7 +33,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.security.GeneralSecurityException;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -45,9 +44,6 @@ public final class OtlpGrpcServer implements Closeable {
     private static final Logger logger = LoggerFactory.getLogger(OtlpGrpcServer.class);
 
     private static final int CALLS_PER_CONNECTION_MAX = 1000;
-
-    /** A client can send this much on a connection before the node has agreed to read it. */
-    private static final int WINDOW_BYTES = 64 << 10;
 
     private static final int THREADS =
             Math.max(2, Math.min(8, Runtime.getRuntime().availableProcessors()));
@@ -65,6 +61,19 @@ public final class OtlpGrpcServer implements Closeable {
         }
     };
 
+    /** Leaves a request compressed, for the same reason. */
+    private static final Decompressor STILL_GZIP = new Decompressor() {
+        @Override
+        public String getMessageEncoding() {
+            return "gzip";
+        }
+
+        @Override
+        public InputStream decompress(InputStream stream) {
+            return stream;
+        }
+    };
+
     private final EventLoopGroup network = new MultiThreadIoEventLoopGroup(
             THREADS / 2, new DefaultThreadFactory("otlp-network", true), NioIoHandler.newFactory());
     private final ThreadPoolExecutor workers = new ThreadPoolExecutor(
@@ -74,6 +83,7 @@ public final class OtlpGrpcServer implements Closeable {
     /**
      * Begins to listen.
      *
+     * @param http shares its limits with this port
      * @throws IOException if the address cannot be bound
      */
     public OtlpGrpcServer(
@@ -81,7 +91,9 @@ public final class OtlpGrpcServer implements Closeable {
             OtlpReceiver receiver,
             Admission admission,
             WebConfigFile webConfig,
-            NodeConfig.Web web)
+            NodeConfig.Web web,
+            ServerLimits limits,
+            HttpServer http)
             throws IOException {
         workers.allowCoreThreadTimeOut(true);
         NettyServerBuilder builder = NettyServerBuilder.forAddress(address.toSocketAddress())
@@ -93,10 +105,11 @@ public final class OtlpGrpcServer implements Closeable {
                         new ExportCalls(receiver, admission, new TrustedProxies(web.trustedProxies()), workers)))
                 .addService(refusing(TraceServiceGrpc.SERVICE_NAME, "traces"))
                 .addService(refusing(LogsServiceGrpc.SERVICE_NAME, "logs"));
-        limit(builder, receiver.service().settings().bodyBytesMax());
-        if (webConfig.state().tls().isPresent()) {
-            builder.protocolNegotiator(tls(webConfig));
-        }
+        MessageWatch watch = new MessageWatch(
+                webConfig.state().tls().isPresent() ? tls(webConfig) : InternalProtocolNegotiators.serverPlaintext(),
+                () -> new ArrivingMessage(limits, workers));
+        builder.protocolNegotiator(watch).addStreamTracerFactory(watch);
+        limit(builder, http);
         this.server = builder.build().start();
         logger.atInfo()
                 .addKeyValue("address", new ListenAddress(address.host(), port()))
@@ -126,22 +139,12 @@ public final class OtlpGrpcServer implements Closeable {
                 .build();
     }
 
-    private static void limit(NettyServerBuilder builder, int bodyBytesMax) {
-        HeapPlan plan = HeapPlan.ofThisProcess();
-        BodyLimit limit = BodyLimit.of(bodyBytesMax, plan);
-        // A message is held as it was sent, and then once more decompressed.
-        MemoryBudget arriving = new MemoryBudget(plan.bytesOf(HeapPlan.Part.BODIES), 3L * limit.bytes() + WINDOW_BYTES);
+    private static void limit(NettyServerBuilder builder, HttpServer http) {
         // ArrivingMessage has the real limit. That of gRPC would close the whole connection.
         builder.maxInboundMessageSize(Integer.MAX_VALUE)
-                .addStreamTracerFactory(new ServerStreamTracer.Factory() {
-                    @Override
-                    public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
-                        return new ArrivingMessage(arriving, limit);
-                    }
-                })
-                .addTransportFilter(new ConnectionLimit(
-                        ServerLimits.Connections.of(plan, true).max()))
-                .flowControlWindow(WINDOW_BYTES)
+                .decompressorRegistry(DecompressorRegistry.getDefaultInstance().with(STILL_GZIP, true))
+                .addTransportFilter(new ConnectionLimit(http))
+                .flowControlWindow(ServerLimits.STREAM_WINDOW_BYTES)
                 .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
                 .maxConnectionIdle(ServerLimits.IDLE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                 .permitKeepAliveTime(5, TimeUnit.SECONDS)
@@ -162,16 +165,15 @@ public final class OtlpGrpcServer implements Closeable {
     private static final class ConnectionLimit extends ServerTransportFilter {
         private static final Attributes.Key<Boolean> COUNTED = Attributes.Key.create("counted");
 
-        private final Semaphore room;
+        private final HttpServer http;
 
-        /** @param max a connection of gRPC takes as much memory as one with TLS on the web server */
-        ConnectionLimit(int max) {
-            this.room = new Semaphore(max);
+        ConnectionLimit(HttpServer http) {
+            this.http = http;
         }
 
         @Override
         public Attributes transportReady(Attributes attributes) {
-            if (!room.tryAcquire()) {
+            if (!http.lendConnection()) {
                 throw Status.UNAVAILABLE.withDescription("too many connections").asRuntimeException();
             }
             return attributes.toBuilder().set(COUNTED, true).build();
@@ -180,7 +182,7 @@ public final class OtlpGrpcServer implements Closeable {
         @Override
         public void transportTerminated(@Nullable Attributes attributes) {
             if (attributes != null && attributes.get(COUNTED) != null) {
-                room.release();
+                http.returnConnection();
             }
         }
     }

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.eclipse.jetty.ee10.servlet.ServletContextHandler;
 import org.eclipse.jetty.http.HttpCompliance;
@@ -54,6 +55,9 @@ public final class HttpServer implements Closeable {
     private final Javalin javalin;
     private final List<ServerConnector> connectors = new ArrayList<>();
     private final Optional<TlsServer> tls;
+
+    /** Connections of the port for gRPC, which has the same share of the heap. */
+    private final AtomicInteger guests = new AtomicInteger();
 
     /** @param passed the socket to use instead of the configured addresses */
     HttpServer(
@@ -187,7 +191,44 @@ public final class HttpServer implements Closeable {
     }
 
     private boolean hasRoom() {
-        return connections() < limits.connections().restingMax();
+        return connections() < limits.connections().restingMax() - placesOf(guests.get()) / 4 * 3;
+    }
+
+    /** Gives the memory for a connection to another port, if there is any. A quarter always remains for this server. */
+    public synchronized boolean lendConnection() {
+        int lent = placesOf(guests.get() + 1);
+        boolean fits = lent <= limits.connections().restingMax()
+                && connections() + lent < limits.connections().max();
+        if (fits) {
+            leaveRoomFor(guests.incrementAndGet());
+        }
+        return fits;
+    }
+
+    /** Undoes a successful {@link #lendConnection}. */
+    public synchronized void returnConnection() {
+        leaveRoomFor(guests.decrementAndGet());
+    }
+
+    private void leaveRoomFor(int guestCount) {
+        connectors
+                .get(0)
+                .getServer()
+                .getBean(NetworkConnectionLimit.class)
+                .setMaxNetworkConnectionCount(limits.connections().max() - placesOf(guestCount));
+    }
+
+    /** A connection of gRPC takes as much memory as one with TLS. */
+    private int placesOf(int guestCount) {
+        return guestCount
+                * ServerLimits.Connections.TLS_BYTES
+                / limits.connections().bytesEach();
+    }
+
+    /** The estimated memory of all connections, including lent ones. */
+    public long connectionBytes() {
+        return (long) (connections() + placesOf(guests.get()))
+                * limits.connections().bytesEach();
     }
 
     /** The number of open connections, including idle ones. */

@@ -1,6 +1,7 @@
 package dev.quorumgate.http.server;
 
 import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.Reason;
 import dev.quorumgate.gateway.request.RequestException;
 import java.time.Duration;
@@ -9,6 +10,7 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /**
  * Lets requests that write wait for their turn, in the order of their arrival. A waiting request has no thread, and only its headers have been
@@ -40,6 +42,7 @@ public final class PushQueue {
     private final Queue<Place> ready = new PriorityQueue<>(Comparator.comparingLong(place -> place.number));
     private long arrivals;
     private int waiting;
+    private long bufferedBytes;
     private int underWay;
     private long usedBytes;
 
@@ -55,10 +58,17 @@ public final class PushQueue {
         this.waitingMax = waitingMax;
     }
 
+    /** Creates the place of a request, which frees the memory of its body at the end. */
+    public Place place(BodyMemory.Share body, Executor executor) {
+        return new Place(body, executor);
+    }
+
     /** The place of one request. */
     public final class Place {
         private final Executor executor;
-        private final boolean isCompressed;
+        private final BodyMemory.Share body;
+        private boolean isCompressed;
+        private long buffered;
         private long number;
         private long readyNanos;
         private Duration waited = Duration.ZERO;
@@ -68,11 +78,41 @@ public final class PushQueue {
         private boolean isCounted;
         private boolean isOver;
 
-        /** @param announcedBytes the length of the body; negative if it is unknown */
-        Place(long announcedBytes, boolean isCompressed, Executor executor) {
+        private Place(BodyMemory.Share body, Executor executor) {
+            this.body = body;
+            this.executor = executor;
+        }
+
+        BodyMemory.Share body() {
+            return body;
+        }
+
+        /**
+         * Describes the body, before the turn.
+         *
+         * @param announcedBytes its length; negative if that is unknown
+         */
+        public void announce(long announcedBytes, boolean isCompressed) {
             this.isCompressed = isCompressed;
             this.bytes = bytesFor(announcedBytes > ANNOUNCED_MAX ? 0 : Math.max(0, announcedBytes));
-            this.executor = executor;
+        }
+
+        /**
+         * Counts bytes that the client may send before its turn, as with HTTP/2. They use the memory of empty places in the queue.
+         *
+         * @throws RequestException if there are too few of these
+         */
+        public void buffer(long earlyBytes) {
+            synchronized (PushQueue.this) {
+                long each = ServerLimits.Connections.PLAIN_BYTES;
+                if (earlyBytes > each) {
+                    if (waiting + (bufferedBytes + earlyBytes) / each > waitingMax) {
+                        throw full(waiting - 1);
+                    }
+                    buffered = earlyBytes;
+                    bufferedBytes += buffered;
+                }
+            }
         }
 
         private long bytesFor(long bodyBytes) {
@@ -84,8 +124,10 @@ public final class PushQueue {
          * Handles the request when it is its turn. A request that will only be refused is handled at once.
          *
          * @param isAdmitted completes when its password has been checked
+         * @param makeRoom called after that. Its result completes when the body may be read, or with false if it will not be
          */
-        void enter(CompletableFuture<Boolean> isAdmitted, Runnable handle) {
+        public void enter(
+                CompletableFuture<Boolean> isAdmitted, Supplier<CompletableFuture<Boolean>> makeRoom, Runnable handle) {
             synchronized (PushQueue.this) {
                 isRefused = waiting >= waitingMax;
                 waiting += isRefused ? 0 : 1;
@@ -95,8 +137,10 @@ public final class PushQueue {
                 handle.run();
                 return;
             }
-            Futures.whenDone(isAdmitted, (admitted, failure) -> {
-                if (Boolean.TRUE.equals(admitted)) {
+            CompletableFuture<Boolean> needsTurn =
+                    isAdmitted.thenCompose(admitted -> admitted ? makeRoom.get() : isAdmitted);
+            Futures.whenDone(needsTurn, (needed, failure) -> {
+                if (Boolean.TRUE.equals(needed)) {
                     line(handle);
                 } else {
                     skip(handle);
@@ -115,57 +159,79 @@ public final class PushQueue {
 
         private void skip(Runnable action) {
             synchronized (PushQueue.this) {
-                waiting--;
+                stopWaiting();
             }
             executor.execute(action);
+        }
+
+        private void stopWaiting() {
+            waiting--;
+            bufferedBytes -= buffered;
+            buffered = 0;
         }
 
         private void start() {
             synchronized (PushQueue.this) {
                 isStarting = false;
-                waited = Duration.ofNanos(System.nanoTime() - readyNanos);
+                waited = waited.plusNanos(System.nanoTime() - readyNanos);
             }
             startNext();
             handle.run();
         }
 
-        /** Returns how long the request has waited for its turn. */
-        Duration waited() {
-            return waited;
+        public Client.Waited waited() {
+            return new Client.Waited(waited, Duration.ofNanos(body.pausedNanos()));
         }
 
         /** Fails with {@link RequestException} if the queue was full. */
-        void requireTurn() {
+        public void requireTurn() {
             if (isRefused) {
-                throw new RequestException(
-                        Reason.UNAVAILABLE,
-                        waitingMax + " other pushes are waiting on this node; nothing was stored, try again soon");
+                throw full(waitingMax);
             }
         }
 
         /** Lets others go on while the request waits for its client. */
-        void stepAside() {
+        public void stepAside() {
             synchronized (PushQueue.this) {
                 count(false);
             }
             startNext();
         }
 
-        /** Counts the request with the body that it really has. That may exceed the limit, and then others wait longer. */
-        void hold(int bodyBytes) {
+        /**
+         * Counts the request with the body that it really has. If it has stepped aside, it waits for another turn, ahead of later requests. It
+         * keeps the memory of its body until then, so bodies are read no faster than they are stored.
+         */
+        public CompletableFuture<Void> comeBack(int bodyBytes) {
+            boolean goesOn;
             synchronized (PushQueue.this) {
+                // A short body cannot be paused, so its memory must be free for the next one.
+                goesOn = isCounted || bodyBytes <= RequestBodies.BRIEF_MAX;
                 count(false);
                 bytes = bytesFor(bodyBytes);
-                count(!isOver);
+                count(goesOn && !isOver);
+                waiting += goesOn ? 0 : 1;
             }
+            CompletableFuture<Void> turn = new CompletableFuture<>();
+            Runnable goOn = () -> {
+                body.close();
+                turn.complete(null);
+            };
+            if (goesOn) {
+                goOn.run();
+            } else {
+                line(goOn);
+            }
+            return turn;
         }
 
         /** Frees the place for good. It may be called more than once. */
-        void leave() {
+        public void leave() {
             synchronized (PushQueue.this) {
                 isOver = true;
                 count(false);
             }
+            body.close();
             startNext();
         }
 
@@ -176,6 +242,12 @@ public final class PushQueue {
                 usedBytes += counts ? bytes : -bytes;
             }
         }
+    }
+
+    private static RequestException full(int others) {
+        return new RequestException(
+                Reason.UNAVAILABLE,
+                others + " other pushes are waiting on this node; nothing was stored, try again soon");
     }
 
     private void startNext() {
@@ -189,9 +261,9 @@ public final class PushQueue {
                 return;
             }
             ready.remove();
-            waiting--;
+            next.stopWaiting();
             isStarting = true;
-            next.count(true);
+            next.count(!next.isOver);
         }
         next.executor.execute(next::start);
     }

@@ -17,11 +17,13 @@ public final class PushQueueHandler extends Handler.Wrapper {
     private static final String PLACE = PushQueue.Place.class.getName();
 
     private final PushQueue queue;
+    private final RequestBodies bodies;
     private final Function<Request, CompletableFuture<Boolean>> admission;
 
     /** @param admission checks the password of a request, so that the wait for that is cheap as well */
-    public PushQueueHandler(PushQueue queue, Function<Request, CompletableFuture<Boolean>> admission) {
-        this.queue = queue;
+    public PushQueueHandler(ServerLimits limits, Function<Request, CompletableFuture<Boolean>> admission) {
+        this.queue = limits.pushes();
+        this.bodies = limits.bodies();
         this.admission = admission;
     }
 
@@ -30,16 +32,17 @@ public final class PushQueueHandler extends Handler.Wrapper {
         if (!writes(request)) {
             return super.handle(request, response, callback);
         }
-        PushQueue.Place place = queue
-        .new Place(
-                request.getLength(),
-                request.getHeaders().contains(HttpHeader.CONTENT_ENCODING),
+        PushQueue.Place place = queue.place(
+                bodies.memory().share(),
                 request.getConnectionMetaData().getConnector().getExecutor());
+        place.announce(request.getLength(), request.getHeaders().contains(HttpHeader.CONTENT_ENCODING));
         // A request that waits is not idle. Jetty would fail it, and after half a second if the node is stopping.
         request.addIdleTimeoutListener(timeout -> false);
         request.setAttribute(PLACE, place);
         place.enter(
-                admission.apply(request), () -> handleNow(request, response, Callback.from(place::leave, callback)));
+                admission.apply(request),
+                () -> bodies.makeRoom(request, place).thenApply(room -> true),
+                () -> handleNow(request, response, Callback.from(place::leave, callback)));
         return true;
     }
 

@@ -1,5 +1,6 @@
 package dev.quorumgate.http.server;
 
+import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.gateway.push.RawBody;
 import dev.quorumgate.gateway.request.BodyLimit;
 import dev.quorumgate.gateway.request.Reason;
@@ -9,16 +10,13 @@ import io.javalin.http.Context;
 import io.javalin.http.Header;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.LinkedHashSet;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpVersion;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.util.NanoTime;
@@ -26,8 +24,7 @@ import org.eclipse.jetty.util.thread.Scheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads request bodies as they arrive. No thread waits for them, and all of them share a limited amount of memory: when it is used up, the
- * slowest body gives way if it is too slow, and otherwise the one that needs more.
+ * Reads request bodies as they arrive. No thread waits for them, and all of them share the {@link BodyMemory}.
  *
  * <p>Jetty's own handlers for this (EagerContentHandler, SizeLimitHandler, MinimumDataRateHandler) limit each request by itself. But a node
  * runs out of memory by the sum of them, when thousands of clients each send most of a body and then stop. They also read the body of a client
@@ -40,11 +37,10 @@ public final class RequestBodies {
     /** Memory for an announced body is allocated at once up to this size. */
     private static final int FIRST_CAPACITY_MAX = 64 << 10;
 
-    /** The time that a client with a good connection, of 256 KiB per second, needs for a byte. */
-    static final long NANOS_PER_BYTE = TimeUnit.SECONDS.toNanos(1) / (256 << 10);
+    /** A body of up to this size is never paused. TCP sends about so much at once, so it has usually arrived with its headers. */
+    static final int BRIEF_MAX = 16 << 10;
 
-    /** A request, its streams and buffers, before any of its body has arrived. */
-    private static final long EACH_BYTES = 16 << 10;
+    private static final CompletableFuture<Void> NOW = CompletableFuture.completedFuture(null);
 
     private static final String ARRIVING = RequestBodies.class.getName();
 
@@ -53,32 +49,27 @@ public final class RequestBodies {
      *
      * @param grace time for any body
      * @param bytesPerSecond after that, on average
-     * @param slowAfter how far a body may fall behind a good connection; if it is slower, it may be refused in favour of others
+     * @param slowAfter how far a body may fall behind that rate; if it is slower, it may be refused in favour of others
      */
     public record Pace(Duration grace, long bytesPerSecond, Duration slowAfter) {
         /** A body of 8 MiB may take five minutes. */
         public static final Pace DEFAULT = new Pace(Duration.ofSeconds(30), 32 << 10, Duration.ofSeconds(2));
 
-        private long nanos(long bytes) {
-            return grace.toNanos() + TimeUnit.SECONDS.toNanos(1) * bytes / bytesPerSecond;
+        long nanosFor(long bytes) {
+            return TimeUnit.SECONDS.toNanos(1) * bytes / bytesPerSecond;
         }
     }
 
     private final BodyLimit limit;
-    private final long memoryBytes;
+    private final BodyMemory memory;
     private final Pace pace;
-
-    /** Bodies that are kept and have not arrived completely. */
-    private final Set<Kept> waiting = new LinkedHashSet<>();
-
-    private long waitingBytes;
 
     /**
      * @param memoryBytes for all bodies that have not arrived completely
      */
     public RequestBodies(BodyLimit limit, long memoryBytes, Pace pace) {
         this.limit = limit;
-        this.memoryBytes = memoryBytes;
+        this.memory = new BodyMemory(memoryBytes, pace);
         this.pace = pace;
     }
 
@@ -91,20 +82,56 @@ public final class RequestBodies {
         return new RawBody(Requests.header(ctx, Header.CONTENT_ENCODING), () -> read(request));
     }
 
-    private CompletableFuture<ByteBuilder> read(Request request) {
+    public BodyLimit limit() {
+        return limit;
+    }
+
+    public BodyMemory memory() {
+        return memory;
+    }
+
+    /** Waits for the first memory of a body. That happens before its turn, because a request takes far less memory outside of Javalin. */
+    CompletableFuture<Void> makeRoom(Request request, PushQueue.Place place) {
+        long announced = announced(request);
+        return isBrief(announced) || announced > limit.bytes()
+                ? NOW
+                : place.body().growTo(firstCapacity(announced), announced);
+    }
+
+    private static long announced(Request request) {
         boolean isChunked = request.getHeaders().contains(HttpHeader.TRANSFER_ENCODING); // then a length does not count
-        long announced = isChunked ? 0 : Math.max(0, request.getLength());
+        boolean isStream = request.getLength() < 0
+                && request.getConnectionMetaData().getHttpVersion() == HttpVersion.HTTP_2
+                && (request.getMethod().equals("PUT") || request.getMethod().equals("POST"));
+        return isChunked || isStream ? BodyMemory.UNKNOWN : Math.max(0, request.getLength());
+    }
+
+    private static boolean isBrief(long announced) {
+        return announced != BodyMemory.UNKNOWN && announced <= BRIEF_MAX;
+    }
+
+    private static int firstCapacity(long announced) {
+        return (int) Math.min(Math.max(0, announced), FIRST_CAPACITY_MAX);
+    }
+
+    private CompletableFuture<ByteBuilder> read(Request request) {
+        Optional<PushQueue.Place> place = PushQueueHandler.placeOf(request);
+        long announced = announced(request);
         try {
-            PushQueueHandler.placeOf(request).ifPresent(PushQueue.Place::requireTurn);
+            place.ifPresent(PushQueue.Place::requireTurn);
         } catch (RequestException full) {
             return CompletableFuture.failedFuture(full);
         }
         if (announced > limit.bytes()) {
             return CompletableFuture.failedFuture(limit.refusal());
         }
-        Kept body = new Kept(request, (int) Math.min(announced, FIRST_CAPACITY_MAX));
+        Kept body = new Kept(request, announced, place);
         body.run();
-        return body.arrived.thenApply(done -> body.bytes);
+        return body.arrived
+                .thenCompose(done ->
+                        place.map(own -> own.comeBack(body.bytes.length())).orElse(NOW))
+                .whenComplete((turn, failure) -> body.share.close())
+                .thenApply(turn -> body.bytes);
     }
 
     /**
@@ -145,7 +172,7 @@ public final class RequestBodies {
     /** A body on its way. */
     private abstract class Arriving implements Runnable {
         final CompletableFuture<Void> arrived = new CompletableFuture<>();
-        final long begun = NanoTime.now();
+        private final long begun = NanoTime.now();
         private final Request request;
         // Asked for now: a request that is answered has neither.
         private final Scheduler scheduler;
@@ -154,6 +181,9 @@ public final class RequestBodies {
         private boolean hasWaited;
         private boolean isOver;
         private Scheduler.@Nullable Task timer;
+
+        /** A part that was read, and waits for its memory. */
+        private Content.@Nullable Chunk held;
 
         Arriving(Request request) {
             this.request = request;
@@ -164,11 +194,21 @@ public final class RequestBodies {
         /** Takes a part of the body, or throws {@link RequestException}. */
         abstract void take(ByteBuffer part);
 
-        /** Called before the first wait, with what has arrived so far; may throw {@link RequestException}. */
+        /** Called before the first wait, with what has arrived so far. */
         abstract void beginToWait();
 
-        /** Called once. */
-        void end() {}
+        /** Asks for the memory to take a part, or throws {@link RequestException}. Reading pauses until the future completes. */
+        CompletableFuture<Void> roomFor(int partBytes) {
+            return NOW;
+        }
+
+        /** Called before each wait for the client; may throw {@link RequestException}. */
+        void awaitClient() {}
+
+        /** Returns the time that does not count against the client. */
+        long pausedNanos() {
+            return 0;
+        }
 
         /** Reads what is there. Called again by the web server when there is more. */
         @Override
@@ -181,8 +221,6 @@ public final class RequestBodies {
                 request.removeAttribute(ARRIVING);
                 try {
                     if (!readAvailable()) {
-                        request.setAttribute(ARRIVING, this);
-                        request.demand(this);
                         return;
                     }
                 } catch (Throwable e) { // of the client, or ours: either way there is a response
@@ -202,7 +240,7 @@ public final class RequestBodies {
 
         /** Stops reading. */
         final void giveUp(Throwable reason) {
-            // Not on this thread, which may hold the lock of all bodies.
+            // Not on this thread, which may hold the lock of another body.
             pool.execute(() -> {
                 synchronized (this) {
                     if (isOver) {
@@ -215,10 +253,18 @@ public final class RequestBodies {
         }
 
         private boolean readAvailable() throws Throwable {
-            for (Content.Chunk chunk = request.read(); chunk != null; chunk = request.read()) {
+            for (Content.Chunk chunk = held == null ? request.read() : held; chunk != null; chunk = request.read()) {
                 if (Content.Chunk.isFailure(chunk)) {
                     throw incomplete(chunk.getFailure());
                 }
+                held = chunk;
+                CompletableFuture<Void> room = roomFor(chunk.remaining());
+                if (!room.isDone()) {
+                    noteWait();
+                    Futures.whenDone(room, (done, failure) -> pool.execute(this));
+                    return false;
+                }
+                held = null;
                 length += chunk.remaining();
                 try {
                     take(chunk.getByteBuffer());
@@ -229,16 +275,23 @@ public final class RequestBodies {
                     return true;
                 }
             }
+            awaitClient();
+            noteWait();
+            request.setAttribute(ARRIVING, this);
+            request.demand(this);
+            return false;
+        }
+
+        private void noteWait() {
             if (!hasWaited) {
                 hasWaited = true;
                 beginToWait();
                 watch();
             }
-            return false;
         }
 
         private synchronized void watch() {
-            long left = pace.nanos(length) - NanoTime.since(begun);
+            long left = pace.grace().toNanos() + pace.nanosFor(length) + pausedNanos() - NanoTime.since(begun);
             if (!isOver && left > 0) {
                 timer = scheduler.schedule(this::watch, left, TimeUnit.NANOSECONDS);
             } else {
@@ -251,7 +304,9 @@ public final class RequestBodies {
             if (started != null) {
                 started.cancel();
             }
-            end();
+            if (held != null) {
+                held.release();
+            }
             if (failure == null) {
                 arrived.complete(null);
             } else {
@@ -261,47 +316,63 @@ public final class RequestBodies {
     }
 
     private final class Kept extends Arriving {
-        private final ByteBuilder bytes;
+        private final long announced;
         private final Optional<PushQueue.Place> place;
-        private long usedBytes;
-        private long latest = begun;
-        private boolean isWaiting;
+        private final BodyMemory.Share share;
+        private final long pausedBeforeNanos;
+        private ByteBuilder bytes;
 
-        Kept(Request request, int capacity) {
+        Kept(Request request, long announced, Optional<PushQueue.Place> place) {
             super(request);
-            this.bytes = new ByteBuilder(capacity);
-            this.place = PushQueueHandler.placeOf(request);
+            this.announced = announced;
+            this.place = place;
+            this.share = place.map(PushQueue.Place::body).orElseGet(memory::share);
+            this.pausedBeforeNanos = share.pausedNanos();
+            this.bytes = new ByteBuilder(firstCapacity(announced));
+        }
+
+        @Override
+        CompletableFuture<Void> roomFor(int partBytes) {
+            if (partBytes > limit.bytes() - bytes.length()) {
+                throw limit.refusal();
+            }
+            share.received(partBytes);
+            return isBrief(announced) ? NOW : share.growTo(capacityFor(partBytes), announced);
+        }
+
+        /** The array doubles when it is full, up to the length of the body. */
+        private int capacityFor(int partBytes) {
+            int needed = bytes.length() + partBytes;
+            int capacity = bytes.array().length;
+            long most = announced >= needed ? announced : limit.bytes();
+            return needed <= capacity ? capacity : (int) Math.min(most, Math.max(needed, 2L * capacity));
         }
 
         @Override
         void take(ByteBuffer part) {
-            if (part.remaining() > limit.bytes() - bytes.length()) {
-                throw limit.refusal();
-            }
-            if (isWaiting) {
-                use(this, 2L * part.remaining()); // the array doubles when it is full
+            int capacity = capacityFor(part.remaining());
+            if (capacity > bytes.array().length) {
+                bytes = new ByteBuilder(capacity).append(bytes.array(), 0, bytes.length());
             }
             bytes.append(part);
         }
 
         @Override
         void beginToWait() {
-            isWaiting = true;
             place.ifPresent(PushQueue.Place::stepAside);
-            use(this, EACH_BYTES + Math.max(bytes.array().length, 2L * bytes.length()));
         }
 
         @Override
-        void end() {
-            place.ifPresent(own -> own.hold(bytes.length()));
-            if (isWaiting) {
-                release(this);
+        void awaitClient() {
+            if (isBrief(announced)) {
+                share.takeNow(bytes.array().length);
             }
+            share.awaitClient(this::giveUp);
         }
 
-        /** How far it is behind a good connection, or the time since the latest part arrived. */
-        private long behindNanos() {
-            return Math.max(NanoTime.since(begun) - usedBytes / 2 * NANOS_PER_BYTE, NanoTime.since(latest));
+        @Override
+        long pausedNanos() {
+            return share.pausedNanos() - pausedBeforeNanos;
         }
     }
 
@@ -326,45 +397,6 @@ public final class RequestBodies {
         @Override
         void beginToWait() {
             sent = respond.get(); // nothing of the body is kept, so any number of them may wait
-        }
-    }
-
-    /** Gives more memory to a body that waits for the rest of it, or throws {@link RequestException}. */
-    private synchronized void use(Kept body, long bytes) {
-        waiting.add(body);
-        body.usedBytes += bytes;
-        body.latest = NanoTime.now();
-        waitingBytes += bytes;
-        // Small bodies find some room beside large ones.
-        long room = body.usedBytes <= memoryBytes / 64 ? memoryBytes / 8 * 9 : memoryBytes;
-        while (waitingBytes > room && waiting.size() > 1) {
-            Kept slowest = Collections.max(waiting, Comparator.comparing(Kept::behindNanos));
-            Kept loser = slowest.behindNanos() > pace.slowAfter.toNanos() ? slowest : body;
-            release(loser);
-            RequestException refusal = new RequestException(
-                    Reason.UNAVAILABLE,
-                    "other requests use all memory for slow bodies; nothing was stored, send it again");
-            if (loser == body) {
-                throw refusal;
-            }
-            loser.giveUp(refusal);
-        }
-    }
-
-    /** The memory of the bodies that have not arrived completely. */
-    public synchronized long usedBytes() {
-        return waitingBytes;
-    }
-
-    /** How many bodies have not arrived completely. */
-    public synchronized int waiting() {
-        return waiting.size();
-    }
-
-    private synchronized void release(Kept body) {
-        if (waiting.remove(body)) {
-            waitingBytes -= body.usedBytes;
-            body.usedBytes = 0;
         }
     }
 

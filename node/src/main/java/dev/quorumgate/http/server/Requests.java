@@ -9,7 +9,6 @@ import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.view.Groups;
 import io.javalin.http.Context;
 import io.javalin.http.Header;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -90,13 +89,14 @@ public final class Requests {
     /** The client of a write. Its request continues on the threads that read requests, which are usually awake already. */
     public static Client client(Context ctx) {
         Request request = sent(ctx);
+        Optional<PushQueue.Place> place = PushQueueHandler.placeOf(request);
         return new Client(
                 false,
                 userNames(ctx),
                 Actor.of(userNames(ctx), source(ctx)),
                 new RequestLine(method(ctx), rawPath(ctx), Objects.requireNonNullElse(ctx.queryString(), "")),
                 Client.hashOfKey(header(ctx, "Idempotency-Key")),
-                PushQueueHandler.placeOf(request).map(PushQueue.Place::waited).orElse(Duration.ZERO),
+                () -> place.map(PushQueue.Place::waited).orElse(Client.Waited.NONE),
                 PeekingEndPoint.hasClientGone(request),
                 request.getConnectionMetaData().getConnector().getExecutor());
     }

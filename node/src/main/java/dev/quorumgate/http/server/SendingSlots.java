@@ -16,6 +16,9 @@ import org.eclipse.jetty.util.NanoTime;
  * client is aborted if that client is too slow, so that it does not delay others. Thread-safe.
  */
 public final class SendingSlots {
+    /** The time that a client with a good connection, of 256 KiB per second, needs for a byte. */
+    private static final long NANOS_PER_BYTE = Duration.ofSeconds(1).toNanos() / (256 << 10);
+
     /** How far a client may fall behind a good connection before its response may be aborted. */
     public static final Duration SLOW_AFTER = Duration.ofSeconds(2);
 
@@ -108,8 +111,7 @@ public final class SendingSlots {
             } finally {
                 synchronized (SendingSlots.this) {
                     isSending = false;
-                    behindNanos = Math.max(
-                            0, behindNanos + NanoTime.since(sendingSince) - bytes * RequestBodies.NANOS_PER_BYTE);
+                    behindNanos = Math.max(0, behindNanos + NanoTime.since(sendingSince) - bytes * NANOS_PER_BYTE);
                 }
             }
         }

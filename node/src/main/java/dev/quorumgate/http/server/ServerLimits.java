@@ -35,6 +35,9 @@ public record ServerLimits(
     /** As Go's server has it: a grouping key may be long. */
     static final int REQUEST_HEADER_BYTES_MAX = 1 << 20;
 
+    /** A client of HTTP/2 or gRPC can send this much of a body before the node reads it. */
+    public static final int STREAM_WINDOW_BYTES = 64 << 10;
+
     public static final Duration IDLE_TIMEOUT = Duration.ofMinutes(2);
 
     /**
@@ -47,8 +50,8 @@ public record ServerLimits(
      */
     public record Connections(int max, int restingMax, int bytesEach, Duration idleTimeout) {
         private static final int MAX = 16_000;
-        private static final int PLAIN_BYTES = 3584;
-        private static final int TLS_BYTES = 12 << 10;
+        static final int PLAIN_BYTES = 3584;
+        static final int TLS_BYTES = 12 << 10;
 
         public static Connections of(HeapPlan plan, boolean hasTls) {
             int bytesEach = hasTls ? TLS_BYTES : PLAIN_BYTES;

@@ -108,6 +108,9 @@ final class TlsServer {
     private static HTTP2ServerConnectionFactory http2(HttpConfiguration http) {
         HTTP2ServerConnectionFactory factory = new HTTP2ServerConnectionFactory(http);
         factory.removeBean(factory.getBean(SessionContainer.class));
+        // Paused bodies must not use up the window of their connection, which Jetty renews when half of it is read.
+        factory.setInitialStreamRecvWindow(ServerLimits.STREAM_WINDOW_BYTES);
+        factory.setInitialSessionRecvWindow(2 * factory.getMaxConcurrentStreams() * ServerLimits.STREAM_WINDOW_BYTES);
         ResetControl.addTo(factory);
         return factory;
     }

@@ -13,7 +13,6 @@ import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.PushRules;
-import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -76,7 +75,14 @@ class AuditLogTest {
             Command command, CompletableFuture<Outcome> first, CompletableFuture<Outcome> second) {
         Iterator<CompletableFuture<Outcome>> outcomes = List.of(first, second).iterator();
         Client client = new Client(
-                true, List.of(), ACTOR, RequestLine.NONE, Optional.empty(), Duration.ZERO, () -> false, Runnable::run);
+                true,
+                List.of(),
+                ACTOR,
+                RequestLine.NONE,
+                Optional.empty(),
+                () -> Client.Waited.NONE,
+                () -> false,
+                Runnable::run);
         return new CommandAppender((step, waited, isWanted) -> outcomes.next()).append(client, command);
     }
 

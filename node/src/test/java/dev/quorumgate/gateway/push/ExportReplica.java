@@ -66,7 +66,7 @@ public final class ExportReplica implements GroupsReader {
                 Actor.of(List.of(), "host:1"),
                 RequestLine.NONE,
                 Optional.empty(),
-                Duration.ZERO,
+                () -> Client.Waited.NONE,
                 () -> false,
                 Runnable::run);
         return service.export(client, encoding, RawBody.of(ByteBuffer.wrap(body)))

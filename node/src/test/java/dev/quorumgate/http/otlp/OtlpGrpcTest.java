@@ -15,12 +15,14 @@ import dev.quorumgate.cluster.log.StoreFullException;
 import dev.quorumgate.common.tls.PemFiles;
 import dev.quorumgate.common.tls.TestAuthority;
 import dev.quorumgate.http.Bytes;
+import dev.quorumgate.http.RawConnection;
 import dev.quorumgate.http.TestServer;
 import io.grpc.ChannelCredentials;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.StatusRuntimeException;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.stub.MetadataUtils;
 import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
@@ -30,9 +32,13 @@ import io.opentelemetry.proto.collector.trace.v1.TraceServiceGrpc;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -113,6 +119,60 @@ class OtlpGrpcTest {
                 .hasSize(2)
                 .extracting(refused -> refused.source())
                 .containsOnly(server.refusals.entries().get(0).source());
+    }
+
+    @Test
+    void exportsWaitInTheQueueOfPushes() throws Exception {
+        TestServer server = start(TestServer.with().oneAtATime(1));
+        var stub = stub(InsecureChannelCredentials.create());
+        server.log.holdCommands();
+        try (RawConnection push = server.connect()) {
+            push.send(RawConnection.head("PUT", "/metrics/job/a"));
+            await().until(() -> server.log.heldCount() == 1);
+            Future<?> export =
+                    MetricsServiceGrpc.newFutureStub(stub.getChannel()).export(ROWS);
+            await().until(() -> server.queue.waiting() == 1);
+
+            assertThatThrownBy(() -> stub.export(ROWS)).hasMessageStartingWith("UNAVAILABLE: 1 other pushes");
+            server.log.release();
+
+            assertThat(export).succeedsWithin(Duration.ofMinutes(1));
+            await().until(() -> server.queue.usedBytes() == 0);
+        }
+    }
+
+    @Test
+    void largeExportsWaitForTheMemoryOfBodiesAndSmallOnesPass() throws Exception {
+        TestServer server = start(TestServer.with().arrivingMemory(1 << 20).slowAfter(Duration.ofDays(1)));
+        var stub = stub(InsecureChannelCredentials.create());
+        var large = ROWS.toBuilder();
+        large.getResourceMetricsBuilder(0).setSchemaUrl("x".repeat(300_000));
+        try (RawConnection slow = server.connect()) {
+            slow.send(RawConnection.head("PUT", "/metrics/job/a", "Content-Length: 900001") + "#".repeat(900_000));
+            await().until(() -> server.bodies.memory().usedBytes() > 900_000);
+            List<Future<?>> exports = new ArrayList<>();
+            for (int i = 0; i < 20; i++) {
+                exports.add(MetricsServiceGrpc.newFutureStub(stub.getChannel()).export(large.build()));
+            }
+            await().until(() -> server.bodies.memory().paused() == 20);
+            exports.remove(0).cancel(true);
+            await().until(() -> server.queue.waiting() == 19);
+
+            assertThat(stub.export(ROWS).hasPartialSuccess()).isFalse();
+            assertThat(slow.send("\n").receive().status()).isEqualTo(200);
+
+            exports.forEach(export -> assertThat(export).succeedsWithin(Duration.ofMinutes(1)));
+            assertThat(server.bodies.memory().usedBytes()).isZero();
+        }
+    }
+
+    @Test
+    void connectionsCountAgainstTheLimitOfTheWebServer() throws IOException {
+        start(TestServer.with().restingMax(1));
+        stub(InsecureChannelCredentials.create()).export(ROWS);
+
+        assertThatThrownBy(() -> stub(InsecureChannelCredentials.create()).export(ROWS))
+                .isInstanceOf(StatusRuntimeException.class);
     }
 
     @Test

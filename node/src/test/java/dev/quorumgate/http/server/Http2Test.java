@@ -38,15 +38,33 @@ class Http2Test {
             innocent.send("m 1\n", false);
             Http2Client.Exchanged cancelled = client.begin("PUT", "/metrics/job/b", true);
             cancelled.send("m 1\n", false);
-            await().until(() -> server.bodies.waiting() == 2);
+            await().until(() -> server.bodies.memory().awaited() == 2);
             cancelled.cancel();
-            await().until(() -> server.bodies.waiting() == 1);
+            await().until(() -> server.bodies.memory().awaited() == 1);
 
             innocent.send("n 2\n", true);
             assertThat(innocent.status()).isEqualTo(200);
             assertThat(client.begin("GET", "/-/healthy", false).status()).isEqualTo(200);
             assertThat(logs.events()).isEmpty();
             assertThat(server.log.commands()).hasSize(1);
+        }
+    }
+
+    @Test
+    void pausedBodiesLeaveTheConnectionToTheOneThatIsRead() throws Exception {
+        try (TestServer server = start(TestServer.with().arrivingMemory(1).slowAfter(Duration.ofDays(1)));
+                Http2Client client = new Http2Client(server)) {
+            List<Http2Client.Exchanged> pushes = new ArrayList<>();
+            for (int i = 0; i < 30; i++) {
+                pushes.add(client.begin("PUT", GROUP, true));
+            }
+            await().until(() -> server.bodies.memory().paused() == 29);
+
+            pushes.forEach(push -> push.send("#".repeat(200_000) + "\n", true));
+
+            for (Http2Client.Exchanged push : pushes) {
+                assertThat(push.status()).isEqualTo(200);
+            }
         }
     }
 

@@ -73,7 +73,7 @@ class PushQueueTest {
             RawConnection refused = connect(server);
             refused.send(RawConnection.head("PUT", "/nope", "Content-Length: 4") + "m 1");
             assertThat(refused.receive().status()).isEqualTo(404);
-            await().until(() -> server.bodies.waiting() == 1);
+            await().until(() -> server.bodies.memory().awaited() == 1);
 
             assertThat(server.put("/metrics/job/a", "m 1\n").status()).isEqualTo(200);
             assertThat(slow.send("\n").receive().status()).isEqualTo(200);

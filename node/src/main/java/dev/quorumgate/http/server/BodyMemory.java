@@ -1,0 +1,287 @@
+package dev.quorumgate.http.server;
+
+import dev.quorumgate.gateway.request.Reason;
+import dev.quorumgate.gateway.request.RequestException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * The memory for bodies that are arriving, over HTTP and gRPC. A body that finds no room is paused: it is not read, so its client waits.
+ *
+ * <p>While there is plenty, a body takes only what has arrived, so a mere announcement holds up nobody. Beyond that it must reserve its whole
+ * length, or half-read bodies would fill the memory and wait for each other. The oldest reservation may always grow, because a length can be
+ * unknown. A body that stalls while others need its memory is refused. Thread-safe.
+ */
+public final class BodyMemory {
+    /** The length of a body that does not announce it. */
+    static final long UNKNOWN = -1;
+
+    /** A request, its streams and buffers, before any of its body has arrived. */
+    private static final long EACH_BYTES = 16 << 10;
+
+    private static final Executor SOON = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS, Runnable::run);
+
+    private final long bytesMax;
+    private final RequestBodies.Pace pace;
+
+    private final Pool brief = new Pool();
+    private final Pool growing = new Pool();
+    private final Pool reserved = new Pool();
+    private final NavigableSet<Share> paused = new TreeSet<>(Comparator.comparingLong(share -> share.rank));
+
+    /** The bodies for whose clients the node is waiting. Only these can stall. */
+    private final Set<Share> awaited = new HashSet<>();
+
+    private long ranks;
+    private boolean isWatching;
+
+    BodyMemory(long bytesMax, RequestBodies.Pace pace) {
+        this.bytesMax = bytesMax;
+        this.pace = pace;
+    }
+
+    /** The bodies that got their memory in the same way, with the oldest first. */
+    private static final class Pool {
+        private final Set<Share> shares = new LinkedHashSet<>();
+        private long bytes;
+    }
+
+    /** The memory of one body. */
+    public final class Share {
+        private Pool pool = growing;
+        private long own;
+        private long wanted;
+        private long length;
+
+        /** Its position among the paused bodies; negative if it was moved to the front. */
+        private long rank;
+
+        private CompletableFuture<Void> room = CompletableFuture.completedFuture(null);
+        private Consumer<RequestException> refuse = refusal -> {};
+        private long since;
+        private long behindNanos;
+        private long pausedNanos;
+        private boolean isClosed;
+
+        /**
+         * Asks for the memory to hold so many bytes in all. The future also completes if the share is closed.
+         *
+         * @param announced the length of the whole body, or {@link #UNKNOWN}
+         */
+        public CompletableFuture<Void> growTo(long bytes, long announced) {
+            CompletableFuture<Void> result;
+            synchronized (BodyMemory.this) {
+                wanted = EACH_BYTES + bytes;
+                length = announced;
+                rank = rank == 0 ? ++ranks : rank;
+                if (isClosed || wanted <= own || tryToGrow()) {
+                    return CompletableFuture.completedFuture(null);
+                }
+                result = new CompletableFuture<>();
+                room = result;
+                since = System.nanoTime();
+                paused.add(this);
+            }
+            resume(false);
+            return result;
+        }
+
+        /** Takes memory for a body that is so short that a pause would save none, or throws {@link RequestException}. */
+        void takeNow(long bytes) {
+            List<Runnable> calls = new ArrayList<>();
+            try {
+                synchronized (BodyMemory.this) {
+                    long more = EACH_BYTES + bytes - own;
+                    if (isClosed || more <= 0) {
+                        return;
+                    }
+                    while (brief.bytes + more > bytesMax / 8 && usedBytes() + more > bytesMax / 8 * 9) {
+                        if (!refuseStalled(calls)) {
+                            throw shortage();
+                        }
+                    }
+                    hold(brief, own + more);
+                }
+            } finally {
+                calls.forEach(Runnable::run);
+            }
+        }
+
+        /** Small bodies find room here that large ones must leave. */
+        private boolean tryToGrow() {
+            boolean isSmall = length == UNKNOWN ? wanted <= 2 * EACH_BYTES : length <= bytesMax / 64;
+            boolean fits = pool == growing
+                    && growing.bytes - own + wanted <= bytesMax / (isSmall ? 2 : 4)
+                    && usedBytes() - own + wanted <= bytesMax;
+            if (fits) {
+                hold(growing, wanted);
+            }
+            return fits;
+        }
+
+        private boolean tryToReserve() {
+            long whole = Math.max(wanted, length == UNKNOWN ? bytesMax / 16 : EACH_BYTES + length);
+            boolean fits = reserved.shares.isEmpty()
+                    || reserved.shares.iterator().next() == this
+                    || usedBytes() - own + whole <= bytesMax / 8 * 7;
+            if (fits) {
+                hold(reserved, whole);
+            }
+            return fits;
+        }
+
+        private void hold(Pool target, long bytes) {
+            if (target != pool) {
+                pool.shares.remove(this);
+            }
+            pool.bytes -= own;
+            pool = target;
+            own = bytes;
+            pool.bytes += own;
+            pool.shares.add(this);
+        }
+
+        /**
+         * Counts the time against the client, until {@link #received}.
+         *
+         * @param onStall must not block
+         */
+        public void awaitClient(Consumer<RequestException> onStall) {
+            synchronized (BodyMemory.this) {
+                if (own > 0 && awaited.add(this)) {
+                    refuse = onStall;
+                    since = System.nanoTime();
+                }
+            }
+        }
+
+        /** Bytes make up for lost time, but earn none in advance. */
+        public void received(long bytes) {
+            synchronized (BodyMemory.this) {
+                long behind = awaited.remove(this) ? behindAt(System.nanoTime()) : behindNanos;
+                behindNanos = Math.max(0, behind - pace.nanosFor(bytes));
+            }
+        }
+
+        private long behindAt(long now) {
+            return behindNanos + now - since;
+        }
+
+        /** Returns how long the node has not read the body. */
+        long pausedNanos() {
+            synchronized (BodyMemory.this) {
+                return pausedNanos + (paused.contains(this) ? System.nanoTime() - since : 0);
+            }
+        }
+
+        /** Frees the memory for good. It may be called more than once. */
+        public void close() {
+            List<Runnable> calls = new ArrayList<>();
+            synchronized (BodyMemory.this) {
+                free();
+                endPause(calls);
+            }
+            calls.forEach(Runnable::run);
+            resume(false);
+        }
+
+        private void free() {
+            isClosed = true;
+            awaited.remove(this);
+            pool.shares.remove(this);
+            pool.bytes -= own;
+            own = 0;
+        }
+
+        private void endPause(List<Runnable> calls) {
+            if (paused.remove(this)) {
+                pausedNanos += System.nanoTime() - since;
+                CompletableFuture<Void> granted = room;
+                calls.add(() -> granted.complete(null));
+            }
+        }
+    }
+
+    public Share share() {
+        return new Share();
+    }
+
+    /** @param isWatch whether the timer calls, which also looks for stalled bodies */
+    private void resume(boolean isWatch) {
+        List<Runnable> calls = new ArrayList<>(); // made without the lock
+        synchronized (this) {
+            while (!paused.isEmpty()) {
+                Share next = reserved.shares.stream()
+                        .findFirst()
+                        .filter(paused::contains)
+                        .orElseGet(paused::first);
+                if (next.tryToGrow() || next.tryToReserve()) {
+                    next.endPause(calls);
+                } else if (isWatch && refuseStalled(calls)) {
+                    preferNewest();
+                } else {
+                    break;
+                }
+            }
+            if (isWatch || !isWatching) {
+                isWatching = !paused.isEmpty();
+                if (isWatching) {
+                    SOON.execute(() -> resume(true));
+                }
+            }
+        }
+        calls.forEach(Runnable::run);
+    }
+
+    /** Clients often stall together, and a paused one does not show it. A new client must not wait until each of them has been tried. */
+    private void preferNewest() {
+        if (paused.first().rank > 0) {
+            Share newest = paused.last();
+            paused.remove(newest);
+            newest.rank = -newest.rank;
+            paused.add(newest);
+        }
+    }
+
+    private boolean refuseStalled(List<Runnable> calls) {
+        long now = System.nanoTime();
+        Share slowest = awaited.stream()
+                .max(Comparator.comparingLong(share -> share.behindAt(now)))
+                .orElse(null);
+        if (slowest == null || slowest.behindAt(now) <= pace.slowAfter().toNanos()) {
+            return false;
+        }
+        slowest.free();
+        calls.add(() -> slowest.refuse.accept(shortage()));
+        return true;
+    }
+
+    private static RequestException shortage() {
+        return new RequestException(
+                Reason.UNAVAILABLE, "other requests use all memory for slow bodies; nothing was stored, send it again");
+    }
+
+    public synchronized long usedBytes() {
+        return brief.bytes + growing.bytes + reserved.bytes;
+    }
+
+    /** Returns the number of bodies that wait for their clients. */
+    public synchronized int awaited() {
+        return awaited.size();
+    }
+
+    /** Returns the number of bodies that wait for memory. */
+    public synchronized int paused() {
+        return paused.size();
+    }
+}
