@@ -167,13 +167,9 @@ data:
       http-request set-header Idempotency-Key %[uuid()] unless { req.fhdr(Idempotency-Key) -m len gt 0 }
     .if defined(QUORUMGATE_GRPC_1)
       acl grpc req.hdr(Content-Type) -m beg application/grpc
-      use_backend ready-grpc if grpc { nbsrv(ready-grpc) gt 0 }
-      use_backend alive-grpc if grpc
+      use_backend ready-grpc if grpc
     .endif
-      use_backend ready if { nbsrv(ready) gt 0 }
-      # During an election, no node is ready for a second or two. Nodes hold requests during that time, and HAProxy cannot. So it also
-      # sends requests to nodes that are not ready, if none is.
-      default_backend alive
+      default_backend ready
 
     # Metrics of HAProxy for Prometheus.
     frontend balancer from main
@@ -193,7 +189,15 @@ data:
     defaults tried-again from main
       retry-on conn-failure empty-response 503
       balance roundrobin
+    .if defined(NODES_CA)
+      # With roundrobin, a request joins the queue whenever there is one, even if the backups are idle.
+      balance leastconn
+    .endif
+      option allbackups
 
+    # No node is ready during an election, or when a burst delays the TLS handshakes of all checks. Nodes hold requests during that
+    # time, and HAProxy cannot. So the nodes that are only alive are backups, which get requests if none is ready. They must be in the
+    # same backend, because a request that is queued or retried cannot change to another one.
     backend ready from tried-again
       acl may-come-twice method GET HEAD OPTIONS
       acl may-come-twice path_reg "^${ROUTE_PREFIX}/+((metrics|ping)/|(api/v1/otlp/)?v1/metrics\$)"
@@ -201,27 +205,30 @@ data:
       option httpchk
       http-check send meth GET uri "${ROUTE_PREFIX}/-/ready" ver HTTP/1.1 hdr Host quorumgate
       server n1 "${QUORUMGATE_1}" check
+      server n1-alive "${QUORUMGATE_1}" backup no-check track alive/n1
     .if strneq("${QUORUMGATE_2}","")
       server n2 "${QUORUMGATE_2}" check
+      server n2-alive "${QUORUMGATE_2}" backup no-check track alive/n2
     .endif
     .if strneq("${QUORUMGATE_3}","")
       server n3 "${QUORUMGATE_3}" check
+      server n3-alive "${QUORUMGATE_3}" backup no-check track alive/n3
     .endif
     .if defined(QUORUMGATE_4)
       server n4 "${QUORUMGATE_4}" check
+      server n4-alive "${QUORUMGATE_4}" backup no-check track alive/n4
     .endif
     .if defined(QUORUMGATE_5)
       server n5 "${QUORUMGATE_5}" check
+      server n5-alive "${QUORUMGATE_5}" backup no-check track alive/n5
     .endif
 
+    # This backend only has the checks for the backups.
     backend alive from tried-again
     .if defined(NODES_CA)
       # In a burst, the handshakes of the checks may be late on all nodes.
       default-server fall 40
     .endif
-      acl may-come-twice method GET HEAD OPTIONS
-      acl may-come-twice path_reg "^${ROUTE_PREFIX}/+((metrics|ping)/|(api/v1/otlp/)?v1/metrics\$)"
-      http-request disable-l7-retry unless may-come-twice
       option httpchk
       http-check send meth GET uri "${ROUTE_PREFIX}/-/healthy?scope=process" ver HTTP/1.1 hdr Host quorumgate
       server n1 "${QUORUMGATE_1}" check
@@ -239,41 +246,28 @@ data:
     .endif
 
     .if defined(QUORUMGATE_GRPC_1)
-    # These follow the checks of the two backends above.
+    # This follows the checks of the two backends above.
     backend ready-grpc from tried-again
     .if defined(NODES_CA)
       default-server alpn h2
     .endif
       server n1 "${QUORUMGATE_GRPC_1}" proto h2 no-check track ready/n1
+      server n1-alive "${QUORUMGATE_GRPC_1}" proto h2 backup no-check track alive/n1
     .if defined(QUORUMGATE_GRPC_2)
       server n2 "${QUORUMGATE_GRPC_2}" proto h2 no-check track ready/n2
+      server n2-alive "${QUORUMGATE_GRPC_2}" proto h2 backup no-check track alive/n2
     .endif
     .if defined(QUORUMGATE_GRPC_3)
       server n3 "${QUORUMGATE_GRPC_3}" proto h2 no-check track ready/n3
+      server n3-alive "${QUORUMGATE_GRPC_3}" proto h2 backup no-check track alive/n3
     .endif
     .if defined(QUORUMGATE_GRPC_4)
       server n4 "${QUORUMGATE_GRPC_4}" proto h2 no-check track ready/n4
+      server n4-alive "${QUORUMGATE_GRPC_4}" proto h2 backup no-check track alive/n4
     .endif
     .if defined(QUORUMGATE_GRPC_5)
       server n5 "${QUORUMGATE_GRPC_5}" proto h2 no-check track ready/n5
-    .endif
-
-    backend alive-grpc from tried-again
-    .if defined(NODES_CA)
-      default-server alpn h2
-    .endif
-      server n1 "${QUORUMGATE_GRPC_1}" proto h2 no-check track alive/n1
-    .if defined(QUORUMGATE_GRPC_2)
-      server n2 "${QUORUMGATE_GRPC_2}" proto h2 no-check track alive/n2
-    .endif
-    .if defined(QUORUMGATE_GRPC_3)
-      server n3 "${QUORUMGATE_GRPC_3}" proto h2 no-check track alive/n3
-    .endif
-    .if defined(QUORUMGATE_GRPC_4)
-      server n4 "${QUORUMGATE_GRPC_4}" proto h2 no-check track alive/n4
-    .endif
-    .if defined(QUORUMGATE_GRPC_5)
-      server n5 "${QUORUMGATE_GRPC_5}" proto h2 no-check track alive/n5
+      server n5-alive "${QUORUMGATE_GRPC_5}" proto h2 backup no-check track alive/n5
     .endif
     .endif
   start: |
@@ -417,7 +411,7 @@ spec:
         app.kubernetes.io/name: quorumgate-balancer
       annotations:
         # HAProxy reads these files only when it starts.
-        checksum/config: 676f79f8bd54038b452d55bc30739793f1c12ac41f4b085a984f486c35ad32b8
+        checksum/config: b58432fe99bb86104975a9233e80cc688465d6f3935abea31421362ba395d3d3
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false

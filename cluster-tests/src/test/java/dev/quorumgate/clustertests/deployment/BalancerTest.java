@@ -360,6 +360,26 @@ class BalancerTest {
                 input);
     }
 
+    @Test
+    void retriesOnAHealthyNodeWhenTheLastReadyOneFails(TestRun run) throws Exception {
+        List<StubNode> nodes = nodes(run, 503, 200, 200);
+        nodes.subList(1, 3).forEach(StubNode::unready);
+        Balancer balancer = balancer(run, nodes);
+        awaitReady(balancer, 1);
+        nodes.get(0).beforeAnswer(() -> {
+            nodes.get(0).unready();
+            awaitReady(balancer, 0);
+        });
+
+        assertThat(balancer.gateway().push("/job/x", "m 1\n").status()).isEqualTo(200);
+        assertThat(nodes.get(0).requests()).isNotEmpty();
+    }
+
+    private static void awaitReady(Balancer balancer, int count) {
+        String line = "haproxy_backend_active_servers{proxy=\"ready\"} " + count + "\n";
+        Waiting.until(line, () -> balancer.metrics().get("/metrics").text().contains(line));
+    }
+
     /** As in an election, through which nodes hold requests. */
     @Test
     void fallsBackToHealthyNodesWhenNoneIsReady(TestRun run) throws Exception {

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -84,6 +85,18 @@ class BurstTest {
     @ParameterizedTest(name = "{0}, TLS to the nodes: {1}")
     @CsvSource({"haproxy, false", "haproxy, true", "nginx, false", "nginx, true"})
     void throughABalancer(String program, boolean hasTls, TestRun run) throws Exception {
+        burstThrough(program, hasTls, Duration.ZERO, run);
+    }
+
+    /** The checks and the first handshakes time out, as on nodes that are starved of CPU. */
+    @Tag("long")
+    @Test
+    void throughHaProxyWithLateHandshakes(TestRun run) throws Exception {
+        burstThrough("haproxy", true, Duration.ofSeconds(12), run);
+    }
+
+    /** @param pause how long the nodes stand still when the burst begins */
+    private static void burstThrough(String program, boolean hasTls, Duration pause, TestRun run) throws Exception {
         Path tls = run.folder("tls");
         String config = webConfig(run, USERS + (hasTls ? certificates(run, tls) : ""));
         TestCluster cluster =
@@ -103,6 +116,15 @@ class BurstTest {
                         text -> text.replace("/etc/nginx/quorumgate/ca.crt", authority.toString())
                                 .replace("#tls ", hasTls ? "" : "#"));
         Waiting.until(program + " passes requests on", balancer::isReady);
+        if (!pause.isZero()) {
+            StringBuilder resume = new StringBuilder("sleep " + pause.toSeconds() + "; kill -CONT");
+            for (ClusterNode node : cluster.all()) {
+                node.process().pause();
+                resume.append(' ').append(node.process().pid());
+            }
+            run.process("resume", List.of("bash", "-c", resume + "; exec sleep infinity"))
+                    .start();
+        }
 
         Midnight.assertAllGet200(
                 run, List.of(Midnight.address(balancer)), CLIENTS, client -> Burst.push(client, PASSWORD));
@@ -139,6 +161,38 @@ class BurstTest {
         Shell.Result answers = Shell.run(command, Map.of(), "");
 
         assertThat(answers.output().lines()).hasSize(CLIENTS).containsOnly("200");
+    }
+
+    /** Each host sends 500 kB at 4 Mbit/s. The heaps are that of compose, and the smallest. */
+    @Tag("long")
+    @ParameterizedTest(name = "{0} MiB, chunked: {1}")
+    @CsvSource({"258, false", "258, true", "51, false"})
+    void fortyHostsOnSlowLines(int heapMib, boolean isChunked, TestRun run) throws Exception {
+        TestCluster cluster = run.cluster()
+                .nodes(1)
+                .prefixOf("n1", List.of("env", "_JAVA_OPTIONS=-Xmx" + heapMib + "m"))
+                .start();
+        Path body = Files.write(
+                run.folder("body").resolve("metrics"),
+                IntStream.range(0, 5000)
+                        .mapToObj(i -> "rows{table=\"%083d\"} 1".formatted(i))
+                        .toList());
+        String hosts = """
+                for host in {1..40}; do
+                  curl -sS --limit-rate 500000 -w '%{http_code}\\n' -H "$2" --data-binary "@$1" "$0/metrics/job/batch" &
+                done; wait
+                """;
+        String header = isChunked ? "Transfer-Encoding: chunked" : "Accept: */*";
+        long begun = System.nanoTime();
+
+        Shell.Result answers = Shell.run(
+                List.of("bash", "-c", hosts, cluster.node("n1").gateway().url(), body.toString(), header),
+                Map.of(),
+                "");
+
+        run.note("the last answer came after "
+                + Duration.ofNanos(System.nanoTime() - begun).toMillis() + " ms");
+        assertThat(answers.output().lines()).hasSize(40).containsOnly("200");
     }
 
     /** The pushes that wait for their turn must not wait for one timeout after the other. */
