@@ -28,6 +28,9 @@ final class ArrivingMessage extends ServerStreamTracer {
     /** Longer than the timeout of any SDK. The time in the queue does not count. */
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
+    /** A call that has sent only its headers keeps a place in the queue. */
+    private static final Duration PREFIX_TIMEOUT = Duration.ofSeconds(10);
+
     /** A message begins with a flag for compression, and its length. */
     private static final int PREFIX_BYTES = 5;
 
@@ -97,7 +100,7 @@ final class ArrivingMessage extends ServerStreamTracer {
     /** The future completes when the message has its memory, or with false if the call can only be refused. */
     CompletableFuture<Boolean> makeRoom() {
         return announced
-                .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                .orTimeout(PREFIX_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                 .thenCompose(known -> {
                     place.announce(length, isCompressed);
                     place.buffer(Math.min(length, ServerLimits.STREAM_WINDOW_BYTES));

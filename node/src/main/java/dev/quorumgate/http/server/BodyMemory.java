@@ -118,10 +118,13 @@ public final class BodyMemory {
         }
 
         /** Small bodies find room here that large ones must leave. */
+        private boolean isSmall() {
+            return length == UNKNOWN ? wanted <= 2 * EACH_BYTES : length <= bytesMax / 64;
+        }
+
         private boolean tryToGrow() {
-            boolean isSmall = length == UNKNOWN ? wanted <= 2 * EACH_BYTES : length <= bytesMax / 64;
             boolean fits = pool == growing
-                    && growing.bytes - own + wanted <= bytesMax / (isSmall ? 2 : 4)
+                    && growing.bytes - own + wanted <= bytesMax / (isSmall() ? 2 : 4)
                     && usedBytes() - own + wanted <= bytesMax;
             if (fits) {
                 hold(growing, wanted);
@@ -231,6 +234,14 @@ public final class BodyMemory {
                     preferNewest();
                 } else {
                     break;
+                }
+            }
+            if (isWatch) {
+                // A small body that has met a full memory must not wait for all large ones before it.
+                for (Share each : List.copyOf(paused)) {
+                    if (each.isSmall() && each.tryToGrow()) {
+                        each.endPause(calls);
+                    }
                 }
             }
             if (isWatch || !isWatching) {

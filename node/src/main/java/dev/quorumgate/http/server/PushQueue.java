@@ -107,6 +107,7 @@ public final class PushQueue {
                 long each = ServerLimits.Connections.PLAIN_BYTES;
                 if (earlyBytes > each) {
                     if (waiting + (bufferedBytes + earlyBytes) / each > waitingMax) {
+                        isRefused = true;
                         throw full(waiting - 1);
                     }
                     buffered = earlyBytes;

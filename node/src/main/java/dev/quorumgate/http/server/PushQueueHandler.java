@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
+import org.eclipse.jetty.http.HttpVersion;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
@@ -41,9 +42,18 @@ public final class PushQueueHandler extends Handler.Wrapper {
         request.setAttribute(PLACE, place);
         place.enter(
                 admission.apply(request),
-                () -> bodies.makeRoom(request, place).thenApply(room -> true),
+                () -> makeRoom(request, place),
                 () -> handleNow(request, response, Callback.from(place::leave, callback)));
         return true;
+    }
+
+    /** With HTTP/2, the start of a paused body is on the heap, and not in the socket. */
+    private CompletableFuture<Boolean> makeRoom(Request request, PushQueue.Place place) {
+        CompletableFuture<Boolean> room = bodies.makeRoom(request, place).thenApply(granted -> true);
+        if (!room.isDone() && request.getConnectionMetaData().getHttpVersion() == HttpVersion.HTTP_2) {
+            place.buffer(ServerLimits.STREAM_WINDOW_BYTES);
+        }
+        return room;
     }
 
     private static boolean writes(Request request) {
