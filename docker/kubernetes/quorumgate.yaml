@@ -129,7 +129,8 @@ data:
       option redispatch 1
       default-server check inter 1s fastinter 500ms fall 2 rise 1 init-addr last,libc,none
     .if defined(FOLLOW_DNS)
-      default-server resolvers names
+      # Each node is in a backend twice, the second time as a backup.
+      default-server resolvers names resolve-opts allow-dup-ip
     .endif
     .if !defined(NODES_CA) && defined(NODES_CLIENT_CERTIFICATE) || !defined(NODES_CA) && strneq("${NODES_NAME}",quorumgate)
       .alert "NODES_NAME and NODES_CLIENT_CERTIFICATE need NODES_CA, which turns on TLS to the nodes"
@@ -411,7 +412,7 @@ spec:
         app.kubernetes.io/name: quorumgate-balancer
       annotations:
         # HAProxy reads these files only when it starts.
-        checksum/config: b58432fe99bb86104975a9233e80cc688465d6f3935abea31421362ba395d3d3
+        checksum/config: 25ca1b324cc644cc91fd1e2b81cb24e5ab7024da0272c03ae92ee30d7d06ead1
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
@@ -602,14 +603,15 @@ spec:
                     case " $QUORUMGATE_MAINTENANCE " in *" $QUORUMGATE_CLUSTER_NODE_ID "*) exit ;; esac
                     host=$QUORUMGATE_CLUSTER_NODE_ID.quorumgate-nodes
                     echo "127.0.0.1 $host" >/tmp/own-host && export QUORUMGATE_JAVA_OPTS=-Djdk.net.hosts.file=/tmp/own-host
-                    quorumgate drain "$QUORUMGATE_CLUSTER_NODE_ID" --endpoints "$host:9192" --allow-full-stop --wait 86340s &
+                    full=$(quorumgate drain --help | grep -om1 -e --allow-full-stop) # older images lack it
+                    quorumgate drain "$QUORUMGATE_CLUSTER_NODE_ID" --endpoints "$host:9192" $full --wait 86340s &
                     drain=$!
                     lookup() { LC_ALL=C bash -c ": </dev/udp/$1.svc.cluster.local./9" 2>&1; }
                     {
                       until lookup "quorumgate-nodes.$NODES_NAMESPACE" | grep -q 'not known' && lookup kubernetes.default; do sleep 2; done
                       kill $drain
                     } >/dev/null 2>&1 &
-                    wait $drain
+                    wait $drain && sleep 5 # other pods that were deleted with this one must still see it
                     kill $! 2>/dev/null || true
           securityContext:
             allowPrivilegeEscalation: false
