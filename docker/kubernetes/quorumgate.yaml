@@ -140,7 +140,8 @@ data:
       # The SNI takes precedence over verifyhost, and newer versions would take it from the client's Host header.
       default-server sni "str(${NODES_NAME})" check-sni "${NODES_NAME}"
       # A handshake costs a node more than a push, and counts as connecting. So a burst waits here, and shares few connections.
-      default-server maxconn 64
+      # A node can get twice as many, because it is also a backup.
+      default-server maxconn 32
       http-reuse always
       timeout connect 10s
       timeout queue 60s
@@ -412,7 +413,7 @@ spec:
         app.kubernetes.io/name: quorumgate-balancer
       annotations:
         # HAProxy reads these files only when it starts.
-        checksum/config: 25ca1b324cc644cc91fd1e2b81cb24e5ab7024da0272c03ae92ee30d7d06ead1
+        checksum/config: c888b385f4a7fd6fb0d428c2787ac8e25f69d351448202b167f86c3bee3594e4
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
