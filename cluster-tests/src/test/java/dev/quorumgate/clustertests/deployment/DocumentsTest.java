@@ -117,11 +117,12 @@ class DocumentsTest {
         return mistakes;
     }
 
-    /** Of a line of shell, without its comment. */
+    /** Of a line of shell, without its comment. A variable as the value of a flag stands for a number. */
     private static List<String> words(String line) {
         return WORD.matcher(line.replaceFirst("\\s+# .*", ""))
                 .results()
                 .map(word -> word.group(1) == null ? word.group(2) : word.group(1))
+                .map(word -> word.replaceFirst("=\"\\$\\w+\"$", "=1"))
                 .toList();
     }
 
