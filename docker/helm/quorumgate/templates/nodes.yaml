@@ -190,7 +190,7 @@ spec:
             preStop:
               # Moves leadership away before this node stops. If another node is down, the rest may be no majority without this
               # one. It then serves and votes until that node is back. It does not wait if all nodes report that they are
-              # being stopped, or if their service was deleted. Bash tells a name that does not exist from a DNS that fails.
+              # being stopped, or if their service was deleted. Bash distinguishes a name that does not exist from a DNS that fails.
               # The command needs the name in the certificate of the node, and must not depend on the DNS.
               exec:
                 command:

@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 
 /**
  * Gives each call an {@link ArrivingMessage}, and shows it the frames of that call. gRPC cannot pause a message that it has begun to read, and
- * does not tell its length before. So only the frames show how much memory a call must wait for.
+ * does not report its length in advance. So only the frames show how much memory a call must wait for.
  */
 final class MessageWatch extends ServerStreamTracer.Factory implements ProtocolNegotiator {
     /** gRPC creates the tracer of a call while it handles the frame with the headers, but does not name the stream. */

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 /**
  * The memory for bodies that are arriving, over HTTP and gRPC. A body that finds no room is paused: it is not read, so its client waits.
  *
- * <p>While there is plenty, a body takes only what has arrived, so a mere announcement holds up nobody. Beyond that it must reserve its whole
+ * <p>While there is plenty, a body takes only what has arrived, so a mere announcement delays no other client. Beyond that it must reserve its whole
  * length, or half-read bodies would fill the memory and wait for each other. The oldest reservation may always grow, because a length can be
  * unknown. A body that stalls while others need its memory is refused. Thread-safe.
  */

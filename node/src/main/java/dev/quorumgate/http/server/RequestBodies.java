@@ -194,7 +194,7 @@ public final class RequestBodies {
         /** Takes a part of the body, or throws {@link RequestException}. */
         abstract void take(ByteBuffer part);
 
-        /** Called before the first wait, with what has arrived so far. */
+        /** Called before the first wait, when a part of the body may have arrived. */
         abstract void beginToWait();
 
         /** Asks for the memory to take a part, or throws {@link RequestException}. Reading pauses until the future completes. */

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** No test: scenes for {@code RecordFormats} at the limits by which processes are told apart. */
+/** No test: scenes for {@code RecordFormats} at the limits by which processes are distinguished. */
 class ProcessScenes {
     private static final long SECOND = ExportingJob.SECOND;
     private static final long MINUTE = 60 * SECOND;
