@@ -1,5 +1,10 @@
 package dev.quorumgate.gateway.jobs;
 
+import dev.quorumgate.gateway.schedule.CronSchedule;
+import dev.quorumgate.gateway.schedule.Due;
+import dev.quorumgate.gateway.schedule.IntervalSchedule;
+import dev.quorumgate.gateway.schedule.LearnedSchedule;
+import dev.quorumgate.gateway.schedule.Schedule;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.runs.Ledger;
 import dev.quorumgate.state.runs.Runs;

@@ -1,6 +1,7 @@
 package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.common.tree.FirstFew;
+import dev.quorumgate.gateway.schedule.Due;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.runs.Ledger;
 import dev.quorumgate.state.view.Groups;

@@ -1,5 +1,8 @@
 package dev.quorumgate.gateway.jobs;
 
+import dev.quorumgate.gateway.schedule.Due;
+import dev.quorumgate.gateway.schedule.LearnedSchedule;
+import dev.quorumgate.gateway.schedule.Schedule;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;

@@ -1,6 +1,8 @@
 package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.common.tree.FirstFew;
+import dev.quorumgate.gateway.schedule.Due;
+import dev.quorumgate.gateway.schedule.Schedule;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Timing;

@@ -1,5 +1,7 @@
 package dev.quorumgate.gateway.jobs;
 
+import dev.quorumgate.gateway.schedule.Due;
+import dev.quorumgate.gateway.schedule.LearnedSchedule;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Warning;
 import dev.quorumgate.state.runs.Pings;

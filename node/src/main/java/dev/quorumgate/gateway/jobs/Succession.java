@@ -1,6 +1,8 @@
 package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.common.tree.FirstFew;
+import dev.quorumgate.gateway.schedule.LearnedSchedule;
+import dev.quorumgate.gateway.schedule.Schedule;
 import dev.quorumgate.state.runs.Runs;
 import dev.quorumgate.state.select.HostName;
 import dev.quorumgate.state.view.Group;

@@ -1,6 +1,6 @@
 package dev.quorumgate.gateway.rules;
 
-import dev.quorumgate.gateway.jobs.Schedule;
+import dev.quorumgate.gateway.schedule.Schedule;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.parse.otlp.OtlpNames;

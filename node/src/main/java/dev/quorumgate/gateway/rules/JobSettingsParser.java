@@ -1,7 +1,7 @@
 package dev.quorumgate.gateway.rules;
 
 import dev.quorumgate.common.text.Utf16;
-import dev.quorumgate.gateway.jobs.Cron;
+import dev.quorumgate.gateway.schedule.Cron;
 import dev.quorumgate.metrics.format.GoQuote;
 import dev.quorumgate.state.rules.JobSettings;
 import dev.quorumgate.state.rules.Timing;

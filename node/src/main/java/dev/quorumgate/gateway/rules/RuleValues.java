@@ -3,7 +3,7 @@ package dev.quorumgate.gateway.rules;
 import dev.quorumgate.common.text.Quantities;
 import dev.quorumgate.common.yaml.Section;
 import dev.quorumgate.gateway.jobs.AlertLabels;
-import dev.quorumgate.gateway.jobs.Cron;
+import dev.quorumgate.gateway.schedule.Cron;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.parse.otlp.OtlpNames;

@@ -1,9 +1,9 @@
 package dev.quorumgate.http.pages.view;
 
-import dev.quorumgate.gateway.jobs.Due;
 import dev.quorumgate.gateway.jobs.Job;
 import dev.quorumgate.gateway.jobs.PastRun;
 import dev.quorumgate.gateway.rules.RuleKey;
+import dev.quorumgate.gateway.schedule.Due;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.Label;

@@ -1,4 +1,4 @@
-package dev.quorumgate.gateway.jobs;
+package dev.quorumgate.gateway.schedule;
 
 import java.time.LocalDateTime;
 import java.util.Comparator;

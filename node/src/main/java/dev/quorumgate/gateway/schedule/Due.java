@@ -1,4 +1,4 @@
-package dev.quorumgate.gateway.jobs;
+package dev.quorumgate.gateway.schedule;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -16,19 +16,19 @@ public record Due(long expected, long latest, long overdue) {
     private static final long QUARTER_HOUR = 900;
 
     /** Returns by how much a run with this interval may be late. */
-    static long tolerance(long interval) {
+    public static long tolerance(long interval) {
         return Math.max(TOLERANCE_MIN, Math.max(Math.min(interval, QUARTER_HOUR), interval / 8));
     }
 
     /** The grace of a rule replaces the tolerance. */
-    Due with(Optional<Duration> grace) {
+    public Due with(Optional<Duration> grace) {
         return grace.isEmpty()
                 ? this
                 : new Due(expected, latest, latest + grace.get().toSeconds());
     }
 
     /** A run that has started is not missed while it may still end. */
-    Due notBefore(long time) {
+    public Due notBefore(long time) {
         return time <= overdue ? this : new Due(expected, latest, time);
     }
 

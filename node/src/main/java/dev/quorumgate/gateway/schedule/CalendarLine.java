@@ -1,4 +1,4 @@
-package dev.quorumgate.gateway.jobs;
+package dev.quorumgate.gateway.schedule;
 
 import java.time.LocalDate;
 import java.time.LocalDateTime;

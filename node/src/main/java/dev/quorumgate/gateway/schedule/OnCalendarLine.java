@@ -1,4 +1,4 @@
-package dev.quorumgate.gateway.jobs;
+package dev.quorumgate.gateway.schedule;
 
 import dev.quorumgate.common.text.Utf16;
 import java.time.DayOfWeek;

@@ -1,4 +1,4 @@
-package dev.quorumgate.gateway.jobs;
+package dev.quorumgate.gateway.schedule;
 
 import dev.quorumgate.state.runs.PushHistory;
 import dev.quorumgate.state.runs.PushHistory.Pause;

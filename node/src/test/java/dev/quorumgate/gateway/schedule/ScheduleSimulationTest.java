@@ -1,8 +1,8 @@
-package dev.quorumgate.gateway.jobs;
+package dev.quorumgate.gateway.schedule;
 
-import static dev.quorumgate.gateway.jobs.SimulatedJob.afterInactive;
-import static dev.quorumgate.gateway.jobs.SimulatedJob.cron;
-import static dev.quorumgate.gateway.jobs.SimulatedJob.queued;
+import static dev.quorumgate.gateway.schedule.SimulatedJob.afterInactive;
+import static dev.quorumgate.gateway.schedule.SimulatedJob.cron;
+import static dev.quorumgate.gateway.schedule.SimulatedJob.queued;
 
 import java.time.DayOfWeek;
 import java.time.LocalDate;
