@@ -6,6 +6,7 @@ import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.raft.RaftNode;
 import dev.quorumgate.common.concurrent.OwnerThread;
 import dev.quorumgate.gateway.audit.Actor;
+import dev.quorumgate.gateway.jobs.RunPruner;
 import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.CommandAppender;
 import dev.quorumgate.gateway.rules.EmptyLabelMerger;
@@ -14,6 +15,7 @@ import dev.quorumgate.gateway.telemetry.RuleMetrics;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.TableRoom;
+import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -22,7 +24,7 @@ import java.util.function.Supplier;
 public final class LeaderTasks {
     private LeaderTasks() {}
 
-    /** Runs the {@link Expirer} and the {@link EmptyLabelMerger}, and logs and counts the results of their steps. */
+    /** Runs the {@link Expirer}, the {@link RunPruner} and the {@link EmptyLabelMerger}, and logs and counts the results of their steps. */
     public static OwnerThread startExpiry(RaftNode node, CommandLog log, RuleMetrics metrics) {
         Client leader = Client.operator(new Actor("(leader)", node.id().name()));
         CommandLog counting =
@@ -36,6 +38,8 @@ public final class LeaderTasks {
         OwnerThread thread = new OwnerThread("expiry");
         thread.every(Expirer.PAUSE_MILLIS, new Expirer(node::latest, append, () -> leads(node), System::nanoTime)::run);
         thread.every(Expirer.PAUSE_MILLIS, new EmptyLabelMerger(node::latest, append, () -> leads(node))::run);
+        RunPruner pruner = new RunPruner(node::latest, append, () -> leads(node));
+        thread.every(RunPruner.PAUSE_MILLIS, () -> pruner.run(Instant.now()));
         return thread;
     }
 

@@ -180,4 +180,10 @@ public final class Leaf<K, V> extends Node<K, V> {
         }
         return -1 - low;
     }
+
+    /** Returns the position of the lowest key that is not below this one; the size if there is none. */
+    public int ceiling(K key, Comparator<? super K> order) {
+        int position = position(key, order);
+        return position < 0 ? -1 - position : position;
+    }
 }

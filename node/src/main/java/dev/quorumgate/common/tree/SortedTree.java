@@ -206,6 +206,11 @@ public final class SortedTree<K, V> implements Iterable<Leaf<K, V>> {
         return new LeafIterator<>(root);
     }
 
+    /** Returns the leaves from the one that has {@code first}, or would have it. */
+    public Iterable<Leaf<K, V>> leavesFrom(K first) {
+        return () -> new LeafIterator<>(root, first, order);
+    }
+
     private static final class LeafIterator<K, V> implements Iterator<Leaf<K, V>> {
         /** Subtrees that are still to be visited, with the next one on top. */
         private final Deque<Node<K, V>> ahead = new ArrayDeque<>();

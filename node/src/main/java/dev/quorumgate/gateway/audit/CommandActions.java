@@ -57,7 +57,11 @@ enum CommandActions implements Command.Cases<Optional<Action>> {
 
     @Override
     public Optional<Action> deleteGroups(Command.DeleteGroups delete) {
-        return action("delete", delete.keys());
+        return switch (delete.purpose()) {
+            case DELETE -> action("delete", delete.keys());
+            case RETIRE -> action("retire", delete.keys());
+            case FORGET -> Optional.empty();
+        };
     }
 
     @Override

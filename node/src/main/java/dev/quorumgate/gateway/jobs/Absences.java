@@ -2,65 +2,56 @@ package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.runs.PushHistory;
-import dev.quorumgate.state.view.Group;
-import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.TimeUnit;
 
-/** Marks the runs of a job that some of its groups have missed, if each is judged by itself. For one use. */
+/** Marks the runs of a job that some of its checks have missed. Times are Unix seconds. */
 final class Absences {
-    private final JobJudge judge;
-    private final List<PastRun> runs;
-    private final int[] absent;
-    private final @Nullable GroupingKey[] first;
-    private int groups;
+    private record Absence(GroupingKey check, long from, long until) {}
 
-    Absences(JobJudge judge, List<PastRun> runs) {
-        this.judge = judge;
-        this.runs = runs;
-        this.absent = new int[runs.size()];
-        this.first = new GroupingKey[runs.size()];
+    private Absences() {}
+
+    static List<PastRun> mark(List<PastRun> runs, Verdict verdict) {
+        List<Absence> all = new ArrayList<>();
+        verdict.expectations().stream().filter(Expectation::isOwn).forEach(each -> add(each, verdict.now(), all));
+        int checks = verdict.expectations().stream()
+                        .mapToInt(each -> each.checks().size())
+                        .sum()
+                + verdict.facts().counts().omitted();
+        return runs.stream()
+                .map(run -> {
+                    long time = run.time().getEpochSecond();
+                    List<Absence> absent = all.stream()
+                            .filter(each -> time >= each.from && time < each.until)
+                            .toList();
+                    return absent.isEmpty() || run.result() != PastRun.Result.OK
+                            ? run
+                            : PastRun.missed(
+                                    run.time(),
+                                    absent.size() + " of " + checks + " groups did not run",
+                                    Optional.of(absent.get(0).check));
+                })
+                .toList();
     }
 
-    /** @param interval that of the job, so that only a group with a long pause needs its own schedule */
-    void add(Group group, JobTally.Expected expected, Duration interval) {
-        groups++;
-        long slack = interval.toSeconds() / 2;
-        if (expected.due().isOverdue(judge.now())) {
-            mark(group.key(), expected.due().expected() - slack, Long.MAX_VALUE);
+    private static void add(Expectation expected, Instant now, List<Absence> all) {
+        CheckRuns check = expected.latest();
+        GroupingKey key = check.check().key().labels();
+        long slack = TimeUnit.NANOSECONDS.toSeconds(check.gapNanos());
+        if (expected.due().isOverdue(now)) {
+            all.add(new Absence(key, expected.due().expected() - slack, Long.MAX_VALUE));
         }
         for (PushHistory.Pause pause :
-                group.runs().times().map(PushHistory::pauses).orElse(List.of())) {
+                RunStrip.historyOf(check).map(PushHistory::pauses).orElse(List.of())) {
             if (pause.seconds() > 3 * slack) {
                 expected.schedule()
                         .get()
-                        .map(schedule -> schedule.after(pause.start()))
-                        .ifPresent(due -> mark(group.key(), due.expected() - slack, pause.end() - slack));
+                        .ifPresent(schedule -> all.add(new Absence(
+                                key, schedule.after(pause.start()).expected() - slack, pause.end() - slack)));
             }
         }
-    }
-
-    private void mark(GroupingKey key, long from, long until) {
-        for (int i = 0; i < absent.length; i++) {
-            long time = runs.get(i).time().getEpochSecond();
-            if (time >= from && time < until && absent[i]++ == 0) {
-                first[i] = key;
-            }
-        }
-    }
-
-    List<PastRun> runs() {
-        return IntStream.range(0, absent.length)
-                .mapToObj(i -> absent[i] == 0 || runs.get(i).result() != PastRun.Result.OK
-                        ? runs.get(i)
-                        : new PastRun(
-                                PastRun.Result.MISSED,
-                                runs.get(i).time(),
-                                Optional.empty(),
-                                absent[i] + " of " + groups + " groups did not run",
-                                Optional.ofNullable(first[i])))
-                .toList();
     }
 }

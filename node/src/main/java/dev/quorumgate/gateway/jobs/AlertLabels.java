@@ -3,6 +3,7 @@ package dev.quorumgate.gateway.jobs;
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.parse.otlp.OtlpNames;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
@@ -37,17 +38,22 @@ public final class AlertLabels {
      * Returns the labels, of which those of the rule win.
      *
      * @param subject the labels of the group that belong into the alert
+     * @param isLearned whether the alert rests on a learned interval, which may be wrong
      */
-    static SortedMap<String, String> of(GroupingKey subject, GroupingKey group, Rules rules) {
+    static SortedMap<String, String> of(List<Label> subject, GroupingKey group, Rules rules, boolean isLearned) {
         SortedMap<String, String> labels = new TreeMap<>();
-        labels.put(PREFIX + GroupingKey.JOB, subject.job());
-        subject.labels().stream()
+        labels.put(PREFIX + GroupingKey.JOB, group.job());
+        subject.stream()
                 .filter(label -> !label.value().isEmpty() && label.name().length() <= LENGTH_MAX)
                 .limit(OF_GROUP_MAX)
                 .forEach(label -> {
                     String name = OtlpNames.label(label.name());
                     labels.putIfAbsent(isFree(name) ? name : PREFIX + name, Utf16.cut(label.value(), LENGTH_MAX));
                 });
+        if (isLearned) {
+            labels.put("schedule_origin", "learned");
+            labels.put("severity", "info");
+        }
         rules.first(group, Rule::labels, Matching.DIRECT)
                 .orElse(List.of())
                 .forEach(label -> labels.put(label.name(), label.value()));

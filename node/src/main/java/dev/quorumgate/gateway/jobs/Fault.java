@@ -20,9 +20,10 @@ import org.jspecify.annotations.Nullable;
  * @param reason a sentence for people
  * @param source address of the client; empty if it is unknown
  * @param output the end of the output of the run; empty if there is none
+ * @param host as the client has named it; it may be empty
  */
-public record Fault(Cause cause, GroupingKey key, long timeNanos, String reason, String source, String output) {
-    private static final String OF_GAUGE = " (last_success)";
+public record Fault(
+        Cause cause, GroupingKey key, long timeNanos, String reason, String source, String output, String host) {
 
     /** The kinds of faults. */
     public enum Cause {
@@ -37,14 +38,14 @@ public record Fault(Cause cause, GroupingKey key, long timeNanos, String reason,
     }
 
     public static Fault of(GroupingKey key, Group.Failure failure) {
-        return new Fault(Cause.REFUSED, key, failure.timeNanos(), failure.reason(), failure.source(), "");
+        return new Fault(Cause.REFUSED, key, failure.timeNanos(), failure.reason(), failure.source(), "", "");
     }
 
     static Fault of(GroupingKey key, Run failed, String output) {
         Cause cause = failed.isPing()
                 ? Cause.EXIT_CODE
                 : failed.kind() == Run.Kind.CONDITION_MET || failed.isOfProcess() ? Cause.CONDITION : Cause.REFUSED;
-        return new Fault(cause, key, failed.timeNanos(), reasonOf(failed), failed.source(), output);
+        return new Fault(cause, key, failed.timeNanos(), reasonOf(failed), failed.source(), output, failed.host());
     }
 
     static Fault of(GroupingKey key, FailureCondition.Match match, long pushedAtNanos) {
@@ -59,16 +60,12 @@ public record Fault(Cause cause, GroupingKey key, long timeNanos, String reason,
                 series + " is " + number(match.value()) + " (failed_when: "
                         + match.condition().text() + ")",
                 "",
+                "",
                 "");
     }
 
     static Fault ofGauge(Group group, String reason) {
-        return new Fault(Cause.CONDITION, group.key(), group.pushTimeNanos(), reason + OF_GAUGE, "", "");
-    }
-
-    /** Returns whether it is the failure of one run, which {@code fail_after} counts. */
-    boolean isOfRun() {
-        return cause != Cause.REFUSED && !reason.endsWith(OF_GAUGE);
+        return new Fault(Cause.CONDITION, group.key(), group.pushTimeNanos(), reason + " (last_success)", "", "", "");
     }
 
     static Fault unfinished(GroupingKey key, Pings.Start start, Duration limit, String log) {
@@ -78,11 +75,12 @@ public record Fault(Cause cause, GroupingKey key, long timeNanos, String reason,
                 start.timeNanos(),
                 "the run has not ended within " + Quantities.shortText(limit),
                 "",
-                log);
+                log,
+                start.host());
     }
 
     /** Older runs have lost their texts. */
-    static String reasonOf(Run failed) {
+    private static String reasonOf(Run failed) {
         return switch (failed.kind()) {
             case EXITED -> "exit code " + (long) failed.value();
             case FAILED -> "the job reported a failure";

@@ -2,11 +2,10 @@ package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.gateway.schedule.CronSchedule;
 import dev.quorumgate.gateway.schedule.Due;
-import dev.quorumgate.gateway.schedule.IntervalSchedule;
-import dev.quorumgate.gateway.schedule.LearnedSchedule;
 import dev.quorumgate.gateway.schedule.Schedule;
 import dev.quorumgate.metrics.model.GroupingKey;
-import dev.quorumgate.state.runs.Ledger;
+import dev.quorumgate.metrics.model.Label;
+import dev.quorumgate.state.rules.JobSettings;
 import dev.quorumgate.state.runs.Runs;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,14 +19,16 @@ import java.util.Optional;
  * All groups with the same value of the label {@code job}.
  *
  * @param groups number of stored groups; 0 if all pushes were refused, or if only a rule names the job
- * @param failingGroups number of failing groups, stored or not
+ * @param failingGroups number of failing checks
  * @param pushTimeNanos time of the last successful push or the end of the last run, in Unix nanoseconds; 0 for never
  * @param expectation empty if there are too few runs to judge, or if the job is not expected to run
  * @param failure the latest one of the failing groups
  * @param lastOutput the latest failed run that has output, also if the job has recovered since
  * @param runningSince the start of a run that has not ended, and still may
  * @param runs the latest runs, the oldest one first
- * @param description what the job says about itself, whether a rule overrides it or not
+ * @param description what the job says about itself, whether a rule overrides it or not; the latest of its checks
+ * @param explanation why it has its state, and what will end it
+ * @param checks up to a hundred, with problems first; empty in a list of jobs
  */
 public record Job(
         String name,
@@ -43,8 +44,55 @@ public record Job(
         List<PastRun> runs,
         List<Runs.Warned> warnings,
         List<Flaky> flaky,
-        Optional<Ledger.Description> description) {
-    /** A group that is not failing now, but fails again and again. */
+        Optional<Description> description,
+        String explanation,
+        int checkCount,
+        List<CheckState> checks) {
+    /**
+     * One check of a job. See {@link Job} for the fields of the same names.
+     *
+     * @param address has a star for each generated part
+     * @param lastGroup the key of the group that has reported last
+     * @param isSilent whether it has missed a run, while other groups meet the schedule of its rule
+     */
+    public record CheckState(
+            GroupingKey address,
+            GroupingKey lastGroup,
+            State state,
+            String explanation,
+            long lastRunNanos,
+            Optional<Expectation> expectation,
+            Optional<Fault> failure,
+            Optional<Flaky> flaky,
+            boolean isSilent,
+            Optional<Instant> runningSince,
+            List<PastRun> runs,
+            Optional<Description> description,
+            List<Advice> advice) {}
+
+    /**
+     * A setting that a check may need.
+     *
+     * @param parameter for its pings, encoded for a query, such as {@code run_labels=instance}
+     * @param rule the same as an entry of the rules
+     */
+    public record Advice(String sentence, String parameter, String rule) {}
+
+    /** The settings that pings have stated, with the group, the client and the time of their last change. */
+    public record Description(JobSettings settings, GroupingKey key, String source, long sinceNanos) {}
+
+    /** Where a setting comes from. */
+    public enum Origin {
+        RULE,
+        PING,
+        HISTORY;
+
+        public String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** A check that is not failing now, but fails again and again. */
     public record Flaky(GroupingKey key, int failures, int runs) {
         public String reason() {
             return failures + " of the last " + runs + " runs have failed";
@@ -78,21 +126,28 @@ public record Job(
      * The run that will be overdue first.
      *
      * @param since when the schedule began to apply, in Unix seconds; 0 if it always did
-     * @param isOfPing whether the job itself has stated the schedule
+     * @param rule the number of the rule that has the schedule
+     * @param graceOrigin empty for the default
      * @param isExplained whether a failure is the reason why the run is missing
      */
     public record Expectation(
-            Schedule schedule, Due due, Optional<Duration> grace, long since, boolean isOfPing, boolean isExplained) {
+            Schedule schedule,
+            Due due,
+            Optional<Duration> grace,
+            long since,
+            Origin origin,
+            Optional<Integer> rule,
+            Optional<Origin> graceOrigin,
+            boolean isExplained) {
         /** Returns where the schedule comes from: {@code learned}, {@code expected_every} or {@code schedule}. */
         public String source() {
-            return schedule instanceof CronSchedule
-                    ? "schedule"
-                    : schedule instanceof IntervalSchedule ? "expected_every" : "learned";
+            return origin == Origin.HISTORY
+                    ? "learned"
+                    : schedule instanceof CronSchedule ? "schedule" : "expected_every";
         }
 
-        /** Returns {@code history}, {@code rule} or {@code ping}. */
-        public String origin() {
-            return isOfPing ? "ping" : schedule instanceof LearnedSchedule ? "history" : "rule";
+        public boolean isOfPing() {
+            return origin == Origin.PING;
         }
 
         public Optional<CronSchedule> cron() {
@@ -101,7 +156,7 @@ public record Job(
     }
 
     /**
-     * The overdue ones among the groups that are judged by themselves.
+     * The overdue ones among the checks that are judged by themselves.
      *
      * @param judged number of all such groups
      * @param first those that have been silent for longest
@@ -119,14 +174,9 @@ public record Job(
             return Optional.empty();
         }
         OffsetDateTime last = Instant.ofEpochSecond(0, pushTimeNanos).atOffset(ZoneOffset.UTC);
-        // Only ASCII, because YAML does not take all characters.
-        StringBuilder escaped = new StringBuilder();
-        name.codePoints()
-                .forEach(c -> escaped.append(
-                        c < ' ' || c > '~' || c == '"' || c == '\\' || c == '\''
-                                ? String.format(Locale.ROOT, c > 0xFFFF ? "\\U%08x" : "\\u%04x", c)
-                                : Character.toString(c)));
-        return Optional.of("- match: '{job=\"" + escaped + "\"}'\n  schedule: '" + last.getMinute() + " "
-                + last.getHour() + " * * *'  # as in its crontab; or expected_every: 1h, or never\n  timezone: UTC\n");
+        return Optional.of(Explanations.rule(
+                List.of(new Label(GroupingKey.JOB, name)),
+                "schedule: '" + last.getMinute() + " " + last.getHour()
+                        + " * * *'  # as in its crontab; or expected_every: 1h, or never\n  timezone: UTC"));
     }
 }

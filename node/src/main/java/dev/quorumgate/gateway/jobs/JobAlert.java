@@ -4,7 +4,7 @@ import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.Label;
-import dev.quorumgate.state.select.HostName;
+import dev.quorumgate.state.rules.Rules;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 
 /**
  * One problem of a job, for one message.
@@ -28,70 +29,84 @@ public record JobAlert(
     private static final String OVERDUE = "overdue";
     private static final int REASON_LENGTH_MAX = 300;
 
-    private record Problem(GroupingKey subject, GroupingKey group, String cause, String reason, Instant since) {}
+    /**
+     * @param address the same for as long as the problem lasts
+     * @param where the labels for the sentence
+     */
+    private record Problem(
+            GroupingKey address, CheckRuns check, List<Label> where, String cause, String reason, Instant since) {}
 
-    static List<JobAlert> of(JobTally job, boolean isOverdue, JobJudge judge) {
+    static List<JobAlert> of(Verdict verdict) {
         List<Problem> problems = new ArrayList<>();
-        for (JobFaults.Counted each : job.failing()) {
-            Fault fault = each.fault();
-            problems.add(new Problem(
-                    each.subject(),
-                    fault.key(),
-                    fault.cause().word(),
-                    fault.reason(),
-                    Instant.ofEpochSecond(0, fault.timeNanos())));
+        for (CheckRuns check : verdict.checks()) {
+            GroupingKey address = check.check().key().labels();
+            verdict.failureOf(check)
+                    .map(Failures.Failure::fault)
+                    .ifPresent(fault -> problems.add(new Problem(
+                            address,
+                            check,
+                            placeOf(fault),
+                            fault.cause().word(),
+                            fault.reason(),
+                            Instant.ofEpochSecond(0, fault.timeNanos()))));
+            verdict.flakinessOf(check)
+                    .ifPresent(flaky -> problems.add(
+                            new Problem(address, check, address.labels(), "flaky", flaky.reason(), verdict.now())));
         }
-        job.flaky()
-                .forEach(
-                        each -> problems.add(new Problem(each.key(), each.key(), "flaky", each.reason(), judge.now())));
-        for (JobTally.Expected each : isOverdue ? job.missing() : List.<JobTally.Expected>of()) {
+        for (Expectation each : verdict.missing()) {
+            // Any of the checks could have had the missing run, so the alert has the labels that all of them have.
+            List<Label> shared =
+                    new ArrayList<>(each.latest().check().key().labels().labels());
+            each.checks()
+                    .forEach(check ->
+                            shared.retainAll(check.check().key().labels().labels()));
             problems.add(new Problem(
-                    each.isAlone() ? each.key() : sharedLabels(each, judge),
-                    each.key(),
+                    GroupingKey.of(shared),
+                    each.latest(),
+                    shared,
                     OVERDUE,
                     "a run was due at " + each.due().expectedAt(),
                     each.due().overdueAt()));
         }
-        // The order of the keys keeps the same alerts firing while a large fleet fails again and again.
-        problems.sort(Comparator.comparing(Problem::subject).thenComparing(Problem::since));
+        // The order of the keys keeps the same alerts firing while a large fleet fails again and again. A guess
+        // displaces none.
+        problems.sort(Comparator.comparing(JobAlert::isGuess)
+                .thenComparing(Problem::address)
+                .thenComparing(Problem::since));
         Map<Long, JobAlert> alerts = new LinkedHashMap<>();
         for (int i = 0; i < problems.size() && alerts.size() < EACH_JOB_MAX; i++) {
-            Problem problem = problems.get(i);
-            boolean isMissing = problem.cause.equals(OVERDUE);
-            long id = Hash64.mix(problem.subject.hash64(), isMissing ? 1 : 0);
-            List<Label> where = (isMissing ? problem.subject : problem.group)
-                    .labels().stream()
-                            .filter(label -> !label.name().equals(GroupingKey.JOB)
-                                    && !label.value().isEmpty())
-                            .toList();
-            String reason = Utf16.cut(problem.reason.lines().findFirst().orElse(""), REASON_LENGTH_MAX)
-                    + (where.isEmpty() ? "" : " on " + Utf16.cut(Label.format(where), REASON_LENGTH_MAX));
-            alerts.putIfAbsent(
-                    id,
-                    new JobAlert(
-                            id,
-                            AlertLabels.of(
-                                    problem.subject,
-                                    problem.group,
-                                    judge.rules().document()),
-                            problem.cause,
-                            reason,
-                            problem.since,
-                            alerts.size()));
+            JobAlert alert = of(problems.get(i), verdict.facts().rules(), alerts.size());
+            alerts.putIfAbsent(alert.id, alert);
         }
         return List.copyOf(alerts.values());
     }
 
-    /** Any group could have had the missing run, so the alert has the labels that all of them have. */
-    private static GroupingKey sharedLabels(JobTally.Expected expected, JobJudge judge) {
-        List<GroupingKey> keys = judge.groupsOf(expected.key().job()).stream()
-                .filter(each -> each.facts().rule() == expected.rule())
-                .map(each -> each.group().key())
+    private static JobAlert of(Problem problem, Rules rules, int rank) {
+        Check check = problem.check.check();
+        List<Label> where = problem.where.stream()
+                .filter(label ->
+                        !label.name().equals(GroupingKey.JOB) && !label.value().isEmpty())
                 .toList();
-        HostName host = HostName.of(keys.isEmpty() ? expected.key() : keys.get(0));
-        List<Label> shared = new ArrayList<>(
-                (host.isGenerated() ? host.role() : keys.isEmpty() ? expected.key() : keys.get(0)).labels());
-        keys.forEach(key -> shared.retainAll(key.labels()));
-        return GroupingKey.of(shared);
+        String reason = Utf16.cut(problem.reason.lines().findFirst().orElse(""), REASON_LENGTH_MAX)
+                + (where.isEmpty() ? "" : " on " + Utf16.cut(Label.format(where), REASON_LENGTH_MAX));
+        List<Label> routed = check.lastingLabels();
+        routed.retainAll(problem.address.labels());
+        return new JobAlert(
+                Hash64.mix(problem.address.hash64(), problem.cause.equals(OVERDUE) ? 1 : 0),
+                AlertLabels.of(routed, check.latest().key(), rules, isGuess(problem)),
+                problem.cause,
+                reason,
+                problem.since,
+                isGuess(problem) ? EACH_JOB_MAX + rank : rank);
+    }
+
+    private static boolean isGuess(Problem problem) {
+        return problem.cause.equals(OVERDUE) && problem.check.policy().isLearned();
+    }
+
+    private static List<Label> placeOf(Fault fault) {
+        return Stream.concat(fault.key().labels().stream(), Stream.of(new Label("host", fault.host())))
+                .distinct()
+                .toList();
     }
 }

@@ -6,6 +6,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -52,13 +53,10 @@ public final class JobList {
     public static JobList of(JobJudge judge, Predicate<String> isWanted) {
         Map<Job.State, Integer> counts = new EnumMap<>(Job.State.class);
         Map<Job.State, FirstFew<Place>> heads = new EnumMap<>(Job.State.class);
-        judge.forEach(job -> {
-            if (isWanted.test(job.name())) {
-                Job.State state = job.state();
-                counts.merge(state, 1, Integer::sum);
-                heads.computeIfAbsent(state, any -> new FirstFew<>(Place.ORDER, HEAD_LENGTH))
-                        .offer(new Place(job.name(), state.rank(), job.latestNanos()));
-            }
+        forEach(judge, isWanted, (state, place) -> {
+            counts.merge(state, 1, Integer::sum);
+            heads.computeIfAbsent(state, any -> new FirstFew<>(Place.ORDER, HEAD_LENGTH))
+                    .offer(place);
         });
         return new JobList(judge, isWanted, counts, heads);
     }
@@ -102,15 +100,33 @@ public final class JobList {
                     .toList();
         }
         FirstFew<Place> first = new FirstFew<>(Place.ORDER, most);
-        judge.forEach(job -> {
-            if (isWanted.test(job.name())) {
-                Job.State state = job.state();
-                Place place = new Place(job.name(), state.rank(), job.latestNanos());
-                if (counts.containsKey(state) && (last.isEmpty() || Place.ORDER.compare(place, last.get()) > 0)) {
-                    first.offer(place);
-                }
+        forEach(judge, isWanted, (state, place) -> {
+            if (counts.containsKey(state) && (last.isEmpty() || Place.ORDER.compare(place, last.get()) > 0)) {
+                first.offer(place);
             }
         });
         return first.sorted();
+    }
+
+    private static void forEach(JobJudge judge, Predicate<String> isWanted, BiConsumer<Job.State, Place> action) {
+        judge.reader().glance((job, plainState, lastRunNanos) -> {
+            if (!isWanted.test(job)) {
+                return;
+            }
+            if (plainState != null) {
+                action.accept(plainState, new Place(job, plainState.rank(), lastRunNanos));
+                return;
+            }
+            Verdict verdict = judge.verdict(job);
+            if (verdict.exists()) {
+                Job.State state = verdict.state();
+                action.accept(
+                        state,
+                        new Place(
+                                job,
+                                state.rank(),
+                                verdict.latestFailure().map(Fault::timeNanos).orElseGet(verdict::lastRunNanos)));
+            }
+        });
     }
 }

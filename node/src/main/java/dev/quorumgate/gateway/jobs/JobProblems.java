@@ -1,16 +1,15 @@
 package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.common.tree.FirstFew;
-import dev.quorumgate.gateway.schedule.Due;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.runs.Ledger;
 import dev.quorumgate.state.view.Groups;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * The jobs that need attention, for the metrics of the node. A job can be in both lists. Each has the latest problems first.
@@ -46,15 +45,23 @@ public record JobProblems(
                 Map.Entry.<String, Duration>comparingByValue().thenComparing(Map.Entry.comparingByKey()), JOBS_MAX);
         FirstFew<Fault> failing = new FirstFew<>(
                 Comparator.comparingLong(Fault::timeNanos).reversed().thenComparing(Fault::key), JOBS_MAX);
-        judge.forEachSuspect(job -> {
-            job.failure().ifPresent(failing::offer);
-            Optional<Due> missed = job.due().filter(due -> due.isOverdue(now));
-            if (missed.isPresent() || !job.failing().isEmpty() || !job.flaky().isEmpty()) {
-                JobAlert.of(job, missed.isPresent(), judge).forEach(alerts::offer);
+        judge.reader().glance((job, plainState, lastRunNanos) -> {
+            Verdict verdict = plainState == null ? judge.verdict(job) : null;
+            if (verdict != null && verdict.exists()) {
+                verdict.latestFailure().ifPresent(failing::offer);
+                JobAlert.of(verdict).forEach(alerts::offer);
+                verdict.next()
+                        .map(Expectation::due)
+                        .filter(due -> due.isOverdue(now))
+                        .ifPresent(due -> overdue.offer(Map.entry(job, Duration.between(due.overdueAt(), now))));
             }
-            missed.ifPresent(due -> overdue.offer(Map.entry(job.name(), Duration.between(due.overdueAt(), now))));
         });
-        return new JobProblems(overdue.sorted(), failing.sorted(), alerts.sorted(), counts(judge), judge.nowNanos());
+        return new JobProblems(
+                overdue.sorted(),
+                failing.sorted(),
+                alerts.sorted(),
+                counts(judge),
+                ChronoUnit.NANOS.between(Instant.EPOCH, now));
     }
 
     private static List<Map.Entry<String, Ledger>> counts(JobJudge judge) {
@@ -63,11 +70,7 @@ public record JobProblems(
                                 each -> -each.getValue().failedAtNanos())
                         .thenComparing(Map.Entry.comparingByKey()),
                 JOBS_MAX);
-        judge.view().history().ledgers().byJob().forEachEntry((job, ledger) -> {
-            if (judge.seesAllOf(job)) {
-                first.offer(Map.entry(job, ledger));
-            }
-        });
+        judge.reader().forEachLedger((job, ledger) -> first.offer(Map.entry(job, ledger)));
         return first.sorted();
     }
 }

@@ -1,35 +1,42 @@
 package dev.quorumgate.gateway.jobs;
 
-import dev.quorumgate.gateway.schedule.Due;
-import dev.quorumgate.gateway.schedule.LearnedSchedule;
 import dev.quorumgate.gateway.schedule.Schedule;
 import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.rules.JobSettings;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
-import dev.quorumgate.state.rules.Timing;
 import dev.quorumgate.state.select.GroupSelector;
+import dev.quorumgate.state.select.Matching;
 import dev.quorumgate.state.view.ActiveRules;
 import dev.quorumgate.state.view.Group;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
-/** The rules of a view that say when jobs run, with their schedules. For one thread. */
+/** Makes the policies under the rules of a view. Equal ones are made once, because a schedule takes time to parse. For one thread. */
 final class JobRules {
     private final ActiveRules active;
     private final boolean judgesAny;
-    private final Map<Integer, Optional<Schedule>> schedules = new HashMap<>();
+    private final Map<List<?>, JobPolicy> policies = new HashMap<>();
 
     JobRules(ActiveRules active) {
         this.active = active;
         this.judgesAny = document().recordsRuns()
                 || document().list().stream()
-                        .anyMatch(rule -> rule.timing().isPresent()
-                                || rule.grace().isPresent()
-                                || rule.lastSuccess().isPresent());
+                        .flatMap(rule -> Stream.of(
+                                rule.timing(),
+                                rule.grace(),
+                                rule.maxDuration(),
+                                rule.failAfter(),
+                                rule.lastSuccess(),
+                                rule.runLabels()))
+                        .anyMatch(Optional::isPresent);
     }
 
     Rules document() {
@@ -40,78 +47,69 @@ final class JobRules {
         return active.version();
     }
 
-    /** Returns whether any rule has a key for jobs. */
-    boolean judgesAny() {
-        return judgesAny;
+    <T> Optional<T> first(GroupingKey key, Function<Rule, Optional<T>> setting) {
+        return judgesAny ? document().first(key, setting, Matching.DIRECT) : Optional.empty();
     }
 
-    /** Returns the schedule of the rule at this position; empty if its groups are not expected to run. */
-    Optional<Schedule> schedule(int rule) {
-        return schedules.computeIfAbsent(
-                rule, any -> document().list().get(rule).timing().flatMap(Schedule::of));
+    /** Returns the policy of a group by its own pings. */
+    JobPolicy policyOf(Group group) {
+        return !judgesAny && group.runs().stated().isEmpty()
+                ? JobPolicy.NONE
+                : policyOf(group.key(), JobSettings.NONE.with(group.runs().settings()));
     }
 
-    /** Returns the schedule of a group that is judged by itself: that of its rule, or else the learned one. */
-    Optional<Schedule> ownSchedule(Group group, int rule) {
-        return rule >= 0
-                ? schedule(rule)
-                : group.runs().times().flatMap(LearnedSchedule::of).map(Schedule.class::cast);
+    JobPolicy policyOf(GroupingKey key, JobSettings ofPings) {
+        return policyOf(key, document().positionOf(key, Rule::timing), ofPings);
     }
 
-    /** Returns when the cron expression of a rule began to apply, in Unix seconds; 0 if it has none, or if the position is -1. */
-    long since(int rule) {
-        return rule >= 0
-                        && document()
-                                .list()
-                                .get(rule)
-                                .timing()
-                                .filter(Timing::hasCron)
-                                .isPresent()
-                ? appliedAt(rule)
-                : 0;
+    private JobPolicy policyOf(GroupingKey key, int position, JobSettings ofPings) {
+        JobPolicy.Plan plan = position < 0
+                ? new JobPolicy.Plan(ofPings.timing(), Optional.empty(), 0)
+                : new JobPolicy.Plan(
+                        document().list().get(position).timing(),
+                        Optional.of(position + 1),
+                        active.scheduledSince().isEmpty()
+                                ? 0
+                                : TimeUnit.NANOSECONDS.toSeconds(
+                                        active.scheduledSince().get(position)));
+        JobSettings ofRules = new JobSettings(
+                false,
+                plan.timing().filter(any -> position >= 0),
+                first(key, Rule::grace),
+                first(key, Rule::maxDuration),
+                first(key, Rule::failAfter),
+                first(key, Rule::runLabels));
+        boolean eachGroup = first(key, Rule::eachGroup).orElse(false);
+        return policies.computeIfAbsent(List.of(position, ofRules, ofPings, eachGroup), any -> {
+            Optional<Schedule> schedule = plan.timing().flatMap(Schedule::of);
+            return new JobPolicy(
+                    plan,
+                    ofRules,
+                    ofPings,
+                    eachGroup,
+                    schedule,
+                    schedule.map(Schedule::interval).orElse(Duration.ZERO));
+        });
     }
 
-    /** Returns when the interval or the cron expression of a rule began to apply, in Unix seconds; 0 if that is not known. */
-    long appliedAt(int rule) {
-        return active.scheduledSince().isEmpty()
-                ? 0
-                : TimeUnit.NANOSECONDS.toSeconds(active.scheduledSince().get(rule));
-    }
+    /** A rule that expects a job by its name. */
+    record Naming(GroupSelector selector, JobPolicy policy) {}
 
-    /** Returns when a group is due, without a grace. One that has never run is judged only by a cron expression. */
-    Optional<Due> due(Schedule schedule, int rule, Group group) {
-        long last = group.lastRunNanos() == 0 ? since(rule) : TimeUnit.NANOSECONDS.toSeconds(group.lastRunNanos());
-        if (last == 0) {
-            return Optional.empty();
-        }
-        Due due = schedule.after(last);
-        if (due.expected() <= since(rule)) {
-            // The crontab may have changed together with the rule, so an earlier run counts for the nearest time.
-            Due following = schedule.after(due.expected());
-            due = 2 * (due.expected() - last) < following.expected() - due.expected() ? following : due;
-        }
-        return Optional.of(due);
-    }
-
-    /** Returns the positions of the rules that expect a job by its name, except those that an earlier rule overrides. */
-    List<Integer> naming(String job) {
+    /** Leaves out the rules that an earlier one overrides. */
+    List<Naming> naming(String job) {
         if (!document().expectedJobs().contains(job)) {
             return List.of();
         }
-        return IntStream.range(0, document().list().size())
-                .filter(rule -> document().list().get(rule).expectedJob().equals(Optional.of(job)))
-                .filter(rule -> !selector(rule).matches(keyOf(rule))
-                        || document().positionOf(keyOf(rule), Rule::timing) == rule)
-                .boxed()
-                .toList();
-    }
-
-    GroupSelector selector(int rule) {
-        return document().list().get(rule).selector();
-    }
-
-    /** Returns the labels that all groups of a rule have. It must name a job. */
-    GroupingKey keyOf(int rule) {
-        return selector(rule).commonKey();
+        List<Naming> naming = new ArrayList<>();
+        for (int i = 0; i < document().list().size(); i++) {
+            Rule rule = document().list().get(i);
+            if (rule.expectedJob().equals(Optional.of(job))) {
+                GroupingKey key = rule.selector().commonKey();
+                if (!rule.selector().matches(key) || document().positionOf(key, Rule::timing) == i) {
+                    naming.add(new Naming(rule.selector(), policyOf(key, i, JobSettings.NONE)));
+                }
+            }
+        }
+        return naming;
     }
 }

@@ -2,37 +2,25 @@ package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.gateway.schedule.Due;
 import dev.quorumgate.gateway.schedule.LearnedSchedule;
-import dev.quorumgate.metrics.model.GroupingKey;
-import dev.quorumgate.metrics.model.Warning;
-import dev.quorumgate.state.runs.Pings;
-import dev.quorumgate.state.runs.Processes;
 import dev.quorumgate.state.runs.PushHistory;
-import dev.quorumgate.state.runs.PushHistory.Pause;
-import dev.quorumgate.state.runs.RefusedGroups;
-import dev.quorumgate.state.runs.Run;
-import dev.quorumgate.state.runs.Runs;
-import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.Placeholders;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
-import java.util.Deque;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BinaryOperator;
-import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the latest runs of a job. Its pushes come in bursts, and each burst is a run on all its hosts. The groups add what pings and problems say
- * about a burst, and the schedule adds the runs that were missed between two. Times are Unix seconds. For one thread, and for one use.
+ * Finds the latest runs of a job or a check. Its pushes come in bursts, and each burst is a run on all its hosts. The reports say what became of
+ * a burst, and the schedule adds the runs that were missed between two. Times are Unix seconds. For one use.
  */
 final class RunStrip {
     static final int LENGTH = 20;
@@ -43,169 +31,85 @@ final class RunStrip {
     private static final int MISSES_SEARCHED_MAX = 2000;
 
     private final Optional<PushHistory> history;
-    private final JobJudge judge;
+    private final Optional<Job.Expectation> expectation;
     private final Instant now;
-
-    /** The groups that have more to say than the history. */
-    private final List<Group> groups = new ArrayList<>();
-
-    /** Values that were pushed before the rule that they meet. */
-    private final List<Fault> unrecorded = new ArrayList<>();
-
-    private final List<Map.Entry<GroupingKey, List<Run>>> ofAbsentGroups = new ArrayList<>();
-
-    /** The last pushes of groups, and the times from which groups have pushed without a success. */
-    private final NavigableMap<Long, GroupingKey> pushers = new TreeMap<>();
-
-    private final NavigableMap<Long, Group> unsuccessful = new TreeMap<>();
-
+    private final boolean isRunning;
+    private final long gap;
     private final NavigableMap<Long, Burst> bursts = new TreeMap<>();
-
-    private long lastPush;
-    private long gap;
 
     /** Before this time, some group has forgotten its failures. */
     private long horizon;
 
-    /** A group that runs twice within a burst makes two runs of it. */
-    private static final class Burst {
-        final long first;
-        final long last;
-        final List<Cell> cells = new ArrayList<>();
-
+    /** A check that runs twice within a burst makes two cells of it. Each cell has the reports of one run. */
+    private record Burst(long first, long last, List<List<Report>> cells) {
         Burst(long first, long last) {
-            this.first = first;
-            this.last = last;
+            this(first, last, new ArrayList<>());
         }
 
         /** A long run is punctual if it has started in time. */
         long begin() {
             return cells.stream()
-                    .filter(cell -> cell.durationNanos >= 0)
-                    .mapToLong(cell -> seconds(cell.timeNanos - cell.durationNanos))
+                    .flatMap(List::stream)
+                    .filter(RunStrip::hasDuration)
+                    .mapToLong(report -> seconds(report.startNanos()))
                     .reduce(first, Math::min);
         }
-    }
 
-    private static final class Cell {
-        long timeNanos;
-        long durationNanos = -1;
-
-        @Nullable
-        Supplier<String> failure;
-
-        @Nullable
-        GroupingKey group;
-
-        private long failedAtNanos;
-
-        /** The latest failure gives the reason. */
-        void fail(long atNanos, GroupingKey key, Supplier<String> reason) {
-            if (atNanos >= failedAtNanos) {
-                failedAtNanos = atNanos;
-                failure = reason;
-                group = key;
+        List<Report> cell(int position) {
+            while (cells.size() <= position) {
+                cells.add(new ArrayList<>());
             }
+            return cells.get(position);
         }
     }
 
-    RunStrip(Optional<PushHistory> history, JobJudge judge) {
+    RunStrip(
+            List<CheckRuns> checks, Optional<PushHistory> history, Optional<Job.Expectation> expectation, Instant now) {
         this.history = history;
-        this.judge = judge;
-        this.now = judge.now();
+        this.expectation = expectation;
+        this.now = now;
+        this.isRunning = checks.stream().anyMatch(check -> check.runningSince().isPresent());
+        this.gap = burstGap();
+        history.ifPresent(this::addBursts);
+        checks.forEach(this::add);
     }
 
-    void add(Group group, GroupFacts facts) {
-        lastPush = Math.max(lastPush, seconds(group.pushTimeNanos()));
-        if (!group.runs().isEmpty()) {
-            groups.add(group);
-        }
-        if (pushers.size() < LENGTH || seconds(group.pushTimeNanos()) > pushers.firstKey()) {
-            pushers.put(seconds(group.pushTimeNanos()), group.key());
-            if (pushers.size() > LENGTH) {
-                pushers.pollFirstEntry();
-            }
-        }
-        if (facts.lastSuccess() != 0 && unsuccessful.size() < LENGTH) {
-            judge.unmetBySuccess(group, facts).ifPresent(from -> unsuccessful.put(from, group));
-        }
-        Fault fault = facts.fault();
-        if (fault != null
-                && fault.cause() == Fault.Cause.CONDITION
-                && group.runs().problem().isEmpty()) {
-            unrecorded.add(fault);
-        }
+    /** Returns the times of a check; empty if its good pushes have left no record. */
+    static Optional<PushHistory> historyOf(CheckRuns check) {
+        boolean isComplete = check.check().groups().size() > 1
+                || check.reports().stream()
+                        .anyMatch(report ->
+                                report.source() == Report.Source.PING || report.source() == Report.Source.PROCESS);
+        return isComplete
+                ? Placeholders.history(check.reports().stream()
+                        .map(report -> seconds(report.timeNanos()))
+                        .toList())
+                : check.check().latest().group().runs().times();
     }
 
-    /** The deletion of a group ends its failure, but its runs have still failed. */
-    void addDeleted(Group group) {
-        if (!group.runs().isEmpty()) {
-            ofAbsentGroups.add(Map.entry(group.key(), group.runs().pings().ended()));
-            ofAbsentGroups.add(Map.entry(group.key(), group.runs().pushes()));
-        }
+    /** @param hasSeveral whether the expectation may be that of one check, while others have run */
+    List<PastRun> ofJob(boolean hasSeveral) {
+        return runs(!hasSeveral && isAwaited(), history.isPresent());
     }
 
-    void add(RefusedGroups.Entry refused) {
-        ofAbsentGroups.add(Map.entry(refused.key(), List.of(refused.refusal())));
+    /** A check has missed nothing before it joined. */
+    List<PastRun> ofCheck() {
+        return runs(isAwaited(), /* beginsWithSchedule= */ false);
     }
 
-    Optional<Fault> lastOutput() {
-        return groups.stream()
-                .filter(group -> !group.runs().pings().output().isEmpty())
-                .flatMap(group -> group.runs().pings().ended().stream()
-                        .filter(Run::isFailure)
-                        .map(run ->
-                                Fault.of(group.key(), run, group.runs().pings().output())))
-                .reduce(Fault::later);
+    private boolean isAwaited() {
+        return expectation
+                .filter(known -> !known.due().isOverdue(now)
+                        && (known.cron().isEmpty() || isRunning || !isMissed(known, known.due(), now.getEpochSecond())))
+                .isPresent();
     }
 
-    /** Returns the latest warning of each kind. */
-    List<Runs.Warned> warnings() {
-        Map<Warning.Kind, Runs.Warned> latest = new EnumMap<>(Warning.Kind.class);
-        groups.stream()
-                .flatMap(group -> group.runs().warnings().stream().filter(each -> !each.isOver(group.pushTimeNanos())))
-                .forEach(each -> latest.merge(
-                        each.warning().kind(),
-                        each,
-                        BinaryOperator.maxBy(Comparator.comparingLong(Runs.Warned::timeNanos))));
-        return List.copyOf(latest.values());
-    }
-
-    Optional<Instant> runningSince() {
-        return groups.stream()
-                .flatMap(group -> group.runs().pings().running().filter(start -> !isUnfinished(start, group)).stream())
-                .map(start -> Instant.ofEpochSecond(0, start.timeNanos()))
-                .min(Comparator.naturalOrder());
-    }
-
-    private boolean isUnfinished(Pings.Start start, Group group) {
-        return now.getEpochSecond()
-                > seconds(start.timeNanos()) + judge.runLimit(group).toSeconds();
-    }
-
-    /**
-     * Returns the runs, the oldest one first.
-     *
-     * @param isOfOneGroup whether the expectation may be that of one group, while others have run
-     */
-    List<PastRun> runs(Optional<Job.Expectation> expectation, boolean isOfOneGroup) {
-        gap = burstGap(expectation);
-        history.ifPresentOrElse(this::addBursts, () -> {
-            if (lastPush != 0) { // an import has no history
-                bursts.put(lastPush, new Burst(lastPush, lastPush));
-            }
-        });
-        addResults();
-        Deque<PastRun> runs = new ArrayDeque<>();
-        long next =
-                now.minusNanos(1).getEpochSecond() + 1; // rounded up, so that a run is missed as soon as it is overdue
-        boolean isAwaited = !isOfOneGroup
-                && expectation
-                        .filter(known -> !known.due().isOverdue(now)
-                                && (known.cron().isEmpty()
-                                        || runningSince().isPresent()
-                                        || !isMissed(known, known.due(), now.getEpochSecond())))
-                        .isPresent();
+    /** Returns the runs, the oldest one first. */
+    private List<PastRun> runs(boolean isAwaited, boolean beginsWithSchedule) {
+        List<PastRun> runs = new ArrayList<>();
+        long since = expectation.map(Job.Expectation::since).orElse(0L);
+        // Rounded up, so that a run is missed as soon as it is overdue.
+        long next = now.minusNanos(1).getEpochSecond() + 1;
         for (Burst burst : bursts.descendingMap().values()) {
             if (runs.size() >= LENGTH || burst.last < horizon) {
                 break;
@@ -215,50 +119,22 @@ final class RunStrip {
             }
             // Without a history, the runs between the known ones may have taken place.
             if (expectation.isPresent() && (runs.isEmpty() ? !isAwaited : history.isPresent())) {
-                prepend(
-                        runs,
-                        missed(
-                                expectation.get(),
-                                runs.isEmpty()
-                                        ? burst.last
-                                        : Math.max(burst.last, expectation.get().since()),
-                                next));
+                runs.addAll(
+                        0, missed(expectation.get(), runs.isEmpty() ? burst.last : Math.max(burst.last, since), next));
             }
-            prepend(runs, runsOf(burst));
+            runs.addAll(0, runsOf(burst));
             next = burst.begin();
         }
-        boolean beginsWithSchedule =
-                horizon == 0 && expectation.filter(known -> known.since() > 0).isPresent();
-        if (runs.size() < LENGTH && beginsWithSchedule && (runs.isEmpty() ? !isAwaited : history.isPresent())) {
-            prepend(runs, missed(expectation.get(), expectation.get().since(), next));
+        if (runs.size() < LENGTH && horizon == 0 && since > 0 && (runs.isEmpty() ? !isAwaited : beginsWithSchedule)) {
+            runs.addAll(0, missed(expectation.orElseThrow(), since, next));
         }
-        return runs.stream().skip(Math.max(0, runs.size() - LENGTH)).toList();
+        return List.copyOf(runs.subList(Math.max(0, runs.size() - LENGTH), runs.size()));
     }
 
-    private void addResults() {
-        groups.forEach(this::addRuns);
-        ofAbsentGroups.forEach(each -> addRuns(each.getKey(), each.getValue()));
-        unrecorded.forEach(fault -> fail(fault.timeNanos(), fault.key(), fault.reason()));
-        unsuccessful.forEach((from, group) -> List.copyOf(
-                        bursts.subMap(from, seconds(group.pushTimeNanos()) + 1).values())
-                .forEach(burst -> fail(
-                        TimeUnit.SECONDS.toNanos(burst.last), group.key(), "it has not renewed its last_success")));
-    }
-
-    private void fail(long timeNanos, GroupingKey key, String reason) {
-        cell(burstAt(seconds(timeNanos)), 0, timeNanos).fail(timeNanos, key, () -> reason);
-    }
-
-    private static void prepend(Deque<PastRun> runs, List<PastRun> earlier) {
-        for (int i = earlier.size() - 1; i >= 0; i--) {
-            runs.addFirst(earlier.get(i));
-        }
-    }
-
-    private long burstGap(Optional<Job.Expectation> expectation) {
+    private long burstGap() {
         long longest = history.stream()
                 .flatMap(known -> known.pauses().stream())
-                .mapToLong(Pause::seconds)
+                .mapToLong(PushHistory.Pause::seconds)
                 .max()
                 .orElse(0);
         return Stream.concat(
@@ -271,7 +147,7 @@ final class RunStrip {
     }
 
     private void addBursts(PushHistory pushes) {
-        List<Pause> between =
+        List<PushHistory.Pause> between =
                 pushes.pauses().stream().filter(pause -> pause.seconds() >= gap).toList();
         long last = pushes.last();
         for (int i = between.size() - 1; i >= 0 && bursts.size() < LENGTH; i--) {
@@ -285,62 +161,80 @@ final class RunStrip {
         }
     }
 
-    private void addRuns(Group group) {
-        Runs runs = group.runs();
-        addRuns(group.key(), runs.pings().ended());
-        addRuns(group.key(), runs.pushes());
-        addRuns(group.key(), runs.processes().runs());
-        for (Pings.Start start : runs.pings().open()) {
-            if (isUnfinished(start, group)) {
-                fail(start.timeNanos(), group.key(), "the run never ended");
-            }
+    /** Each end of a ping is a run. The other reports belong to the ping of their run, if it has one. */
+    private void add(CheckRuns check) {
+        check.check().groups().forEach(group -> horizon = Math.max(horizon, seconds(group.horizonNanos())));
+        Map<Report.Source, List<Report>> bySource = check.reports().stream()
+                .filter(report -> report.isFailure() || report.source().hasRuns())
+                .collect(Collectors.groupingBy(Report::source));
+        NavigableMap<Long, List<Report>> pings =
+                place(Report.runs(bySource.getOrDefault(Report.Source.PING, List.of())));
+        place(Stream.of(
+                        Report.runs(bySource.getOrDefault(Report.Source.PROCESS, List.of())),
+                        bySource.getOrDefault(Report.Source.CONDITION, List.of()),
+                        bySource.getOrDefault(Report.Source.REFUSAL, List.of()))
+                .flatMap(List::stream)
+                .sorted(Report.OLDEST_FIRST)
+                .filter(report -> !joinsPing(report, pings))
+                .toList());
+        for (Report stale : bySource.getOrDefault(Report.Source.LAST_SUCCESS, List.of())) {
+            long last = burstOf(stale).first;
+            bursts.subMap(Math.min(last, seconds(stale.beginNanos())), last + 1)
+                    .values()
+                    .forEach(burst -> burst.cell(0)
+                            .add(new Report(
+                                    stale.source(),
+                                    stale.key(),
+                                    0,
+                                    TimeUnit.SECONDS.toNanos(burst.last),
+                                    "",
+                                    stale.fault(),
+                                    true)));
         }
     }
 
-    /** Adds the pings or the pushes of one group. */
-    private void addRuns(GroupingKey key, List<Run> runs) {
-        if (runs.size() == Runs.KEPT) {
-            horizon = Math.max(
-                    horizon,
-                    seconds(
-                            runs.get(0).isOfProcess()
-                                    ? runs.get(0).beginNanos()
-                                    : runs.get(0).timeNanos()));
-        }
+    private boolean joinsPing(Report report, NavigableMap<Long, List<Report>> pings) {
+        Optional<List<Report>> cell = Stream.of(
+                        pings.ceilingEntry(report.timeNanos()), pings.floorEntry(report.timeNanos()))
+                .filter(ping -> ping != null
+                        && (Math.abs(seconds(ping.getKey() - report.timeNanos())) < gap
+                                || (ping.getKey() > report.timeNanos()
+                                        && ping.getValue().get(0).beginNanos() <= report.timeNanos())))
+                .map(Map.Entry::getValue)
+                .findFirst();
+        cell.ifPresent(reports -> reports.add(report));
+        return cell.isPresent();
+    }
+
+    /** Returns the cells by the times of these reports. A run can have many pushes, but only one end. */
+    private NavigableMap<Long, List<Report>> place(List<Report> reports) {
+        NavigableMap<Long, List<Report>> cells = new TreeMap<>();
         long previous = -1;
         boolean hasFailed = false;
         int position = 0;
-        for (Run run : runs) {
-            Burst burst = burstOf(run);
-            // One run can have many pushes, but only one end.
+        for (Report report : reports) {
+            Burst burst = burstOf(report);
             position = burst.first != previous
                     ? 0
-                    : run.isPing() || run.isFailure() != hasFailed ? position + 1 : position;
+                    : report.source() == Report.Source.PING || report.isFailure() != hasFailed
+                            ? position + 1
+                            : position;
             previous = burst.first;
-            hasFailed = run.isFailure();
-            Cell cell = cell(burst, position, run.timeNanos());
-            cell.group = cell.failure == null && cell.timeNanos == run.timeNanos() ? key : cell.group;
-            if (run.startNanos() != 0) {
-                cell.durationNanos = Math.max(cell.durationNanos, run.timeNanos() - run.startNanos());
-            }
-            if (run.isFailure() && !Processes.isOpen(run, judge.nowNanos())) {
-                cell.fail(run.timeNanos(), key, () -> Fault.reasonOf(run));
-            }
+            hasFailed = report.isFailure();
+            burst.cell(position).add(report);
+            cells.put(report.timeNanos(), burst.cell(position));
         }
+        return cells;
     }
 
-    /** The history has the first export of a process. */
-    private Burst burstOf(Run run) {
-        long end = seconds(run.timeNanos());
-        Map.Entry<Long, Burst> before = bursts.floorEntry(end);
-        return run.isOfProcess() && before != null && before.getValue().last >= seconds(run.beginNanos())
-                ? before.getValue()
-                : burstAt(end);
-    }
-
-    private Burst burstAt(long time) {
+    private Burst burstOf(Report report) {
+        long time = seconds(report.timeNanos());
         Map.Entry<Long, Burst> before = bursts.floorEntry(time);
-        if (before != null && time < before.getValue().last + gap) {
+        // The history has the first export of a process.
+        if (before != null
+                && (time < before.getValue().last + gap
+                        || (report.source() == Report.Source.PROCESS
+                                && before.getValue().last >= seconds(report.beginNanos())))) {
             return before.getValue();
         }
         Map.Entry<Long, Burst> after = bursts.higherEntry(time);
@@ -349,33 +243,48 @@ final class RunStrip {
                 : bursts.computeIfAbsent(time, any -> new Burst(time, time));
     }
 
-    private static Cell cell(Burst burst, int position, long timeNanos) {
-        while (burst.cells.size() <= position) {
-            burst.cells.add(new Cell());
-        }
-        Cell cell = burst.cells.get(position);
-        cell.timeNanos = Math.max(cell.timeNanos, timeNanos);
-        return cell;
+    private static List<PastRun> runsOf(Burst burst) {
+        return burst.cells.isEmpty()
+                ? List.of(new PastRun(
+                        PastRun.Result.OK,
+                        Instant.ofEpochSecond(burst.last),
+                        Optional.empty(),
+                        "",
+                        Optional.empty(),
+                        "",
+                        ""))
+                : burst.cells.stream()
+                        .map(RunStrip::runOf)
+                        .sorted(Comparator.comparing(PastRun::time))
+                        .toList();
     }
 
-    private List<PastRun> runsOf(Burst burst) {
-        if (burst.cells.isEmpty()) {
-            return List.of(new PastRun(
-                    PastRun.Result.OK,
-                    Instant.ofEpochSecond(burst.last),
-                    Optional.empty(),
-                    "",
-                    Optional.ofNullable(pushers.get(burst.last))));
-        }
-        return burst.cells.stream()
-                .sorted(Comparator.comparingLong(cell -> cell.timeNanos))
-                .map(cell -> new PastRun(
-                        cell.failure == null ? PastRun.Result.OK : PastRun.Result.FAILED,
-                        Instant.ofEpochSecond(0, cell.timeNanos),
-                        cell.durationNanos < 0 ? Optional.empty() : Optional.of(Duration.ofNanos(cell.durationNanos)),
-                        cell.failure == null ? "" : cell.failure.get(),
-                        Optional.ofNullable(cell.group)))
-                .toList();
+    /** The latest failure speaks for a run, or else its latest report. */
+    private static PastRun runOf(List<Report> cell) {
+        Report shown =
+                Collections.max(cell, Comparator.comparing(Report::isFailure).thenComparing(Report.OLDEST_FIRST));
+        Fault fault = shown.fault();
+        return new PastRun(
+                fault == null ? PastRun.Result.OK : PastRun.Result.FAILED,
+                Instant.ofEpochSecond(
+                        0, Collections.max(cell, Report.OLDEST_FIRST).timeNanos()),
+                cell.stream()
+                        .filter(RunStrip::hasDuration)
+                        .map(each -> Duration.ofNanos(each.timeNanos() - each.startNanos()))
+                        .max(Comparator.naturalOrder()),
+                fault == null ? "" : fault.reason(),
+                Optional.of(shown.key()),
+                Stream.concat(Stream.of(shown), cell.stream())
+                        .filter(each ->
+                                each.key().equals(shown.key()) && !each.host().isEmpty())
+                        .map(Report::host)
+                        .findFirst()
+                        .orElse(""),
+                fault == null || !shown.counts() ? "" : fault.output());
+    }
+
+    private static boolean hasDuration(Report report) {
+        return report.startNanos() != 0;
     }
 
     /** Returns the last runs that were missed between two times. A long silence is searched from its end. */
@@ -392,8 +301,7 @@ final class RunStrip {
                                     && before >= now.getEpochSecond()
                                     && due.latest() < before))
                     && missed.size() < (expectation.schedule().isRegular() ? MISSES_SEARCHED_MAX : 1)) {
-                missed.add(
-                        new PastRun(PastRun.Result.MISSED, due.expectedAt(), Optional.empty(), "", Optional.empty()));
+                missed.add(PastRun.missed(due.expectedAt(), "", Optional.empty()));
                 due = expectation.schedule().after(due.expected()).with(expectation.grace());
             }
             if (from == after || missed.size() >= LENGTH) {

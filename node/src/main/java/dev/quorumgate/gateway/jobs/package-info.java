@@ -1,6 +1,6 @@
 /**
  * Whether jobs have run, and whether they worked. These are conclusions from a view and the time, and nothing here is stored.
- * {@link dev.quorumgate.gateway.jobs.GroupFacts} has those for one group, and {@link dev.quorumgate.gateway.jobs.JobTally} adds them up.
+ * {@code docs/internals/jobs.md} shows how the classes collect, judge and show.
  */
 @NullMarked
 package dev.quorumgate.gateway.jobs;

@@ -19,10 +19,17 @@ import java.util.regex.Pattern;
  * A ping without its body.
  *
  * @param runId pairs a start with its end; empty if the client has sent none
+ * @param host for display; empty if the client has sent none
  * @param mistake why the settings of the client are missing; otherwise empty
  */
 public record Ping(
-        GroupingKey key, Command.Signal signal, int exitCode, String runId, JobSettings settings, String mistake) {
+        GroupingKey key,
+        Command.Signal signal,
+        int exitCode,
+        String runId,
+        String host,
+        JobSettings settings,
+        String mistake) {
     /** Colours of terminals, and control characters other than the tab and the line feed. */
     private static final Pattern UNREADABLE = Pattern.compile("\\e\\[[0-9;?]{0,32}[A-Za-z]|[\\p{Cc}&&[^\\t\\n]]");
 
@@ -36,7 +43,17 @@ public record Ping(
                         .orElse(0L)
                 : Run.idOfRun(runId);
         return new Command.Ping(
-                key, signal, exitCode, id, output, settings, mistake, rules.checked(), rules.store(), client.source());
+                key,
+                signal,
+                exitCode,
+                id,
+                output,
+                host,
+                settings,
+                mistake,
+                rules.checked(),
+                rules.store(),
+                client.source());
     }
 
     /** Returns the end of a body as text, because programs report their errors last. A successful run keeps none. */

@@ -10,11 +10,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Reads what a job says about itself in the parameters of a ping. Other parameters have no effect, because tools send their own. */
 public final class JobSettingsParser {
     private static final String NONE = "none";
     private static final int SCHEDULE_LENGTH_MAX = 300;
+    private static final int RUN_LABELS_MAX = 10;
 
     /** Names that users of other tools write, and ours for them. */
     private static final List<Map.Entry<String, String>> LOOK_ALIKES = List.of(
@@ -25,6 +27,8 @@ public final class JobSettingsParser {
             Map.entry("max_runtime", "max_duration"),
             Map.entry("max-duration", "max_duration"),
             Map.entry("expected-every", "expected_every"),
+            Map.entry("run_label", "run_labels"),
+            Map.entry("run-labels", "run_labels"),
             Map.entry("fail-after", "fail_after"));
 
     private final Map<String, List<String>> parameters;
@@ -55,7 +59,26 @@ public final class JobSettingsParser {
                 parser.value(
                         "fail_after",
                         text -> text.equals(NONE) ? Optional.of(0) : RuleValues.failures(text),
-                        RuleValues.FAILURES));
+                        RuleValues.FAILURES),
+                parser.value(
+                        "run_labels",
+                        JobSettingsParser::runLabels,
+                        "up to " + RUN_LABELS_MAX
+                                + " grouping labels other than job, such as instance,build, or none"));
+    }
+
+    private static Optional<List<String>> runLabels(String text) {
+        if (text.isEmpty() || text.equals(NONE)) {
+            return Optional.of(text.isEmpty() ? List.of() : JobSettings.DEFAULT_RUN_LABELS);
+        }
+        List<String> names = Stream.of(text.split("[,;]", RUN_LABELS_MAX))
+                .map(String::strip)
+                .distinct()
+                .sorted()
+                .toList();
+        return names.stream().allMatch(name -> RuleValues.runLabel(name).isPresent())
+                ? Optional.of(names)
+                : Optional.empty();
     }
 
     private Optional<Timing> timing() {

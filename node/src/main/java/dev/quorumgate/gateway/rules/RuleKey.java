@@ -32,7 +32,8 @@ public enum RuleKey {
     MAX_DURATION(Rule::maxDuration),
     FAIL_AFTER(Rule::failAfter),
     LAST_SUCCESS(Rule::lastSuccess),
-    LABELS(Rule::labels);
+    LABELS(Rule::labels),
+    RUN_LABELS(Rule::runLabels);
 
     @SuppressWarnings("ImmutableEnumChecker") // an accessor has no state
     private final Function<Rule, Optional<?>> setting;
@@ -67,6 +68,7 @@ public enum RuleKey {
         settings.grace().ifPresent(time -> lines.add("grace: " + Quantities.shortText(time)));
         settings.maxDuration().ifPresent(time -> lines.add("max_duration: " + Quantities.shortText(time)));
         settings.failAfter().ifPresent(count -> lines.add("fail_after: " + count));
+        settings.runLabels().ifPresent(names -> lines.add("run_labels: " + names));
         return lines;
     }
 
@@ -96,6 +98,7 @@ public enum RuleKey {
             case FAIL_AFTER -> List.of("fail_after: " + rule.failAfter().orElseThrow());
             case LAST_SUCCESS -> List.of("last_success: " + rule.lastSuccess().orElseThrow());
             case LABELS -> List.of("labels: " + Label.format(rule.labels().orElseThrow()));
+            case RUN_LABELS -> List.of("run_labels: " + rule.runLabels().orElseThrow());
             case LEVELS -> List.of("levels: " + rule.levels().orElseThrow());
             case AGGREGATION -> describe(rule.aggregation().orElseThrow());
         };

@@ -31,7 +31,15 @@ final class RuleValues {
     private static final Pattern CONDITION = Pattern.compile(
             "(?U)\\s*([^\\s=!<>{}()\\[\\],\"'+*/]{1,200})\\s*(\\{.{0,500}}|)\\s*(==|!=|<=|>=|<|>)\\s*([-+]?(?:[0-9]{1,30}\\.?[0-9]{0,30}|\\.[0-9]{1,30})(?:[eE][-+]?[0-9]{1,2})?)\\s*");
 
+    static final String RUN_LABEL = "the name of a grouping label other than job, such as instance";
+
+    private static final Pattern RUN_LABEL_NAME = Pattern.compile("(?!job$|__)[\\p{L}\\p{N}_.:/-]{1,100}");
+
     private RuleValues() {}
+
+    static Optional<String> runLabel(String name) {
+        return Optional.of(name).filter(RUN_LABEL_NAME.asMatchPredicate());
+    }
 
     static Optional<GroupSelector> selector(Section.Text text) {
         try {

@@ -57,6 +57,7 @@ public final class RulesParser {
     private static final String FAIL_AFTER = "fail_after";
     private static final String LAST_SUCCESS = "last_success";
     private static final String LABELS = "labels";
+    private static final String RUN_LABELS = "run_labels";
     private static final String USER = "user";
     private static final String MAY = "may";
 
@@ -81,7 +82,8 @@ public final class RulesParser {
             MAX_DURATION,
             FAIL_AFTER,
             LAST_SUCCESS,
-            LABELS);
+            LABELS,
+            RUN_LABELS);
 
     /** Alerts on old pushes need time to fire and to be seen. */
     static final Duration KEEP_PUSH_TIME_DEFAULT_MIN = Duration.ofDays(1);
@@ -154,7 +156,9 @@ public final class RulesParser {
                 entry.text(MAX_DURATION).flatMap(RuleValues::interval),
                 entry.text(FAIL_AFTER).flatMap(text -> text.parsed(RuleValues::failures, RuleValues.FAILURES)),
                 entry.text(LAST_SUCCESS).flatMap(RuleValues::metric),
-                labels(entry));
+                labels(entry),
+                list(entry, RUN_LABELS, "labels", text -> text.parsed(RuleValues::runLabel, RuleValues.RUN_LABEL))
+                        .map(names -> names.stream().distinct().sorted().toList()));
     }
 
     private static GroupSelector selector(Section entry) {

@@ -79,7 +79,7 @@ public final class JobsV2 {
     private static void write(JsonGenerator json, Job.Expectation expectation, Timestamps times) {
         json.writeStartObject();
         json.writeStringProperty("source", expectation.source());
-        json.writeStringProperty("origin", expectation.origin());
+        json.writeStringProperty("origin", expectation.origin().word());
         expectation.cron().ifPresent(cron -> {
             json.writeStringProperty("cron", cron.cron().toString());
             json.writeStringProperty("timezone", cron.zone().getId());

@@ -25,6 +25,7 @@ import java.util.regex.Pattern;
  */
 final class PingParser {
     private static final String BASE = "/ping";
+    private static final int HOST_LENGTH_MAX = 100;
     private static final String FORM =
             "a path is /ping/job/JOB, then /NAME/VALUE for each label, and then /start, /fail, /log or an exit code";
 
@@ -42,14 +43,16 @@ final class PingParser {
     private static final Pattern APPENDED = Pattern.compile(String.join(
             "|",
             "(?!(m|msg|message)=).*/(fail|start)",
-            "(create|grace|max_duration|expected_every|fail_after|timezone)=.*/[^/]*",
+            "(create|grace|max_duration|expected_every|fail_after|run_labels|timezone)=.*/[^/]*",
             "(rid|schedule)=.*/log",
+            "host=(?![\\d.]+/|.*:)[^/]*/[^/]*",
             "rid=\\p{XDigit}{8}(-?\\p{XDigit}{4}){4}\\p{XDigit}{8}/[^/]*",
             "schedule=(\\S+ ){4}[^/ ]+/(?!7$)[^/]*"));
 
     /** A result may follow these parts of a path by mistake. A name such as db1 is that of a host. */
     private static final Pattern BEFORE_A_RESULT = Pattern.compile(".*\\d|fail|status|state|result|exit(_code)?|rc");
 
+    private static final Pattern PLAIN_FAILURE = Pattern.compile("(?i)fail=.*|.*=fail.*");
     private static final Pattern MISPLACED_SUFFIX = Pattern.compile("(start|fail)=.*|.*=(start|log|KILL|TERM)");
 
     /** A ping, and a sentence if it counts as a success that its sender may not have meant. */
@@ -127,7 +130,7 @@ final class PingParser {
                         && (isOfRunitor || BEFORE_A_RESULT.matcher(name).matches() || value.startsWith("fail"));
         String label = name + "=" + value;
         boolean isPlain = isOfRunitor
-                || label.matches("(?i)fail=.*|.*=fail.*")
+                || PLAIN_FAILURE.matcher(label).matches()
                 || stated(name, value, PingResult.NUMBER).isPresent();
         if (looksFailed && isPlain) {
             throw malformed(
@@ -170,8 +173,12 @@ final class PingParser {
             mistake = ControlCharacters.escape(String.valueOf(e.getMessage()));
         }
         String runId = parameters.getOrDefault("rid", List.of("")).get(0);
+        String host = Utf16.cut(
+                ControlCharacters.escape(
+                        parameters.getOrDefault("host", List.of("")).get(0).strip()),
+                HOST_LENGTH_MAX);
         return new Parsed(
-                new Ping(key, result.signal(), result.exitCode(), runId, settings, mistake),
+                new Ping(key, result.signal(), result.exitCode(), runId, host, settings, mistake),
                 doubtfulPart
                         .filter(any -> result.equals(PingResult.SUCCESS))
                         .map(part -> "this ping counts as a success, because " + part

@@ -13,6 +13,7 @@ record PingResult(Command.Signal signal, int exitCode) {
 
     private static final Set<String> SUCCESSES =
             Set.of("up", "ok", "success", "succeeded", "complete", "completed", "done", "finish", "finished");
+    private static final Set<String> COUNTERPARTS = Set.of("success", "succeeded", "ok", "up", "complete", "completed");
     private static final Set<String> FAILURES =
             Set.of("fail", "failed", "failure", "down", "error", "timeout", "cancelled", "canceled");
     private static final Set<String> STARTS = Set.of("start", "started", "run", "running", "in_progress");
@@ -26,9 +27,11 @@ record PingResult(Command.Signal signal, int exitCode) {
 
     private static final int KILLED = 128;
 
-    /** Reads the end of a path. A word for a success is no suffix, because it could be the name of a label without its value. */
+    /** Reads the end of a path. A pipeline appends its status, so each word for a failure needs its counterpart. */
     static Optional<PingResult> ofSuffix(String text) {
-        return ofToolSuffix(text).or(() -> ofWord(text).filter(PingResult::isFailure));
+        return ofToolSuffix(text)
+                .or(() -> ofWord(text)
+                        .filter(result -> result.isFailure() || COUNTERPARTS.contains(text.toLowerCase(Locale.ROOT))));
     }
 
     /** Reads what the tools for healthchecks append to an address. */

@@ -5,11 +5,12 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What one export shows of its process. It has only hashes, because a resource can have secrets. See {@code docs/internals/otlp.md}.
+ * What one export shows of its process. Apart from the host it has only hashes, because a resource can have secrets. See {@code docs/internals/otlp.md}.
  *
  * @param resource the hash of all attributes of the resource
  * @param attributes for each of them, 16 bits of the hash of its key and 16 of that of its value; sorted
  * @param name the hash of its instance id and its process id; 0 if it has neither
+ * @param host the attribute {@code host.name}; it may be empty
  * @param startNanos the earliest start of its cumulative points, or else of its deltas; otherwise {@code timeNanos}
  * @param timeNanos the latest time of its points
  */
@@ -18,6 +19,7 @@ public record ExportingProcess(
         long resource,
         List<Integer> attributes,
         long name,
+        String host,
         long startNanos,
         long timeNanos,
         Set<Trait> traits,
@@ -59,11 +61,19 @@ public record ExportingProcess(
     public ExportingProcess asSibling() {
         Set<Trait> more = EnumSet.of(Trait.SIBLING);
         more.addAll(traits);
-        return new ExportingProcess(keys, resource, attributes, name, startNanos, timeNanos, more, warnings);
+        return new ExportingProcess(keys, resource, attributes, name, host, startNanos, timeNanos, more, warnings);
     }
 
     public ExportingProcess with(List<Warning> more) {
         return new ExportingProcess(
-                keys, resource, attributes, name, startNanos, timeNanos, traits, Warning.distinct(warnings, more));
+                keys,
+                resource,
+                attributes,
+                name,
+                host,
+                startNanos,
+                timeNanos,
+                traits,
+                Warning.distinct(warnings, more));
     }
 }

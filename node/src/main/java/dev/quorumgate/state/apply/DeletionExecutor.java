@@ -15,7 +15,6 @@ import dev.quorumgate.state.select.TooMuchToMatchException;
 import dev.quorumgate.state.view.Backlog;
 import dev.quorumgate.state.view.EntryWork;
 import dev.quorumgate.state.view.Group;
-import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.state.view.LastSuccess;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,10 +24,13 @@ import java.util.OptionalLong;
 
 /** Applies a deletion or an expiry. If it needs more work than its entry may do, it takes effect in steps. For one use. */
 final class DeletionExecutor {
+    private static final long FORGET_STEPS = 40;
+
     private final EntryContext entry;
     private final Caller caller;
     private final GroupsDelta delta;
     private final EntryWork work;
+    private final DeletedRuns runs;
 
     /** The effect of the command so far. Its id is that of the deletion in the trash. */
     private Backlog.Result result;
@@ -38,18 +40,13 @@ final class DeletionExecutor {
         this.caller = caller;
         this.delta = entry.groups();
         this.work = entry.work();
+        this.runs = new DeletedRuns(entry);
         this.result = new Backlog.Result(caller.sequence(), 0, 0);
     }
 
     Outcome one(GroupingKey key) {
         Group group = delta.group(key);
-        entry.history().forgetRefusal(key);
-        entry.history().forgetGone(key);
-        if (key.labels().size() == 1) {
-            entry.history().forgetGone(key.job(), caller.rights());
-        } else if (group != null && !group.isExpired() && !group.runs().hasTrouble()) {
-            entry.history().keepRuns(group); // a container that deletes its group has still made up for an earlier one
-        }
+        runs.deletedByPath(key, group, caller.rights());
         return group == null
                 ? new Outcome.Accepted(0, Optional.of(new Hint.NoSuchGroup(groupsOfJobOf(key))))
                 : atOnce(List.of(group));
@@ -82,9 +79,10 @@ final class DeletionExecutor {
             if (denial.isPresent()) {
                 return Outcome.Rejected.denied(denial.get());
             }
-            Group group = delta.group(key);
-            if (group != null && group.pushSequence() <= result.id()) {
-                retire(group, caller.rights());
+            switch (command.purpose()) {
+                case DELETE -> delete(key);
+                case RETIRE -> retire(key);
+                case FORGET -> forget(key);
             }
         }
         makeRoomInTrash(0);
@@ -188,7 +186,9 @@ final class DeletionExecutor {
                         group -> group.since() <= deletion.seenSequence() && group.pushSequence() <= deletion.id(),
                         group -> {
                             if (client.may(Right.DELETE, group.key())) {
-                                retire(group, client);
+                                remove(group);
+                                runs.deleted(
+                                        group.key(), key -> delta.matching().matches(deletion.selector(), key), client);
                             }
                         });
         makeRoomInTrash(deletion.soFar().deletedGroups());
@@ -218,7 +218,7 @@ final class DeletionExecutor {
                         .document()
                         .first(key, Rule::lastSuccess, delta.matching())
                         .map(gauge -> LastSuccess.kept(group, gauge))
-                        .orElse(group));
+                        .orElseGet(() -> runs.withPushNoted(group)));
             }
         }
         makeRoomInTrash(0);
@@ -241,16 +241,31 @@ final class DeletionExecutor {
         }
     }
 
-    /** Jobs delete their own groups by their paths. A deletion of another kind that leaves no group is meant to end the job. */
-    private void retire(Group group, Permissions client) {
-        remove(group);
-        String job = group.key().job();
-        entry.history().forgetGone(group.key());
-        if (!Groups.hasJob(delta.byKey(), job)) {
-            entry.history().forgetGone(job, client);
-            if (entry.history().ledgers().of(job).description().isPresent()) {
-                entry.history().changeLedger(job, ledger -> ledger.with(Optional.empty()));
+    private void delete(GroupingKey key) {
+        Group group = delta.group(key);
+        if (group != null && group.pushSequence() <= result.id()) {
+            remove(group);
+            runs.deleted(key, any -> false, caller.rights());
+        }
+    }
+
+    private void retire(GroupingKey key) {
+        Group stored = delta.group(key);
+        Group group = stored != null ? stored : runs.remainsOf(key, caller.sequence());
+        if (group != null && group.pushSequence() <= result.id()) {
+            moveToTrash(group);
+            if (stored != null) {
+                delta.remove(stored);
             }
+            runs.retired(key);
+        }
+    }
+
+    private void forget(GroupingKey key) {
+        Group gone = entry.history().gone(key);
+        work.spendExcused(FORGET_STEPS, 0);
+        if (gone != null && gone.pushSequence() <= result.id()) {
+            entry.history().forgetGone(key);
         }
     }
 
@@ -264,7 +279,7 @@ final class DeletionExecutor {
         if (group.isRenamed()) {
             entry.history().deleted(Totals.twinOf(group.key())); // an import knows it by that key
         }
-        result = result.plusOne(entry.trash().add(group, result.id()));
+        result = result.plusOne(entry.trash().add(runs.withSettingsOfJob(group), result.id()));
     }
 
     /** Applies the size of the trash, if the command has deleted more than this number of groups. */

@@ -1,7 +1,6 @@
 package dev.quorumgate.state.apply;
 
 import dev.quorumgate.metrics.model.GroupingKey;
-import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.Warning;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Hint;
@@ -11,25 +10,24 @@ import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.delta.PushCheck;
 import dev.quorumgate.state.rules.JobSettings;
 import dev.quorumgate.state.rules.Right;
-import dev.quorumgate.state.runs.Ledger;
 import dev.quorumgate.state.runs.Pings;
 import dev.quorumgate.state.runs.Run;
 import dev.quorumgate.state.runs.RunFamilies;
 import dev.quorumgate.state.runs.Runs;
+import dev.quorumgate.state.runs.StatedSettings;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.Refusal;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Applies a ping: it changes the runs of its group, and the {@link RunFamilies} that show them. For one use. */
 final class PingExecutor {
-    private static final int GROUPS_CHECKED_MAX = 1000;
 
     private final EntryContext entry;
     private final Caller caller;
@@ -52,9 +50,13 @@ final class PingExecutor {
             return new Outcome.Rejected(Outcome.Cause.TOO_LARGE, tooLong.get(), 0);
         }
         Group present = delta.groupOrEmpty(key, caller.sequence());
-        Group old = present.toBuilder().runs(entry.history().runsOf(present)).build();
+        Group old = present.toBuilder()
+                .runs(entry.history().runsOf(present))
+                .pace(entry.history().paceOf(present))
+                .build();
         Pings pings = old.runs().pings();
-        Pings.Start start = new Pings.Start(entry.timeNanos(), ping.runId());
+        String host = entry.format().keepsHosts() ? ping.host() : "";
+        Pings.Start start = new Pings.Start(entry.timeNanos(), ping.runId(), host);
         Run end = ping.signal() == Command.Signal.FAIL
                 ? new Run(Run.Kind.FAILED, entry.timeNanos(), 0, ping.runId(), 1, "", ping.source())
                 : new Run(Run.Kind.EXITED, entry.timeNanos(), 0, ping.runId(), ping.exitCode(), "", ping.source());
@@ -72,7 +74,7 @@ final class PingExecutor {
                 yield old.runs().with(pings.releasing(start.id()).started(start).logged(ping.output()));
             }
             case LOG -> old.runs().with(pings.logged(ping.output()));
-            case EXIT, FAIL -> ended(old.runs(), end);
+            case EXIT, FAIL -> ended(old.runs(), end.on(host));
         };
         Refusal refusal = new PushCheck(delta, ping.checked(), ping.limits()).change(key, () -> write(old, runs));
         Group stored = delta.group(key);
@@ -84,18 +86,36 @@ final class PingExecutor {
                             caller.userNames());
             return Objects.requireNonNull(refusal).ofPushAt(0);
         }
-        List<Warning> warnings = List.of();
-        if (entry.format().keepsLedgers()) {
+        return record(stored, runs, refusal);
+    }
 
-            warnings = describe().map(mistake -> new Warning(Warning.Kind.SETTINGS, mistake)).stream()
-                    .toList();
-            entry.history().changeLedger(key.job(), ledger -> counted(ledger, runs.pings()));
+    /** Stores the run and the settings. */
+    private Outcome record(Group stored, Runs runs, @Nullable Refusal refusal) {
+        JobSettings sent = entry.format().keepsSettingsInGroups()
+                ? ping.settings()
+                : ping.settings().withRunLabels(Optional.empty());
+        Runs next = runs;
+        Optional<String> mistake = Optional.of(ping.mistake())
+                .filter(text -> !text.isEmpty() && entry.format().keepsLedgers());
+        if (!sent.equals(JobSettings.NONE) && entry.format().keepsLedgers()) {
+            next = runs.without(Warning.Kind.SETTINGS);
+            if (!entry.format().keepsSettingsInGroups()) {
+                Optional<String> ofParser = mistake;
+                mistake = new Format8Settings(entry, caller, ping, key)
+                        .store(sent)
+                        .or(() -> ofParser);
+            } else if (mayPushToCheck(sent)) {
+                next = next.with(
+                        Optional.of(StatedSettings.after(runs.stated(), sent, ping.source(), entry.timeNanos())));
+            } else {
+                mistake = Optional.of("run_labels would join groups to which this user may not push");
+            }
         }
+        List<Warning> warnings = mistake.map(text -> new Warning(Warning.Kind.SETTINGS, text)).stream()
+                .toList();
         // The run counts even if its gauges are refused.
-        delta.setRuns(
-                stored,
-                (ping.settings().equals(JobSettings.NONE) ? runs : runs.without(Warning.Kind.SETTINGS))
-                        .warned(warnings, entry.timeNanos()));
+        entry.runs().counter().pinged(key, next, ping);
+        delta.setRuns(stored, next.warned(warnings, entry.timeNanos()));
         entry.history().pinged(key, ping.signal().isEnd());
         return refusal != null
                 ? refusal.ofPushAt(0)
@@ -103,60 +123,14 @@ final class PingExecutor {
                         0, warnings.stream().findFirst().map(warning -> new Hint.Treatment(warning.text())));
     }
 
-    private Ledger counted(Ledger ledger, Pings pings) {
-        if (ping.signal() == Command.Signal.START) {
-            Duration limit = ledger.runLimit(key, pings, delta.rules().document(), delta.matching());
-            long due = entry.timeNanos() + limit.toNanos();
-            return ledger.opening(new Ledger.Open(idOfStart(entry.timeNanos()), due, Ledger.Result.UNFINISHED));
-        }
-        if (!ping.signal().isEnd()) {
-            return ledger;
-        }
-        Run run = pings.last().orElseThrow();
-        return run.duration()
-                .map(ledger::took)
-                .orElse(ledger)
-                .closing(idOfStart(run.startNanos()))
-                .counting(run.isFailure() ? Ledger.Result.FAILED : Ledger.Result.OK, entry.timeNanos());
-    }
-
-    private long idOfStart(long timeNanos) {
-        return Hash64.mix(Hash64.mix(key.hash64(), timeNanos), Run.isIdOfRun(ping.runId()) ? ping.runId() : 0);
-    }
-
-    /** The settings apply to the whole job, so they could silence the alerts of another team. */
-    private boolean mayPushToAll() {
-        List<GroupingKey> keys = new ArrayList<>();
-        if (!caller.rights().mayAll(Right.PUSH)) {
-            entry.history().ledgers().of(key.job()).description().ifPresent(known -> keys.add(known.key()));
-            delta.byKey()
-                    .visitFrom(
-                            GroupingKey.ofJob(key.job()),
-                            (each, group) ->
-                                    each.job().equals(key.job()) && keys.add(each) && keys.size() < GROUPS_CHECKED_MAX);
-        }
-        return keys.stream().allMatch(each -> caller.rights().may(Right.PUSH, each));
-    }
-
-    /** Stores the settings of the ping, or returns why it cannot. */
-    private Optional<String> describe() {
-        JobSettings before = entry.history().ledgers().of(key.job()).settings();
-        JobSettings next = before.with(ping.settings());
-        if (!next.equals(before)) {
-            if (!mayPushToAll()) {
-                return Optional.of(
-                        "the job has groups to which this user may not push; use a job of your own, or ask for a rule");
-            }
-            Optional<Ledger.Description> description = Optional.of(
-                            new Ledger.Description(next, key, ping.source(), entry.timeNanos()))
-                    .filter(any -> !next.equals(JobSettings.NONE));
-            if (!description.map(entry.history().ledgers()::hasRoomFor).orElse(true)) {
-                return Optional.of(
-                        "the labels are too long, or too many jobs have settings; withdraw some with schedule=none, or write a rule");
-            }
-            entry.history().changeLedger(key.job(), ledger -> ledger.with(description));
-        }
-        return Optional.of(ping.mistake()).filter(text -> !text.isEmpty());
+    /** Otherwise a team could join its check with that of another one, and end its failures. */
+    private boolean mayPushToCheck(JobSettings sent) {
+        List<String> runLabels = sent.runLabels().orElse(List.of());
+        return runLabels.isEmpty()
+                || caller.rights().selectors(Right.PUSH).stream()
+                        .anyMatch(grant ->
+                                grant.matchers().stream().noneMatch(matcher -> runLabels.contains(matcher.name()))
+                                        && delta.matching().matches(grant, ping.key()));
     }
 
     private Runs ended(Runs runs, Run end) {
@@ -189,6 +163,7 @@ final class PingExecutor {
                 .pushed(caller.sequence(), pushTimeNanos)
                 .renewed(delta.rules().renewal())
                 .runs(runs)
+                .pace(ping.signal().isEnd() ? old.pace().ran(entry.timeNanos()) : old.pace())
                 .build();
         delta.write(next, written, losesDuration ? List.of(duration) : List.of(), caller.sequence());
     }

@@ -174,7 +174,8 @@ final class ProcessExport {
      * @param isRefused whether the stored data or a limit has refused others, which is a failure of the job
      */
     void finish(boolean isRefused) {
-        Run run = values.run(entry.timeNanos(), export.source());
+        Run run = values.run(entry.timeNanos(), export.source(), entry.format().judgesUnsentCounters())
+                .on(entry.format().keepsHosts() ? export.process().orElseThrow().host() : "");
         search.remember();
         if (search.isInDoubt()) {
             warn(new Warning(Warning.Kind.AMBIGUOUS, ""));

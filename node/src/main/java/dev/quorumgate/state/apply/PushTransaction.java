@@ -5,6 +5,7 @@ import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.delta.PushCheck;
+import dev.quorumgate.state.runs.Pace;
 import dev.quorumgate.state.runs.RunFamilies;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamilies;
@@ -78,6 +79,7 @@ final class PushTransaction {
         Group.Builder next = old.toBuilder()
                 .pushed(entry.format().deletesInSteps() ? sequence : 0, pushedAtNanos())
                 .failure(failure(old))
+                .pace(pace(old))
                 .renewed(delta.rules().renewal());
         if (push.scope() == Command.Scope.GROUP) {
             entry.work().spendExcused(old.families().size() / 2, 0);
@@ -87,6 +89,16 @@ final class PushTransaction {
         } else {
             delta.write(next.build(), written, emptied(old.families()), sequence);
         }
+    }
+
+    private Pace pace(Group old) {
+        if (!entry.format().keepsPace() || push.imported().isPresent()) {
+            return old.pace();
+        }
+        Pace before = entry.history().paceOf(old);
+        return push.families().isEmpty() && push.scope() == Command.Scope.NAMED_FAMILIES
+                ? before.pushedNothing(entry.timeNanos())
+                : before.ran(entry.timeNanos());
     }
 
     /** Returns the names of the stored families that a PUT lacks, except those of pings. */

@@ -9,7 +9,6 @@ import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.delta.HistoryDelta;
 import dev.quorumgate.state.exports.ProcessSearch;
 import dev.quorumgate.state.rules.FailureCondition;
-import dev.quorumgate.state.runs.Ledger;
 import dev.quorumgate.state.runs.Processes;
 import dev.quorumgate.state.runs.RefusedGroups;
 import dev.quorumgate.state.runs.Run;
@@ -36,17 +35,25 @@ final class RunRecorder {
         this.timeNanos = timeNanos;
     }
 
+    RunCounter counter() {
+        return new RunCounter(delta, history, timeNanos);
+    }
+
     /**
      * Records an accepted push. It must not be an import, which says nothing about when the job runs.
      *
      * @param key of the group that the push has changed
      */
     void pushed(Command.Push push, GroupingKey key) {
-        history.ran(key);
-        history.forgetRefusal(key);
         Group group = Objects.requireNonNull(delta.group(key));
         Runs before = history.runsOf(group);
         history.forgetGone(key);
+        if (group.pace().emptyPushNanos() != 0) {
+            delta.setRuns(group, before);
+            return; // an empty POST is no run
+        }
+        history.ran(key);
+        history.forgetRefusal(key);
         if (delta.rules().document().recordsRuns() || !before.isEmpty()) {
             Runs runs = counted(key, before);
             if (push.scope() == Command.Scope.GROUP && !group.hasExports()) {
@@ -66,7 +73,7 @@ final class RunRecorder {
         Group group = Objects.requireNonNull(delta.group(key));
         Runs runs = history.runsOf(group);
         history.forgetGone(key);
-        count(key, run, process.beginsRun());
+        counter().exported(key, runs, run, process.beginsRun());
         // A function that stays warm flushes once for each call.
         if (process.beginsRun()
                 || (process.isLatest()
@@ -92,23 +99,6 @@ final class RunRecorder {
         delta.setRuns(group, runs);
     }
 
-    /** Under conditions, the result of a process is known only when it is silent. */
-    private void count(GroupingKey key, Run run, boolean begins) {
-        if (!begins && !history.ledgers().of(key.job()).at(timeNanos).isOpen(run.id())) {
-            return;
-        }
-        boolean isJudged = !begins
-                || !delta.rules().document().conditionsOf(key, delta.matching()).isEmpty();
-        history.changeLedger(
-                key.job(),
-                ledger -> isJudged
-                        ? ledger.opening(new Ledger.Open(
-                                run.id(),
-                                Processes.silentAt(run),
-                                run.isFailure() ? Ledger.Result.FAILED : Ledger.Result.OK))
-                        : ledger.counting(Ledger.Result.OK, timeNanos));
-    }
-
     private boolean isAbout(FailureCondition condition, MetricFamily family) {
         return family.name().equals(condition.metric())
                 || (delta.format().judgesSumsAndCounts() && condition.isAbout(family.metadata()));
@@ -117,7 +107,7 @@ final class RunRecorder {
     void warned(GroupingKey key, List<Warning> warnings) {
         if (!warnings.isEmpty()) {
             Group group = Objects.requireNonNull(delta.group(key));
-            delta.setRuns(group, group.runs().warned(warnings, timeNanos));
+            delta.setRuns(group, runsOf(group).warned(warnings, timeNanos));
         }
     }
 
@@ -159,7 +149,7 @@ final class RunRecorder {
                                     0);
                     Optional<FailureCondition.Match> match = condition.firstIn(family);
                     if (match.isPresent()) {
-                        history.changeLedger(key.job(), ledger -> ledger.counting(Ledger.Result.FAILED, timeNanos));
+                        counter().pushed(key, runs, /* hasFailed= */ true);
                         return Optional.of(Run.ofPush(
                                 Run.Kind.CONDITION_MET,
                                 timeNanos,
@@ -173,8 +163,8 @@ final class RunRecorder {
         boolean isOver = !keepsValue
                 || push.scope() == Command.Scope.GROUP
                 || delta.aggregationOfTotals(key).isPresent();
-        if (isJudged && isOver && runs.pings().ended().isEmpty()) {
-            history.changeLedger(key.job(), ledger -> ledger.counting(Ledger.Result.OK, timeNanos));
+        if (isJudged && isOver) {
+            counter().pushed(key, runs, /* hasFailed= */ false);
         }
         // The good pushes after a failure show how often the job fails.
         boolean isNews =
@@ -186,10 +176,15 @@ final class RunRecorder {
         Group group = delta.group(key);
         if (group != null) {
             history.forgetRefusal(key);
-            delta.setRuns(group, group.runs().with(refusal));
+            delta.setRuns(group, runsOf(group).with(refusal));
         } else {
             delta.work().spend(EVICTION_STEPS, 0);
             history.refused(new RefusedGroups.Entry(key, refusal, Hash64.of(String.join("\n", userNames))));
         }
+    }
+
+    /** In format 8, a group that comes back with a refusal or a warning loses its earlier runs. */
+    private Runs runsOf(Group group) {
+        return delta.format().keepsAllGoneGroups() ? history.runsOf(group) : group.runs();
     }
 }

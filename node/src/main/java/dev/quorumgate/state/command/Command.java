@@ -236,6 +236,7 @@ public sealed interface Command {
      *
      * @param runId the hash of the id of the run, or else of the idempotency key of an end; 0 for none
      * @param output the end of the text that came with it
+     * @param host for display; it may be empty
      */
     record Ping(
             GroupingKey key,
@@ -243,6 +244,7 @@ public sealed interface Command {
             int exitCode,
             long runId,
             String output,
+            String host,
             JobSettings settings,
             String mistake,
             boolean checked,
@@ -339,24 +341,38 @@ public sealed interface Command {
         }
     }
 
+    /** What a {@link DeleteGroups} does with its keys. */
+    enum Purpose {
+        DELETE,
+        /** A key needs no stored group. Its runs and settings go to the trash. */
+        RETIRE,
+        /** Only the runs of gone groups are dropped. The leader has found that no state depends on them. */
+        FORGET
+    }
+
     /**
      * Deletes those of these groups that exist. For choices that no selector expresses.
      *
      * @param deletion the deletion that this continues; groups that were pushed after its beginning are spared
      * @param hasMore whether another command will continue it
      */
-    record DeleteGroups(List<GroupingKey> keys, OptionalLong deletion, boolean hasMore) implements ForKeys {
+    record DeleteGroups(List<GroupingKey> keys, Purpose purpose, OptionalLong deletion, boolean hasMore)
+            implements ForKeys {
         public DeleteGroups {
             keys = List.copyOf(keys);
         }
 
         public DeleteGroups(List<GroupingKey> keys) {
-            this(keys, OptionalLong.empty(), false);
+            this(keys, Purpose.DELETE, OptionalLong.empty(), false);
+        }
+
+        public static DeleteGroups retiring(List<GroupingKey> keys) {
+            return new DeleteGroups(keys, Purpose.RETIRE, OptionalLong.empty(), false);
         }
 
         @Override
         public Command part(int from, int to, OptionalLong id) {
-            return new DeleteGroups(keys.subList(from, to), id, to < keys.size());
+            return new DeleteGroups(keys.subList(from, to), purpose, id.isPresent() ? id : deletion, to < keys.size());
         }
 
         @Override

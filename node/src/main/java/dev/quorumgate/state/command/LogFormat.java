@@ -31,11 +31,14 @@ public final class LogFormat {
     /** Each series has the labels of its grouping key. The work that a request may do grows with its size. The view stores its format. Groups are imported from backups. */
     public static final int FITTING_KEYS = 8;
 
+    /** A group keeps the settings of its pings, the hosts of its runs, and its pace. A run counts once. Checks can be retired. */
+    public static final int CHECKS = 9;
+
     /** The highest format that the oldest compatible version reads. */
     public static final int READ_BY_ALL = MATCHING_LIMIT;
 
     /** The highest format that this version reads and writes. An entry with a higher one stops this node. */
-    public static final int NEWEST = FITTING_KEYS;
+    public static final int NEWEST = CHECKS;
 
     private LogFormat() {}
 

@@ -165,6 +165,36 @@ public final class EntryFormat {
         return number >= LogFormat.FITTING_KEYS;
     }
 
+    /** Whether a group has a pace, in which an empty POST is no run. In older entries, each push is a run. */
+    public boolean keepsPace() {
+        return number >= LogFormat.CHECKS;
+    }
+
+    /** Whether the settings of a ping are stored in its group. Format 8 stores them for the whole job. */
+    public boolean keepsSettingsInGroups() {
+        return number >= LogFormat.CHECKS;
+    }
+
+    /** Whether runs have the names of their hosts. Older entries ignore them. */
+    public boolean keepsHosts() {
+        return number >= LogFormat.CHECKS;
+    }
+
+    /** Whether a run counts once. Format 8 counts its ping, its process and its failed pushes separately. */
+    public boolean countsRunsOnce() {
+        return number >= LogFormat.CHECKS;
+    }
+
+    /** Whether a condition takes a counter for 0 if a process has not sent it. In older entries, it is then not met. */
+    public boolean judgesUnsentCounters() {
+        return number >= LogFormat.CHECKS;
+    }
+
+    /** Whether the runs of each gone group stay until the leader drops them. Format 8 keeps a few for each job. */
+    public boolean keepsAllGoneGroups() {
+        return number >= LogFormat.CHECKS;
+    }
+
     /** Returns the {@link Groups#storedFormat} after the entry. */
     public int stored() {
         return number >= LogFormat.FITTING_KEYS ? number : 0;

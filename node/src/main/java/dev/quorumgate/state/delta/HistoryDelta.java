@@ -10,6 +10,7 @@ import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.runs.Ledger;
 import dev.quorumgate.state.runs.Ledgers;
+import dev.quorumgate.state.runs.Pace;
 import dev.quorumgate.state.runs.PushHistory;
 import dev.quorumgate.state.runs.RefusedGroups;
 import dev.quorumgate.state.runs.Run;
@@ -24,6 +25,7 @@ import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.state.view.History;
 import dev.quorumgate.state.view.IdempotencyKeys;
 import dev.quorumgate.state.view.ImportedKeys;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -33,6 +35,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** The next {@link History} while a batch is applied. For one thread. */
 public final class HistoryDelta {
@@ -148,6 +151,7 @@ public final class HistoryDelta {
         history.ledgers()
                 .byJob()
                 .forEachEntry((job, ledger) -> ledger.description().ifPresent(any -> shrunkJobs.add(job)));
+        history.gone().byKey().forEachEntry((key, group) -> noteEndOfSchedule(group));
         history = history.with(RefusedGroups.EMPTY).with(GoneGroups.EMPTY).with(Ledgers.EMPTY);
     }
 
@@ -164,10 +168,21 @@ public final class HistoryDelta {
         }
     }
 
-    /** Keeps the runs of a group that leaves the view, if they can matter for its job. */
+    /** Keeps the runs of a group that leaves the view. Format 8 keeps only some. */
     public void keepRuns(Group group) {
         GroupingKey key = group.key();
-        if (format.keepsLedgers()
+        if (format.keepsAllGoneGroups()) {
+            work.spendExcused(GONE_STEPS, 4 * group.runs().bytes());
+            Pace pace = group.lastRunNanos() == 0 ? paceOf(group) : group.pace();
+            history = history.with(history.gone()
+                    .withRunsOf(group.toBuilder().runs(runsOf(group)).pace(pace).build()));
+            for (Group excess = history.gone().excess();
+                    excess != null;
+                    excess = history.gone().excess()) {
+                work.spendExcused(GONE_STEPS, 0);
+                forgetGone(excess.key());
+            }
+        } else if (format.keepsLedgers()
                 && (!group.runs().isEmpty()
                         || history.ledgers().byJob().get(key.job()) != null
                         || groups.rules()
@@ -175,32 +190,73 @@ public final class HistoryDelta {
                                 .first(key, Rule::timing, groups.matching())
                                 .isPresent())) {
             work.spendExcused(GONE_STEPS, 4 * group.runs().bytes());
-            history = history.with(history.gone().admitting(group));
+            history = history.with(Format8GoneGroups.admitting(history.gone(), group));
         }
     }
 
-    /** Returns the runs of a group, or those that it had before it expired. */
+    public GoneGroups gone() {
+        return history.gone();
+    }
+
+    public @Nullable Group gone(GroupingKey key) {
+        return history.gone().byKey().isEmpty() ? null : history.gone().byKey().get(key);
+    }
+
+    public RefusedGroups refusals() {
+        return history.refused();
+    }
+
+    /** Returns the runs of a group, or those that it had before it expired. Its settings also outlast a deletion. */
     public Runs runsOf(Group group) {
-        Group gone = history.gone().byKey().isEmpty() || !group.runs().isEmpty()
-                ? null
-                : history.gone().byKey().get(group.key());
-        return gone != null && gone.isExpired() ? gone.runs() : group.runs();
+        Group gone = gone(group.key());
+        if (gone == null || group.runs().stated().isPresent()) {
+            return group.runs();
+        }
+        return gone.isExpired() && group.runs().isEmpty()
+                ? gone.runs()
+                : group.runs().with(gone.runs().stated());
+    }
+
+    /** Returns the pace of a group, or the one that it had before it was gone. */
+    public Pace paceOf(Group group) {
+        if (!format.keepsPace()) {
+            return Pace.NONE;
+        }
+        Pace own = group.paceSoFar();
+        Group gone = own.isEmpty() ? gone(group.key()) : null;
+        return gone == null ? own : gone.paceSoFar();
     }
 
     public void forgetGone(GroupingKey key) {
-        if (!history.gone().byKey().isEmpty()) {
+        Group gone = gone(key);
+        if (gone != null) {
+            noteEndOfSchedule(gone);
             history = history.with(history.gone().without(key));
         }
     }
 
-    /** Forgets the gone groups of a job that a client may delete. */
-    public void forgetGone(String job, Permissions client) {
+    private void noteEndOfSchedule(Group gone) {
+        if (gone.runs().stated().isPresent()) {
+            removed(gone.key());
+        }
+    }
+
+    /** Returns the gone groups of a job that a client may delete. */
+    public List<Group> deletableGone(String job, Permissions client) {
+        List<Group> deletable = new ArrayList<>();
         for (Group gone : history.gone().ofJob(job)) {
             work.spendExcused(JOB_STEPS, 0);
             if (client.may(Right.DELETE, gone.key())) {
-                forgetGone(gone.key());
+                deletable.add(gone);
             }
         }
+        return deletable;
+    }
+
+    /** Returns when a job has last run, in Unix nanoseconds; 0 for never. */
+    public long lastRunOf(String job) {
+        PushHistory pushes = history.jobs().get(job);
+        return pushes == null ? 0 : TimeUnit.SECONDS.toNanos(pushes.last());
     }
 
     private Set<String> expectedJobs(Rules rules) {
@@ -280,14 +336,11 @@ public final class HistoryDelta {
         }
         for (String job : shrunkJobs) {
             if (!expectedJobs(groups.rules().document()).contains(job)
-                    && history.ledgers()
-                            .of(job)
-                            .settings()
-                            .timing()
-                            .filter(timing -> !timing.isNever())
-                            .isEmpty()
+                    && !history.ledgers().of(job).settings().expectsRuns()
                     && !Groups.hasJob(groups.byKey(), job)
-                    && !Groups.hasJob(history.trash().byKey(), job)) {
+                    && !Groups.hasJob(history.trash().byKey(), job)
+                    && history.gone().ofJob(job).stream()
+                            .noneMatch(gone -> gone.runs().settings().expectsRuns())) {
                 history = history.withoutJob(job).with(history.ledgers().with(job, Ledger.EMPTY));
             }
         }

@@ -58,11 +58,20 @@ public record RunValues(
     }
 
     /** Returns the run so far. A count that is too low is no failure yet, because it may still grow. */
-    public Run run(long nowNanos, String source) {
+    public Run run(long nowNanos, String source, boolean judgesUnsentCounters) {
         long start = process.runStartNanos() == nowNanos ? 0 : process.runStartNanos();
         Run run = new Run(Run.Kind.EXPORTED, nowNanos, start, process.run(), 0, "", source);
         for (FailureCondition condition : conditions) {
             StreamValues values = valuesOf(condition);
+            // An SDK sends no point for a counter that was never increased.
+            if (judgesUnsentCounters
+                    && values.size() == 0
+                    && !run.isFailure()
+                    && condition.namesACounter()
+                    && condition.isMetBy(0)) {
+                run = new Run(
+                        Run.Kind.EXPORTED_TOO_LITTLE, nowNanos, start, process.run(), 0, condition.text(), source);
+            }
             for (int i = 0; i < values.size() && run.kind() != Run.Kind.EXPORTED_FAILURE; i++) {
                 ByteBuffer each = ByteBuffer.wrap(values.value(i));
                 double value = each.getDouble();

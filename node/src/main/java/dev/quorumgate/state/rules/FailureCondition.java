@@ -60,6 +60,10 @@ public record FailureCondition(String metric, GroupSelector labels, Comparison c
         return metric.endsWith("_count") || metric.endsWith("_sum") ? metric.substring(0, metric.lastIndexOf('_')) : "";
     }
 
+    public boolean namesACounter() {
+        return metric.endsWith("_total") || !distribution().isEmpty();
+    }
+
     public boolean isAbout(FamilyMetadata family) {
         return family.name().equals(family.type().isPlain() ? metric : distribution());
     }

@@ -20,6 +20,7 @@ import java.util.Optional;
  * @param failAfter the number of failures in a row from which a group is failing
  * @param lastSuccess the name of a gauge with the time of the last success
  * @param labels for the alerts about the groups
+ * @param runLabels the sorted names of the grouping labels that change from run to run
  */
 public record Rule(
         GroupSelector selector,
@@ -36,7 +37,8 @@ public record Rule(
         Optional<Duration> maxDuration,
         Optional<Integer> failAfter,
         Optional<String> lastSuccess,
-        Optional<List<Label>> labels) {
+        Optional<List<Label>> labels,
+        Optional<List<String>> runLabels) {
     /**
      * When a group expires.
      *

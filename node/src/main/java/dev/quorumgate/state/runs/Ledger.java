@@ -15,20 +15,23 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What is known about a job as a whole: the counts of its runs, and what it says about itself. The constants belong to the format of the log.
+ * What is known about a job as a whole: the counts of its runs. The constants belong to the format of the log.
  *
  * @param counts for each {@link Result}
  * @param open runs whose result counts once its time has come, unless they report again. So a counter grows without a log entry, and never falls
  * @param longestSeconds about the longest recent duration, plus one; 0 if none is known
  * @param failedAtNanos the latest time at which a run has counted as other than ok
+ * @param hasPinged whether only its pings count
+ * @param description the settings that format 8 has stored for the whole job
  */
 public record Ledger(
         List<Long> counts,
         List<Open> open,
         long longestSeconds,
         long failedAtNanos,
+        boolean hasPinged,
         Optional<Description> description) {
-    public static final Ledger EMPTY = new Ledger(List.of(0L, 0L, 0L), List.of(), 0, 0, Optional.empty());
+    public static final Ledger EMPTY = new Ledger(List.of(0L, 0L, 0L), List.of(), 0, 0, false, Optional.empty());
 
     private static final int OPEN_MAX = 1000;
     private static final Duration RUN_LIMIT_MIN = Duration.ofHours(1);
@@ -101,6 +104,7 @@ public record Ledger(
                 open,
                 longestSeconds,
                 result == Result.OK ? failedAtNanos : Math.max(failedAtNanos, timeNanos),
+                hasPinged,
                 description);
     }
 
@@ -122,7 +126,7 @@ public record Ledger(
     }
 
     private Ledger withOpen(List<Open> next) {
-        return new Ledger(counts, next, longestSeconds, failedAtNanos, description);
+        return new Ledger(counts, next, longestSeconds, failedAtNanos, hasPinged, description);
     }
 
     /** Each run makes an earlier long one count a little less. */
@@ -132,19 +136,24 @@ public record Ledger(
                 open,
                 Math.max(duration.toSeconds() + 1, longestSeconds - longestSeconds / 50),
                 failedAtNanos,
+                hasPinged,
                 description);
     }
 
     public Ledger with(Optional<Description> next) {
-        return new Ledger(counts, open, longestSeconds, failedAtNanos, next);
+        return new Ledger(counts, open, longestSeconds, failedAtNanos, hasPinged, next);
+    }
+
+    public Ledger pinged() {
+        return new Ledger(counts, open, longestSeconds, failedAtNanos, true, description);
     }
 
     /** Returns the time that a run of a group may take. A new container has no durations of its own, so those of its job count. */
-    public Duration runLimit(GroupingKey key, Pings pings, Rules rules, Matching matching) {
+    public Duration runLimit(GroupingKey key, Pings pings, JobSettings stated, Rules rules, Matching matching) {
         return rules.first(key, Rule::maxDuration, matching)
-                .or(settings()::maxDuration)
+                .or(stated::maxDuration)
                 .or(() -> rules.first(key, Rule::grace, matching))
-                .or(settings()::grace)
+                .or(stated::grace)
                 .orElseGet(() -> pings.ended().stream()
                         .flatMap(run -> run.duration().stream())
                         .max(Comparator.naturalOrder())
@@ -157,6 +166,7 @@ public record Ledger(
 
     long hash(String job) {
         long hash = Hash64.mix(Hash64.mix(Hash64.of(job), longestSeconds), failedAtNanos);
+        hash = hasPinged ? Hash64.mix(hash, 1) : hash;
         for (long count : counts) {
             hash = Hash64.mix(hash, count);
         }

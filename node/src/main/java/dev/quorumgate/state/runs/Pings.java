@@ -37,7 +37,7 @@ public record Pings(List<Run> ended, List<Start> open, String log, String output
     private static final long SMALL_ID_RETRY_NANOS = Duration.ofSeconds(20).toNanos();
 
     /** A start, with the hash of its id; 0 for none. */
-    public record Start(long timeNanos, long id) {}
+    public record Start(long timeNanos, long id, String host) {}
 
     public Pings {
         ended = List.copyOf(ended);
@@ -91,7 +91,8 @@ public record Pings(List<Run> ended, List<Start> open, String log, String output
         return new Pings(
                 ended,
                 open.stream()
-                        .map(start -> id != 0 && start.id == id ? new Start(start.timeNanos, id - 1) : start)
+                        .map(start ->
+                                id != 0 && start.id == id ? new Start(start.timeNanos, id - 1, start.host) : start)
                         .toList(),
                 log,
                 output);
@@ -116,13 +117,15 @@ public record Pings(List<Run> ended, List<Start> open, String log, String output
         List<Start> stillOpen = new ArrayList<>(open);
         long runId = Run.isIdOfRun(end.id()) ? end.id() : 0;
         long startNanos = 0;
+        String host = end.host();
         for (int i = open.size() - 1; i >= 0 && startNanos == 0; i--) {
             // Without ids, a start that several runs have overtaken belongs to a run that has crashed.
             if (open.get(i).id == runId && (runId != 0 || runsAfter(open.get(i)) <= 1)) {
                 startNanos = stillOpen.remove(i).timeNanos;
+                host = host.isEmpty() ? open.get(i).host : host;
             }
         }
-        Run run = new Run(end.kind(), end.timeNanos(), startNanos, end.id(), end.value(), "", end.source());
+        Run run = new Run(end.kind(), end.timeNanos(), startNanos, end.id(), end.value(), "", end.source(), host);
         return new Pings(Runs.latest(ended, run), stillOpen, "", run.isFailure() ? logged(text).log : output);
     }
 
@@ -136,6 +139,7 @@ public record Pings(List<Run> ended, List<Start> open, String log, String output
         long hash = Hash64.mix(Hash64.of(log), Hash64.of(output));
         for (Start start : open) {
             hash = Hash64.mix(Hash64.mix(hash, start.timeNanos), start.id);
+            hash = start.host.isEmpty() ? hash : Hash64.mix(hash, Hash64.of(start.host));
         }
         return Runs.hash(hash, ended);
     }

@@ -18,6 +18,9 @@ public record Processes(List<Run> runs) {
 
     private static final long SILENCE_NANOS_MAX = Duration.ofMinutes(11).toNanos();
 
+    /** A weekly job has run again by then. */
+    private static final long FAILURE_KEPT_NANOS = Duration.ofDays(8).toNanos();
+
     public Processes {
         runs = List.copyOf(runs);
     }
@@ -64,8 +67,24 @@ public record Processes(List<Run> runs) {
                     next.stream().allMatch(each -> each.kind() == Run.Kind.EXPORTED_TOO_LITTLE)
                                     && isOpen(next.get(1), run.timeNanos())
                             ? 1
-                            : 0);
+                            : oldestDispensable(next, run.timeNanos()));
         }
         return new Processes(next);
+    }
+
+    /** The runs of other hosts must not displace the failure of a host. Such failures may fill half of the list. */
+    private static int oldestDispensable(List<Run> all, long nowNanos) {
+        for (int i = 0; i <= Runs.KEPT / 2; i++) {
+            Run run = all.get(i);
+            if (!run.isFailure()
+                    || run.host().isEmpty()
+                    || nowNanos - run.timeNanos() > FAILURE_KEPT_NANOS
+                    || all.stream()
+                            .anyMatch(
+                                    other -> other.host().equals(run.host()) && other.beginNanos() > run.timeNanos())) {
+                return i;
+            }
+        }
+        return 0;
     }
 }

@@ -14,8 +14,10 @@ import java.util.stream.Stream;
  * @param value the exit code, or the value that met the condition
  * @param detail the condition, or the reason for the refusal
  * @param source address of the client
+ * @param host as the client has named it; it may be empty
  */
-public record Run(Kind kind, long timeNanos, long startNanos, long id, double value, String detail, String source) {
+public record Run(
+        Kind kind, long timeNanos, long startNanos, long id, double value, String detail, String source, String host) {
     /** The state hash and the store have the codes of these. */
     public enum Kind {
         /** A ping has reported an exit code, which is 0 for a success. */
@@ -50,6 +52,14 @@ public record Run(Kind kind, long timeNanos, long startNanos, long id, double va
         public static Optional<Kind> of(int code) {
             return Stream.of(values()).filter(kind -> kind.code == code).findAny();
         }
+    }
+
+    public Run(Kind kind, long timeNanos, long startNanos, long id, double value, String detail, String source) {
+        this(kind, timeNanos, startNanos, id, value, detail, source, "");
+    }
+
+    public Run on(String otherHost) {
+        return new Run(kind, timeNanos, startNanos, id, value, detail, source, otherHost);
     }
 
     public static Run ofPush(Kind kind, long timeNanos, double value, String detail, String source) {
@@ -93,11 +103,14 @@ public record Run(Kind kind, long timeNanos, long startNanos, long id, double va
 
     /** Only the latest runs need their texts. */
     Run withoutTexts() {
-        return detail.isEmpty() && source.isEmpty() ? this : new Run(kind, timeNanos, startNanos, id, value, "", "");
+        return detail.isEmpty() && source.isEmpty()
+                ? this
+                : new Run(kind, timeNanos, startNanos, id, value, "", "", host);
     }
 
     long hash() {
         long hash = Hash64.mix(Hash64.mix(Hash64.mix(kind.code, timeNanos), startNanos), id);
+        hash = host.isEmpty() ? hash : Hash64.mix(hash, Hash64.of(host));
         return Hash64.mix(
                 Hash64.mix(Hash64.mix(hash, Double.doubleToLongBits(value)), Hash64.of(detail)), Hash64.of(source));
     }

@@ -2,6 +2,7 @@ package dev.quorumgate.state.runs;
 
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.Warning;
+import dev.quorumgate.state.rules.JobSettings;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
@@ -17,8 +18,14 @@ import java.util.stream.Stream;
  * @param warnings the latest one of each kind
  */
 public record Runs(
-        Pings pings, List<Run> pushes, Optional<PushHistory> times, Processes processes, List<Warned> warnings) {
-    public static final Runs NONE = new Runs(Pings.NONE, List.of(), Optional.empty(), Processes.NONE, List.of());
+        Pings pings,
+        List<Run> pushes,
+        Optional<PushHistory> times,
+        Processes processes,
+        List<Warned> warnings,
+        Optional<StatedSettings> stated) {
+    public static final Runs NONE =
+            new Runs(Pings.NONE, List.of(), Optional.empty(), Processes.NONE, List.of(), Optional.empty());
 
     /** The length of each list of runs. This belongs to the format of the log. */
     public static final int KEPT = 20;
@@ -61,15 +68,23 @@ public record Runs(
     }
 
     public Runs with(Pings next) {
-        return new Runs(next, pushes, times, processes, warnings);
+        return new Runs(next, pushes, times, processes, warnings, stated);
     }
 
     public Runs with(Run push) {
-        return new Runs(pings, latest(pushes, push), times, processes, warnings);
+        return new Runs(pings, latest(pushes, push), times, processes, warnings, stated);
     }
 
     public Runs with(Processes next) {
-        return new Runs(pings, pushes, times, next, warnings);
+        return new Runs(pings, pushes, times, next, warnings, stated);
+    }
+
+    public Runs with(Optional<StatedSettings> next) {
+        return new Runs(pings, pushes, times, processes, warnings, next);
+    }
+
+    public JobSettings settings() {
+        return stated.isEmpty() ? JobSettings.NONE : stated.get().settings();
     }
 
     public Runs without(Warning.Kind kind) {
@@ -78,25 +93,26 @@ public record Runs(
                 pushes,
                 times,
                 processes,
-                warnings.stream().filter(each -> each.warning.kind() != kind).toList());
+                warnings.stream().filter(each -> each.warning.kind() != kind).toList(),
+                stated);
     }
 
     public Runs warned(List<Warning> more, long timeNanos) {
         Map<Warning.Kind, Warned> latest = new EnumMap<>(Warning.Kind.class);
         more.forEach(warning -> latest.putIfAbsent(warning.kind(), new Warned(warning, timeNanos)));
         warnings.forEach(old -> latest.putIfAbsent(old.warning.kind(), old));
-        return new Runs(pings, pushes, times, processes, List.copyOf(latest.values()));
+        return new Runs(pings, pushes, times, processes, List.copyOf(latest.values()), stated);
     }
 
     /** Returns the runs after one more at this time, in Unix seconds. */
     public Runs counting(long time) {
         PushHistory next =
                 times.map(old -> old.with(time, true, PushHistory.Depth.FULL)).orElseGet(() -> PushHistory.of(time));
-        return new Runs(pings, pushes, Optional.of(next), processes, warnings);
+        return new Runs(pings, pushes, Optional.of(next), processes, warnings, stated);
     }
 
     public Runs withoutTimes() {
-        return times.isEmpty() ? this : new Runs(pings, pushes, Optional.empty(), processes, warnings);
+        return times.isEmpty() ? this : new Runs(pings, pushes, Optional.empty(), processes, warnings, stated);
     }
 
     static List<Run> latest(List<Run> earlier, Run run) {
@@ -114,9 +130,22 @@ public record Runs(
                                 + processes.runs().size()
                                 + warnings.size())
                 + (long) PAUSE_BYTES * times.map(PushHistory::size).orElse(0)
+                + stated.map(StatedSettings::bytes).orElse(0L)
+                + hostBytes()
                 + pings.log().length()
                 + pings.output().length()
                 + problem().map(run -> run.detail().length()).orElse(0);
+    }
+
+    private long hostBytes() {
+        long bytes = 0;
+        for (Run run : pings.ended()) {
+            bytes += run.host().length();
+        }
+        for (Run run : processes.runs()) {
+            bytes += run.host().length();
+        }
+        return bytes;
     }
 
     public long hash() {
@@ -125,7 +154,7 @@ public record Runs(
             hash = Hash64.mix(
                     Hash64.mix(hash, each.timeNanos), Hash64.of(each.warning.kind() + each.warning.subject()));
         }
-        return hash(hash, processes.runs());
+        return hash(stated.isEmpty() ? hash : Hash64.mix(hash, stated.get().hash()), processes.runs());
     }
 
     static long hash(long seed, List<Run> runs) {

@@ -49,7 +49,8 @@ public final class SavedRuns {
                         : new Processes(around(
                                 present.processes().runs(),
                                 all.stream().filter(Run::isOfProcess).toList())),
-                present.warnings());
+                present.warnings(),
+                present.stated());
     }
 
     private static List<Run> around(List<Run> present, List<Run> saved) {

@@ -3,39 +3,35 @@ package dev.quorumgate.state.view;
 import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
-import dev.quorumgate.state.select.HostName;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The runs of groups that are gone, without their metrics. Expiry is no success, so a failed run must outlast its group, and so must the later runs
+ * The runs and settings of groups that have expired, or were deleted by their paths. Expiry is no success, so a failed run must outlast its group, and so must the later runs
  * that make up for it. The limits belong to the format of the log. Immutable.
  *
  * @param byWorth the next one to drop first
  */
 public record GoneGroups(
         SortedTree<GroupingKey, Group> byKey, SortedTree<Group, Boolean> byWorth, long bytes, long hash) {
-    private static final Comparator<Group> OLDEST_FIRST =
+    public static final Comparator<Group> OLDEST_FIRST =
             Comparator.comparingLong(Group::pushSequence).thenComparing(Group::key);
 
     public static final GoneGroups EMPTY = new GoneGroups(
             SortedTree.empty(Comparator.naturalOrder()),
             SortedTree.empty(
                     Comparator.<Group, Boolean>comparing(group -> group.runs().hasTrouble())
+                            .thenComparing(group -> group.runs().stated().isPresent())
+                            .thenComparing(group -> !group.pace().isEmpty())
                             .thenComparing(OLDEST_FIRST)),
             0,
             0);
 
-    /** For each job, this many with trouble, and this many without. */
-    private static final int EACH_MAX = 10;
-
-    private static final long BYTES_MAX = 2 << 20;
+    private static final long BYTES_MAX = 10 << 20;
     private static final long GROUP_BYTES = 400;
     private static final int KEY_BYTES_MAX = 1000;
-    private static final long LATER_RUN_NANOS = Duration.ofHours(1).toNanos();
 
     public List<Group> ofJob(String job) {
         return byKey.isEmpty()
@@ -65,58 +61,25 @@ public record GoneGroups(
                 : new GoneGroups(byKey.without(key), byWorth.without(old), bytes - bytesOf(old), hash - hashOf(old));
     }
 
-    /** Adds a group, and drops others if there are too many. */
-    public GoneGroups admitting(Group group) {
-        if (group.key().encoded().length > KEY_BYTES_MAX) {
-            return this;
-        }
-        GoneGroups next = with(group.toBuilder()
-                .families(GroupFamilies.none())
-                .failure(Group.Failure.NEVER)
-                .sources(RecentPushers.NONE)
-                .runs(group.runs().withoutTimes())
-                .build());
-        List<Group> all = next.ofJob(group.key().job());
-        List<Group> alike = all.stream()
-                .filter(each -> each.runs().hasTrouble() == group.runs().hasTrouble())
-                .sorted(OLDEST_FIRST)
-                .toList();
-        if (alike.size() > EACH_MAX) {
-            // Containers that die one after the other are noticed by the oldest starts.
-            boolean isStillBad = group.runs().hasTrouble()
-                    && all.stream()
-                            .allMatch(each -> each.runs().hasTrouble()
-                                    || each.pushSequence() < alike.get(0).pushSequence()
-                                    || !HostName.of(each.key())
-                                            .doesTheWorkOf(
-                                                    HostName.of(alike.get(0).key())));
-            next = next.dropping(alike.get(isStillBad ? EACH_MAX - 1 : 0));
-        }
-        while (next.bytes > BYTES_MAX) {
-            next = next.dropping(Objects.requireNonNull(next.byWorth.firstKey()));
-        }
-        return next;
+    public static boolean fits(Group group) {
+        return group.key().encoded().length <= KEY_BYTES_MAX;
     }
 
-    /** The containers for which a good one has made up go with it, or they would be failing again. */
-    private GoneGroups dropping(Group group) {
-        GoneGroups next = without(group.key());
-        for (Group older : group.runs().hasTrouble()
-                ? List.<Group>of()
-                : next.ofJob(group.key().job())) {
-            if (older.runs().hasTrouble() && older.pushSequence() < group.since() && makesUpFor(group, older)) {
-                next = next.without(older.key());
-            }
-        }
-        return next;
+    /** Adds a group without its metrics, unless its key is too long. */
+    public GoneGroups withRunsOf(Group group) {
+        return !fits(group)
+                ? this
+                : with(group.toBuilder()
+                        .families(GroupFamilies.none())
+                        .failure(Group.Failure.NEVER)
+                        .sources(RecentPushers.NONE)
+                        .runs(group.runs().withoutTimes())
+                        .build());
     }
 
-    private static boolean makesUpFor(Group good, Group bad) {
-        HostName later = HostName.of(good.key());
-        HostName earlier = HostName.of(bad.key());
-        return earlier.isGenerated()
-                && later.doesTheWorkOf(earlier)
-                && (!earlier.cronJob().isEmpty() || good.firstRunNanos() - bad.firstRunNanos() >= LATER_RUN_NANOS);
+    /** Returns the group that has to make room; null if there is enough. */
+    public @Nullable Group excess() {
+        return bytes > BYTES_MAX ? byWorth.firstKey() : null;
     }
 
     private static long bytesOf(Group group) {

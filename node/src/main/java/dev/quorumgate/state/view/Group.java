@@ -7,8 +7,10 @@ import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.TimeFamilies;
 import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.runs.Pace;
 import dev.quorumgate.state.runs.Pings;
 import dev.quorumgate.state.runs.Run;
+import dev.quorumgate.state.runs.RunFamilies;
 import dev.quorumgate.state.runs.Runs;
 import java.util.Comparator;
 import java.util.List;
@@ -42,7 +44,8 @@ public record Group(
         boolean isExpired,
         boolean hasExports,
         boolean isRenamed,
-        Runs runs) {
+        Runs runs,
+        Pace pace) {
     /**
      * The last refused push.
      *
@@ -74,7 +77,8 @@ public record Group(
                 false,
                 false,
                 false,
-                Runs.NONE);
+                Runs.NONE,
+                Pace.NONE);
     }
 
     /** Returns the sorted names of the pushed families. */
@@ -116,10 +120,22 @@ public record Group(
 
     /** Returns when the last run ended, with a push or a ping, in Unix nanoseconds; 0 for never. */
     public long lastRunNanos() {
-        return runs.isEmpty()
-                ? pushTimeNanos
-                : Math.max(
-                        pushTimeNanos, runs.pings().last().map(Run::timeNanos).orElse(0L));
+        long last = Math.max(pace.lastNanos(), pushTimeNanos == pace.emptyPushNanos() ? 0 : pushTimeNanos);
+        List<Run> pings = runs.pings().ended();
+        return pings.isEmpty()
+                ? last
+                : Math.max(last, pings.get(pings.size() - 1).timeNanos());
+    }
+
+    /** Returns the pace, also after a single run. */
+    public Pace paceSoFar() {
+        return pace.isEmpty() && lastRunNanos() != 0 ? Pace.of(lastRunNanos()) : pace;
+    }
+
+    /** Returns whether the group has metrics other than those that pings set. */
+    public boolean hasPushedMetrics() {
+        return families.size() > RunFamilies.values().length
+                || !familyNames().stream().allMatch(RunFamilies::has);
     }
 
     /** Returns when the oldest run began that its pings still show, or else the time of its last push. */
@@ -163,6 +179,7 @@ public record Group(
         private boolean hasExports;
         private boolean isRenamed;
         private Runs runs;
+        private Pace pace;
 
         private Builder(Group group) {
             key = group.key;
@@ -177,6 +194,7 @@ public record Group(
             hasExports = group.hasExports;
             isRenamed = group.isRenamed;
             runs = group.runs;
+            pace = group.pace;
         }
 
         public Builder key(GroupingKey next) {
@@ -241,6 +259,11 @@ public record Group(
             return this;
         }
 
+        public Builder pace(Pace next) {
+            pace = next;
+            return this;
+        }
+
         public Group build() {
             return new Group(
                     key,
@@ -254,7 +277,8 @@ public record Group(
                     isExpired,
                     hasExports,
                     isRenamed,
-                    runs);
+                    runs,
+                    pace);
         }
     }
 
@@ -272,6 +296,7 @@ public record Group(
         hash = hasExports ? Hash64.mix(hash, 1) : hash;
         hash = isRenamed ? Hash64.mix(hash, 2) : hash;
         hash = runs.isEmpty() ? hash : Hash64.mix(hash, runs.hash());
+        hash = pace.isEmpty() ? hash : Hash64.mix(hash, pace.hash());
         return renewedNanos == 0 && !isExpired ? hash : Hash64.mix(Hash64.mix(hash, renewedNanos), isExpired ? 1 : 0);
     }
 }

@@ -140,7 +140,9 @@ public final class CommandCodec {
             case WIPE -> LogFormat.LIMITS;
             case DELETE_MATCHING ->
                 command.getDeleteMatching().hasStepsMax() ? LogFormat.MATCHING_LIMIT : LogFormat.LIMITS;
-            case DELETE_GROUPS, RESTORE -> LogFormat.HISTORY;
+            case DELETE_GROUPS ->
+                command.getDeleteGroups().getPurposeValue() == 0 ? LogFormat.HISTORY : LogFormat.CHECKS;
+            case RESTORE -> LogFormat.HISTORY;
             case SET_RULES ->
                 Math.max(
                         RulesCodec.formatOf(command.getSetRules()),

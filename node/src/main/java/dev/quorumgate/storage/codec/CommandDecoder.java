@@ -88,6 +88,12 @@ final class CommandDecoder {
                 DeleteGroups delete = command.getDeleteGroups();
                 yield new Command.DeleteGroups(
                         keys(delete.getKeysList()),
+                        switch (delete.getPurpose()) {
+                            case DELETE -> Command.Purpose.DELETE;
+                            case RETIRE -> Command.Purpose.RETIRE;
+                            case FORGET -> Command.Purpose.FORGET;
+                            case UNRECOGNIZED -> throw unknown("a deletion");
+                        },
                         delete.hasDeletion() ? OptionalLong.of(delete.getDeletion()) : OptionalLong.empty(),
                         delete.getHasMore());
             }
@@ -151,6 +157,7 @@ final class CommandDecoder {
                 ping.getExitCode(),
                 ping.getRunId(),
                 ping.getOutput(),
+                ping.getHost(),
                 RulesCodec.decodeSettings(ping.getSettings()),
                 ping.getMistake(),
                 ping.getChecked(),

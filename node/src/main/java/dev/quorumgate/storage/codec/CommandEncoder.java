@@ -73,6 +73,7 @@ final class CommandEncoder implements Command.Cases<dev.quorumgate.proto.log.Com
                         .setRunId(ping.runId())
                         .setOutput(ping.output())
                         .setSettings(RulesCodec.encodeSettings(ping.settings()))
+                        .setHost(ping.host())
                         .setMistake(ping.mistake())
                         .setChecked(ping.checked())
                         .setLimits(encode(ping.limits()))
@@ -123,7 +124,9 @@ final class CommandEncoder implements Command.Cases<dev.quorumgate.proto.log.Com
 
     @Override
     public dev.quorumgate.proto.log.Command deleteGroups(Command.DeleteGroups delete) {
-        DeleteGroups.Builder encoded = DeleteGroups.newBuilder().setHasMore(delete.hasMore());
+        DeleteGroups.Builder encoded = DeleteGroups.newBuilder()
+                .setPurpose(DeleteGroups.Purpose.valueOf(delete.purpose().name()))
+                .setHasMore(delete.hasMore());
         delete.deletion().ifPresent(encoded::setDeletion);
         delete.keys().forEach(key -> encoded.addKeys(encode(key)));
         return command().setDeleteGroups(encoded).build();

@@ -86,6 +86,7 @@ public final class PointsCodec {
                 .setResource(process.resource())
                 .addAllAttributes(process.attributes())
                 .setName(process.name())
+                .setHost(process.host())
                 .setStartNanos(process.startNanos())
                 .setTimeNanos(process.timeNanos())
                 .addAllTraits(process.traits().stream().map(Enum::name).toList())
@@ -103,6 +104,7 @@ public final class PointsCodec {
                 process.getResource(),
                 process.getAttributesList(),
                 process.getName(),
+                process.getHost(),
                 process.getStartNanos(),
                 process.getTimeNanos(),
                 traits,

@@ -64,6 +64,7 @@ public final class RulesCodec {
                                 conditions.stream().map(RulesCodec::encode).toList())));
         rule.resourceLabels()
                 .ifPresent(names -> encoded.getResourceLabelsBuilder().addAllNames(names));
+        rule.runLabels().ifPresent(names -> encoded.getRunLabelsBuilder().addAllNames(names));
         rule.levels().ifPresent(names -> encoded.getLevelsBuilder().addAllNames(names));
         rule.maxDuration().map(Duration::toNanos).ifPresent(encoded::setMaxDurationNanos);
         rule.failAfter().ifPresent(encoded::setFailAfter);
@@ -108,6 +109,9 @@ public final class RulesCodec {
 
     /** Returns the lowest format in which all settings have their effect. */
     static int formatOf(dev.quorumgate.proto.log.Rules encoded) {
+        if (encoded.getRulesList().stream().anyMatch(rule -> rule.hasRunLabels())) {
+            return LogFormat.CHECKS;
+        }
         if (encoded.getRulesList().stream().anyMatch(RulesCodec::needsFormat8)) {
             return LogFormat.FITTING_KEYS;
         }
@@ -145,6 +149,7 @@ public final class RulesCodec {
         settings.grace().map(Duration::toNanos).ifPresent(encoded::setGraceNanos);
         settings.maxDuration().map(Duration::toNanos).ifPresent(encoded::setMaxDurationNanos);
         settings.failAfter().ifPresent(encoded::setFailAfter);
+        settings.runLabels().ifPresent(names -> encoded.getRunLabelsBuilder().addAllNames(names));
         return encoded.build();
     }
 
@@ -159,7 +164,10 @@ public final class RulesCodec {
                                 settings.getTimezone())),
                 optional(settings.hasGraceNanos(), Duration.ofNanos(settings.getGraceNanos())),
                 optional(settings.hasMaxDurationNanos(), Duration.ofNanos(settings.getMaxDurationNanos())),
-                optional(settings.hasFailAfter(), settings.getFailAfter()));
+                optional(settings.hasFailAfter(), settings.getFailAfter()),
+                optional(
+                        settings.hasRunLabels(),
+                        List.copyOf(settings.getRunLabels().getNamesList())));
     }
 
     private static <T> Optional<T> optional(boolean isPresent, T value) {
@@ -202,7 +210,8 @@ public final class RulesCodec {
                         rule.hasLabels(),
                         rule.getLabels().getLabelsList().stream()
                                 .map(label -> new Label(label.getName(), label.getValue()))
-                                .toList()));
+                                .toList()),
+                optional(rule.hasRunLabels(), List.copyOf(rule.getRunLabels().getNamesList())));
     }
 
     private static Optional<Timing> timing(dev.quorumgate.proto.log.Rules.Rule rule) {

@@ -18,8 +18,9 @@ import org.rocksdb.WriteOptions;
 /** The open database of one node. For one thread at a time. */
 public final class GroupStore implements Closeable {
     /** Format of the records. A store with a higher version is not opened. */
-    public static final int FORMAT_VERSION = 5;
+    public static final int FORMAT_VERSION = 6;
 
+    private static final int FORMAT_WITHOUT_CHECKS = 5;
     private static final int FORMAT_WITHOUT_LOG_FORMAT = 4;
     private static final int FORMAT_WITHOUT_BACKLOG = 3;
     private static final int FORMAT_WITHOUT_RULES = 2;
@@ -153,6 +154,7 @@ public final class GroupStore implements Closeable {
             case LogFormat.HISTORY -> FORMAT_WITHOUT_RULES;
             case LogFormat.RULES -> FORMAT_WITHOUT_BACKLOG;
             case LogFormat.BOUNDED_WORK -> FORMAT_WITHOUT_LOG_FORMAT;
+            case LogFormat.FITTING_KEYS -> FORMAT_WITHOUT_CHECKS;
             default -> FORMAT_VERSION;
         };
     }

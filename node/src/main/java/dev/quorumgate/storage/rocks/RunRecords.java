@@ -3,18 +3,21 @@ package dev.quorumgate.storage.rocks;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.proto.store.GroupRecord;
 import dev.quorumgate.proto.store.JobRecord;
 import dev.quorumgate.proto.store.LedgerRecord;
 import dev.quorumgate.proto.store.RefusedRecord;
 import dev.quorumgate.proto.store.RunRecord;
 import dev.quorumgate.proto.store.RunsRecord;
 import dev.quorumgate.state.runs.Ledger;
+import dev.quorumgate.state.runs.Pace;
 import dev.quorumgate.state.runs.Pings;
 import dev.quorumgate.state.runs.Processes;
 import dev.quorumgate.state.runs.PushHistory;
 import dev.quorumgate.state.runs.RefusedGroups;
 import dev.quorumgate.state.runs.Run;
 import dev.quorumgate.state.runs.Runs;
+import dev.quorumgate.state.runs.StatedSettings;
 import dev.quorumgate.storage.codec.PointsCodec;
 import dev.quorumgate.storage.codec.RulesCodec;
 import java.util.ArrayList;
@@ -48,19 +51,46 @@ final class RunRecords {
                         .toList());
     }
 
+    static GroupRecord.Pace pace(Pace pace) {
+        return GroupRecord.Pace.newBuilder()
+                .setFirstNanos(pace.firstNanos())
+                .setLastNanos(pace.lastNanos())
+                .setPauseSeconds(pace.pauseSeconds())
+                .setEarlierPauseSeconds(pace.earlierPauseSeconds())
+                .setEmptyPushNanos(pace.emptyPushNanos())
+                .build();
+    }
+
+    static Pace paceOf(GroupRecord.Pace record) {
+        return new Pace(
+                record.getFirstNanos(),
+                record.getLastNanos(),
+                record.getPauseSeconds(),
+                record.getEarlierPauseSeconds(),
+                record.getEmptyPushNanos());
+    }
+
     static RunsRecord runs(Runs runs) {
         Pings pings = runs.pings();
         RunsRecord.Builder record = RunsRecord.newBuilder().setLog(pings.log()).setOutput(pings.output());
         pings.ended().forEach(run -> record.addPings(run(run)));
         pings.open()
-                .forEach(start ->
-                        record.addOpenBuilder().setTimeNanos(start.timeNanos()).setId(start.id()));
+                .forEach(start -> record.addOpenBuilder()
+                        .setTimeNanos(start.timeNanos())
+                        .setId(start.id())
+                        .setHost(start.host()));
         runs.pushes().forEach(run -> record.addPushes(run(run)));
         runs.processes().runs().forEach(run -> record.addProcesses(run(run)));
         runs.warnings()
                 .forEach(each -> record.addWarningsBuilder()
                         .setWarning(PointsCodec.encodeWarning(each.warning()))
                         .setTimeNanos(each.timeNanos()));
+        runs.stated()
+                .ifPresent(stated -> record.getStatedBuilder()
+                        .setSettings(RulesCodec.encodeSettings(stated.settings()))
+                        .setSource(stated.source())
+                        .setSinceNanos(stated.sinceNanos())
+                        .setLatestNanos(stated.latestNanos()));
         runs.times().map(RunRecords::job).ifPresent(record::setTimes);
         return record.build();
     }
@@ -70,7 +100,7 @@ final class RunRecords {
                 new Pings(
                         record.getPingsList().stream().map(RunRecords::runOf).toList(),
                         record.getOpenList().stream()
-                                .map(start -> new Pings.Start(start.getTimeNanos(), start.getId()))
+                                .map(start -> new Pings.Start(start.getTimeNanos(), start.getId(), start.getHost()))
                                 .toList(),
                         record.getLog(),
                         record.getOutput()),
@@ -81,13 +111,23 @@ final class RunRecords {
                         .toList()),
                 record.getWarningsList().stream()
                         .map(each -> new Runs.Warned(PointsCodec.decodeWarning(each.getWarning()), each.getTimeNanos()))
-                        .toList());
+                        .toList(),
+                record.hasStated() ? Optional.of(statedOf(record.getStated())) : Optional.empty());
+    }
+
+    private static StatedSettings statedOf(RunsRecord.Stated record) {
+        return new StatedSettings(
+                RulesCodec.decodeSettings(record.getSettings()),
+                record.getSource(),
+                record.getSinceNanos(),
+                record.getLatestNanos());
     }
 
     static byte[] ledger(Ledger ledger) {
         LedgerRecord.Builder record = LedgerRecord.newBuilder()
                 .addAllCounts(ledger.counts())
                 .setLongestSeconds(ledger.longestSeconds())
+                .setHasPinged(ledger.hasPinged())
                 .setFailedAtNanos(ledger.failedAtNanos());
         ledger.open()
                 .forEach(run -> record.addOpen(run.id())
@@ -115,6 +155,7 @@ final class RunRecords {
                 List.copyOf(open),
                 record.getLongestSeconds(),
                 record.getFailedAtNanos(),
+                record.getHasPinged(),
                 record.hasSettings()
                         ? Optional.of(new Ledger.Description(
                                 RulesCodec.decodeSettings(record.getSettings()),
@@ -146,6 +187,7 @@ final class RunRecords {
                 .setValue(run.value())
                 .setDetail(run.detail())
                 .setSource(run.source())
+                .setHost(run.host())
                 .build();
     }
 
@@ -158,6 +200,7 @@ final class RunRecords {
                 record.getId(),
                 record.getValue(),
                 record.getDetail(),
-                record.getSource());
+                record.getSource(),
+                record.getHost());
     }
 }

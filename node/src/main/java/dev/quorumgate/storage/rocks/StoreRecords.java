@@ -10,6 +10,7 @@ import dev.quorumgate.proto.store.ImportedRecord;
 import dev.quorumgate.proto.store.MetaRecord;
 import dev.quorumgate.proto.store.NameRecord;
 import dev.quorumgate.state.apply.ViewBuilder;
+import dev.quorumgate.state.runs.Pace;
 import dev.quorumgate.state.runs.Runs;
 import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.Group;
@@ -126,6 +127,9 @@ final class StoreRecords {
                 .setExpired(group.isExpired())
                 .setHasExports(group.hasExports())
                 .setRenamed(group.isRenamed());
+        if (!group.pace().isEmpty()) {
+            record.setPace(RunRecords.pace(group.pace()));
+        }
         return group.runs().isEmpty() ? record : record.setRuns(RunRecords.runs(group.runs()));
     }
 
@@ -142,7 +146,8 @@ final class StoreRecords {
                 record.getExpired(),
                 record.getHasExports(),
                 record.getRenamed(),
-                record.hasRuns() ? RunRecords.runsOf(record.getRuns()) : Runs.NONE);
+                record.hasRuns() ? RunRecords.runsOf(record.getRuns()) : Runs.NONE,
+                record.hasPace() ? RunRecords.paceOf(record.getPace()) : Pace.NONE);
     }
 
     static MetricType type(int number, String name) {

@@ -149,6 +149,7 @@ class HostSimulationTest {
                 0,
                 Run.idOfRun("1"),
                 "",
+                "",
                 JobSettings.NONE,
                 "",
                 true,

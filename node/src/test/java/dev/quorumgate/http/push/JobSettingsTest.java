@@ -70,7 +70,8 @@ class JobSettingsTest {
         ping("2M", "shared/team/b/3");
         server.rules("access: [{user: '*', match: '{team=\"a\"}', may: push}, {user: '*', may: scrape}]");
 
-        assertThat(ping("1M", "shared/team/a/0?fail_after=10")).contains("may not push");
+        assertThat(ping("1M", "shared/team/a/0?fail_after=10")).isEqualTo("OK");
+        assertThat(ping("1M", "shared/team/a/0?run_labels=team")).contains("may not push");
         assertThat(ping("1M", "own/team/a/1?fail_after=10")).isEqualTo("OK");
         assertThat(scene.states()).containsExactly("shared failing, exit_code: exit code 3", "own new");
     }
@@ -112,6 +113,7 @@ class JobSettingsTest {
                         0,
                         0,
                         "",
+                        "",
                         daily,
                         "",
                         true,
@@ -121,7 +123,7 @@ class JobSettingsTest {
 
         assertThat(JobList.of(new JobJudge(replica.view(), Permissions.ALL, Instant.now()), any -> true)
                         .count(Job.State.OVERDUE))
-                .isBetween(15_000, 20_000);
+                .isEqualTo(21_000);
         assertThat(JobProblems.of(replica.view(), Instant.now()).alerts()).hasSize(JobProblems.ALERTS_MAX);
     }
 

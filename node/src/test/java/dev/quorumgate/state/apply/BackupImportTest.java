@@ -340,6 +340,7 @@ class BackupImportTest {
                 exitCode,
                 0,
                 output,
+                "",
                 JobSettings.NONE,
                 "",
                 true,

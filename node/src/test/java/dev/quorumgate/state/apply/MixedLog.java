@@ -268,6 +268,7 @@ public final class MixedLog {
                 random.nextInt(2),
                 random.nextInt(3),
                 pick(List.of("", "output")),
+                "",
                 JobSettingsParser.parse(pick(List.of(
                         Map.of(),
                         Map.of("schedule", List.of("@daily"), "grace", List.of("1m")),

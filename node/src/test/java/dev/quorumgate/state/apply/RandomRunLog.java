@@ -80,6 +80,7 @@ public final class RandomRunLog {
                         pick(List.of(0, 0, 1, -1)),
                         random.nextInt(3) == 0 ? random.nextInt(50) : 0,
                         pick(List.of("", "Grüße\n", "x".repeat(1500))),
+                        "",
                         JobSettings.NONE,
                         "",
                         true,

@@ -83,7 +83,8 @@ final class Stage {
                         Optional.of(timing),
                         Optional.of(Duration.ofMinutes(7)),
                         Optional.of(Duration.ofMinutes(9)),
-                        Optional.of(2)));
+                        Optional.of(2),
+                        Optional.empty()));
     }
 
     static Command keyed(Command command, int idempotencyKey) {
@@ -97,6 +98,7 @@ final class Stage {
                 exitCode,
                 id.isEmpty() ? 0 : Run.idOfRun(id),
                 exitCode == 0 ? "" : "disk full",
+                "",
                 settings,
                 "",
                 true,

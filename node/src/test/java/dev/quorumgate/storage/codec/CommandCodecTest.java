@@ -184,7 +184,10 @@ class CommandCodecTest {
                 dev.quorumgate.state.command.Command.DeleteMatching.seenAt(
                         Groups.EMPTY.position().sequence(), GroupSelector.ALL, OptionalLong.of(3)),
                 new dev.quorumgate.state.command.Command.DeleteGroups(
-                        List.of(TestPushes.key("a")), OptionalLong.of(4), true),
+                        List.of(TestPushes.key("a")),
+                        dev.quorumgate.state.command.Command.Purpose.RETIRE,
+                        OptionalLong.of(4),
+                        true),
                 new dev.quorumgate.state.command.Command.Resume(4));
         byte[] entry =
                 CommandCodec.encode(steps.stream().map(CommandCodec::encode).toList());

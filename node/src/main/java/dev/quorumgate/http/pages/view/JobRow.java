@@ -111,9 +111,10 @@ public record JobRow(Job job) {
 
     public String dueText() {
         return job.expectation()
-                .map(known ->
-                        (known.source().equals("learned") ? "Learned from its runs" : "Set by a " + known.origin())
-                                + ". Overdue after " + Format.second(known.due().overdueAt()))
+                .map(known -> (known.source().equals("learned")
+                                ? "Learned from its runs"
+                                : "Set by a " + known.origin().word())
+                        + ". Overdue after " + Format.second(known.due().overdueAt()))
                 .orElse("It takes five runs to learn the interval");
     }
 

@@ -1,5 +1,7 @@
 package dev.quorumgate.metrics.parse.otlp;
 
+import dev.quorumgate.common.text.ControlCharacters;
+import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.metrics.model.ExportedFamily.Temporality;
 import dev.quorumgate.metrics.model.ExportingProcess;
 import dev.quorumgate.metrics.model.ExportingProcess.Trait;
@@ -23,6 +25,7 @@ final class ProcessReader {
     private static final long TICK = 100;
 
     private static final int ATTRIBUTES_MAX = 64;
+    private static final int HOST_LENGTH_MAX = 100;
     private static final List<String> HOSTS = List.of("host.name", "host.id", "container.id", "k8s.pod.uid");
 
     /** A UUID that is not derived from a name, or another long random number. */
@@ -115,6 +118,7 @@ final class ProcessReader {
                         .limit(ATTRIBUTES_MAX)
                         .toList(),
                 name,
+                Utf16.cut(ControlCharacters.escape(value("host.name")), HOST_LENGTH_MAX),
                 isCumulative ? cumulativeStart : Math.min(deltaStart, time),
                 time,
                 traits,

@@ -1,4 +1,4 @@
-package dev.quorumgate.state.select;
+package dev.quorumgate.state.delta;
 
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
@@ -9,14 +9,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What the labels of a group say about the machine that it runs on. The patterns belong to the format of the log.
+ * What the labels of a group say about the machine that it runs on. Only the replay of format 8 uses it.
  *
  * @param role the other labels, which the next container of the same work has too
  * @param isGenerated whether a label has a value that is made for one container or one run
  * @param cronJob for the pod of a CronJob in Kubernetes, its name and index; otherwise empty
  * @param slot for such a pod, its scheduled time, which its retries share
  */
-public record HostName(GroupingKey role, boolean isGenerated, String cronJob, String slot) {
+record Format8HostName(GroupingKey role, boolean isGenerated, String cronJob, String slot) {
     private static final Set<String> LABELS = Set.of(
             "instance",
             "host",
@@ -38,11 +38,11 @@ public record HostName(GroupingKey role, boolean isGenerated, String cronJob, St
     private static final Pattern CRON_POD = Pattern.compile("(.+)-([2-9]\\d{7})(-\\d+|)-[a-z0-9]{5}");
     private static final int LENGTH_MAX = 253;
 
-    public boolean doesTheWorkOf(HostName other) {
+    boolean doesTheWorkOf(Format8HostName other) {
         return role.equals(other.role) && cronJob.equals(other.cronJob);
     }
 
-    public static HostName of(GroupingKey key) {
+    static Format8HostName of(GroupingKey key) {
         List<Label> role = new ArrayList<>();
         boolean isGenerated = false;
         String cronJob = "";
@@ -65,6 +65,6 @@ public record HostName(GroupingKey role, boolean isGenerated, String cronJob, St
         boolean hasPod = !cronJob.isEmpty();
         role.removeIf(
                 label -> hasPod && (label.name().equals("node") || label.name().equals("node_name")));
-        return new HostName(GroupingKey.of(role), isGenerated, cronJob, slot);
+        return new Format8HostName(GroupingKey.of(role), isGenerated, cronJob, slot);
     }
 }

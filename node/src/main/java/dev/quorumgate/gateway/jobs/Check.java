@@ -1,0 +1,79 @@
+package dev.quorumgate.gateway.jobs;
+
+import dev.quorumgate.metrics.model.Label;
+import dev.quorumgate.state.rules.JobSettings;
+import dev.quorumgate.state.runs.StatedSettings;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * The groups that share an address.
+ *
+ * @param stated the settings of its pings, or else those of its job
+ * @param groups the one that has reported last is the last one
+ */
+record Check(CheckKey key, JobPolicy policy, Optional<Job.Description> stated, List<GroupRuns> groups) {
+    /** Adds up the settings of the groups, on top of those that format 8 has stored for the whole job. */
+    static Check of(CheckKey key, List<GroupRuns> groups, Optional<Job.Description> ofJob, JobRules rules) {
+        Optional<Job.Description> stated = ofJob;
+        JobSettings settings = ofJob.map(Job.Description::settings).orElse(JobSettings.NONE);
+        for (GroupRuns each : stating(groups)) {
+            StatedSettings own = each.group().runs().stated().orElseThrow();
+            JobSettings next = settings.with(own.settings());
+            if (!next.equals(settings)) {
+                settings = next;
+                stated = next.equals(JobSettings.NONE)
+                        ? Optional.empty()
+                        : Optional.of(new Job.Description(next, each.key(), own.source(), own.sinceNanos()));
+            }
+        }
+        List<GroupRuns> sorted = new ArrayList<>(groups);
+        sorted.sort(GroupRuns.OLDEST_FIRST);
+        GroupRuns latest = sorted.get(sorted.size() - 1);
+        JobPolicy own = latest.facts().policy();
+        return new Check(
+                key,
+                Objects.equals(own.ofPings(), settings) ? own : rules.policyOf(latest.key(), settings),
+                stated,
+                sorted);
+    }
+
+    /** Returns the groups that have stated settings, in the order in which they last did. */
+    static List<GroupRuns> stating(List<GroupRuns> groups) {
+        List<GroupRuns> stating = new ArrayList<>(groups);
+        stating.removeIf(each -> each.group().runs().stated().isEmpty());
+        stating.sort(Comparator.comparingLong(
+                each -> each.group().runs().stated().orElseThrow().latestNanos()));
+        return stating;
+    }
+
+    GroupRuns latest() {
+        return groups.get(groups.size() - 1);
+    }
+
+    boolean has(GroupRuns.Presence presence) {
+        return groups.stream().anyMatch(each -> each.presence() == presence);
+    }
+
+    /** Returns false if it has ended with the deletion of its groups. Its runs may still count for other checks. */
+    boolean exists() {
+        for (GroupRuns each : groups) {
+            boolean isOwnSchedule = policy.origin() == Job.Origin.RULE
+                    || each.group().runs().stated().isPresent();
+            if (each.presence() != GroupRuns.Presence.DELETED || (policy.outlastsDeletion() && isOwnSchedule)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the labels of the address that have no star. Alerts are routed by them. */
+    List<Label> lastingLabels() {
+        List<Label> labels = new ArrayList<>(key.labels().labels());
+        labels.retainAll(latest().key().labels());
+        return labels;
+    }
+}

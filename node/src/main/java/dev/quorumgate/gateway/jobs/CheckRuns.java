@@ -1,0 +1,176 @@
+package dev.quorumgate.gateway.jobs;
+
+import dev.quorumgate.gateway.schedule.Schedule;
+import dev.quorumgate.state.rules.Rule;
+import dev.quorumgate.state.runs.Pings;
+import dev.quorumgate.state.select.Matching;
+import dev.quorumgate.state.view.Group;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/** The runs of a check at one moment, at which a start may have become a failure. Times are Unix nanoseconds. */
+final class CheckRuns {
+    /** Reports within this time are one run, while no interval is known. */
+    private static final Duration DEFAULT_GAP = Duration.ofHours(1);
+
+    private final Check check;
+    private final JobFacts job;
+    private final List<Report> reports = new ArrayList<>();
+    private long firstRunNanos = Long.MAX_VALUE;
+    private long lastRunNanos;
+    private long longestPauseSeconds;
+    private long runningSinceNanos = Long.MAX_VALUE;
+    private long endsByNanos;
+
+    CheckRuns(Check check, JobFacts job, Instant now) {
+        this.check = check;
+        this.job = job;
+        long nowNanos = ChronoUnit.NANOS.between(Instant.EPOCH, now);
+        for (GroupRuns each : check.groups()) {
+            reports.addAll(each.reports(nowNanos));
+            each.pings().open().forEach(start -> add(each, start, nowNanos));
+            each.facts().lastSuccess().ifPresent(seconds -> reports.add(lastSuccess(each, seconds, now)));
+            endsByNanos = Math.max(endsByNanos, each.exportsUntilNanos());
+            addTimes(each.group());
+        }
+        reports.sort(Report.OLDEST_FIRST);
+    }
+
+    private void add(GroupRuns group, Pings.Start start, long nowNanos) {
+        Duration limit =
+                job.ledger().runLimit(group.key(), group.pings(), policy().ofPings(), job.rules(), Matching.DIRECT);
+        long deadline = start.timeNanos() + limit.toNanos();
+        if (nowNanos > deadline) {
+            reports.add(group.report(
+                    Report.Source.PING,
+                    0,
+                    start.timeNanos(),
+                    start.host(),
+                    Fault.unfinished(group.key(), start, limit, group.pings().log())));
+        } else if (group.presence() != GroupRuns.Presence.DELETED
+                && group.pings()
+                        .running()
+                        .filter(first -> first.timeNanos() <= start.timeNanos())
+                        .isPresent()) {
+            runningSinceNanos = Math.min(runningSinceNanos, start.timeNanos());
+            endsByNanos = Math.max(endsByNanos, deadline);
+        }
+    }
+
+    /** A group fails if it has pushed in a later run than that of its last success, and the next success is overdue. */
+    private Report lastSuccess(GroupRuns runs, long seconds, Instant now) {
+        Group group = runs.group();
+        Optional<Long> unsuccessfulFrom = schedule()
+                .map(schedule -> schedule.after(seconds).with(policy().grace()))
+                .filter(due -> seconds != 0 && due.isOverdue(now))
+                .map(due -> TimeUnit.SECONDS.toNanos((seconds + due.expected()) / 2))
+                .filter(from -> group.pushTimeNanos() >= from);
+        Fault fault = seconds == 0
+                ? Fault.ofGauge(
+                        group,
+                        job.rules()
+                                        .first(group.key(), Rule::lastSuccess, Matching.DIRECT)
+                                        .orElseThrow() + " has no time of a success")
+                : unsuccessfulFrom
+                        .map(any -> Fault.ofGauge(group, "its last success was at " + Instant.ofEpochSecond(seconds)))
+                        .orElse(null);
+        return runs.report(Report.Source.LAST_SUCCESS, unsuccessfulFrom.orElse(0L), group.pushTimeNanos(), "", fault);
+    }
+
+    private void addTimes(Group group) {
+        if (group.lastRunNanos() != 0) {
+            long first = GroupRuns.firstRunNanos(group);
+            long sincePrevious = lastRunNanos == 0 ? 0 : TimeUnit.NANOSECONDS.toSeconds(first - lastRunNanos);
+            longestPauseSeconds = Math.max(
+                    longestPauseSeconds, Math.max(sincePrevious, group.pace().longestPauseSeconds()));
+            firstRunNanos = Math.min(
+                    firstRunNanos, group.pace().isEmpty() ? first : group.pace().firstNanos());
+            lastRunNanos = Math.max(lastRunNanos, group.lastRunNanos());
+        }
+    }
+
+    Check check() {
+        return check;
+    }
+
+    JobPolicy policy() {
+        return check.policy();
+    }
+
+    /** Returns the results, the oldest one first. */
+    List<Report> reports() {
+        return reports;
+    }
+
+    long lastRunNanos() {
+        return lastRunNanos;
+    }
+
+    /** Returns the time by which its open runs have to end; 0 if it has none. */
+    long endsByNanos() {
+        return endsByNanos;
+    }
+
+    Optional<Instant> runningSince() {
+        return runningSinceNanos == Long.MAX_VALUE
+                ? Optional.empty()
+                : Optional.of(Instant.ofEpochSecond(0, runningSinceNanos));
+    }
+
+    long longestPauseSeconds() {
+        return longestPauseSeconds;
+    }
+
+    /** See {@link Silence#overdueAt}. */
+    long silentAt() {
+        return lastRunNanos == 0
+                ? Long.MAX_VALUE
+                : Silence.overdueAt(firstRunNanos, lastRunNanos, longestPauseSeconds, policy().eachGroup());
+    }
+
+    private Optional<Schedule> schedule() {
+        return policy().isLearned() ? job.learned().get() : policy().schedule();
+    }
+
+    /** Returns the time from which a report belongs to another run: half the interval. */
+    long gapNanos() {
+        return policy().schedule().isPresent()
+                ? policy().interval().toNanos() / 2
+                : job.learned()
+                        .get()
+                        .map(learned -> learned.interval().dividedBy(2))
+                        .orElse(DEFAULT_GAP)
+                        .toNanos();
+    }
+
+    /** Returns whether it has run at most once. That run may have several pushes, and retries. */
+    boolean isOneOff() {
+        long first = reports.isEmpty()
+                ? firstRunNanos
+                : Math.min(firstRunNanos, reports.get(0).timeNanos());
+        long last = reports.isEmpty()
+                ? lastRunNanos
+                : Math.max(lastRunNanos, reports.get(reports.size() - 1).timeNanos());
+        if (policy().eachGroup() || (last > first && last - first >= gapNanos())) {
+            return false;
+        }
+        boolean hasSucceeded = false;
+        for (Report report : reports) {
+            if (report.source() == Report.Source.PING && hasSucceeded) {
+                return false;
+            }
+            hasSucceeded |= report.source() == Report.Source.PING && !report.isFailure();
+        }
+        return check.groups().size() == 1
+                || check.groups().stream()
+                                .filter(each ->
+                                        each.facts().isCalm() && each.group().lastRunNanos() != 0)
+                                .count()
+                        <= 1;
+    }
+}

@@ -1,0 +1,175 @@
+package dev.quorumgate.gateway.jobs;
+
+import dev.quorumgate.gateway.schedule.CronSchedule;
+import dev.quorumgate.gateway.schedule.Due;
+import dev.quorumgate.gateway.schedule.IntervalSchedule;
+import dev.quorumgate.gateway.schedule.LearnedSchedule;
+import dev.quorumgate.gateway.schedule.Schedule;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * A run that is expected of one check, or of any of several.
+ *
+ * @param checks a run of any of them meets it
+ * @param latest the one of them that has run last
+ * @param isOwn whether it is that of a check that is judged alone
+ * @param since when the schedule began to apply, in Unix seconds; 0 if it always did
+ */
+record Expectation(
+        List<CheckRuns> checks,
+        CheckRuns latest,
+        boolean isOwn,
+        Supplier<Optional<Schedule>> schedule,
+        Due due,
+        long since) {
+    /** Returns one for each set of checks that meet a schedule together. */
+    static List<Expectation> of(List<CheckRuns> checks, JobFacts job, Instant now) {
+        Map<JobPolicy.Plan, List<CheckRuns>> byPlan = new LinkedHashMap<>();
+        List<CheckRuns> learning = new ArrayList<>();
+        checks.forEach(check -> (check.policy().isLearned()
+                        ? learning
+                        : byPlan.computeIfAbsent(check.policy().plan(), any -> new ArrayList<>()))
+                .add(check));
+        List<Expectation> all = new ArrayList<>();
+        for (List<CheckRuns> alike : byPlan.values()) {
+            int before = all.size();
+            for (CheckRuns check : alike) {
+                if (isJudgedAlone(check)) {
+                    stated(List.of(check), /* isOwn= */ true).ifPresent(all::add);
+                }
+            }
+            // Otherwise the one-offs are overdue only when those checks are, and need no alert of their own.
+            if (all.size() == before) {
+                stated(alike, /* isOwn= */ false).ifPresent(all::add);
+            }
+        }
+        learning.removeIf(check -> !check.check().exists());
+        if (!learning.isEmpty()) {
+            all.addAll(learned(learning, job, all.isEmpty(), now));
+        }
+        return all;
+    }
+
+    private static boolean isJudgedAlone(CheckRuns check) {
+        return !check.policy().isShared()
+                && check.check().latest().presence() != GroupRuns.Presence.AWAITED
+                && !check.isOneOff();
+    }
+
+    /** Returns the next run of checks with the same plan; empty if none of them is expected. */
+    static Optional<Expectation> stated(List<CheckRuns> checks, boolean isOwn) {
+        CheckRuns latest = latestOf(checks);
+        JobPolicy policy = latest.policy();
+        boolean exists = false;
+        boolean isAwaited = false;
+        long statedAt = Long.MAX_VALUE;
+        for (CheckRuns each : checks) {
+            exists |= each.check().exists();
+            isAwaited |= each.check().latest().presence() == GroupRuns.Presence.AWAITED;
+            statedAt = Math.min(
+                    statedAt,
+                    each.check().stated().map(Job.Description::sinceNanos).orElse(0L));
+        }
+        Schedule schedule = policy.schedule().orElse(null);
+        long last = seconds(latest.lastRunNanos());
+        boolean isOfPing = policy.origin() == Job.Origin.PING;
+        long since = isOfPing
+                ? seconds(statedAt)
+                : schedule instanceof CronSchedule || (isAwaited && last == 0)
+                        ? policy.plan().appliedAt()
+                        : 0;
+        long from = isOfPing || isAwaited || last == 0 ? Math.max(last, since) : last;
+        if (schedule == null || !exists || from == 0) {
+            return Optional.empty();
+        }
+        Due due = schedule.after(from);
+        if (due.expected() <= since) {
+            // The crontab may have changed together with the rule, so an earlier run counts for the nearest time.
+            Due following = schedule.after(due.expected());
+            due = 2 * (due.expected() - from) < following.expected() - due.expected() ? following : due;
+        }
+        return Optional.of(new Expectation(checks, latest, isOwn, policy::schedule, allowing(due, checks), since));
+    }
+
+    /** The history is that of the whole job. While others keep it going, a check can fall behind. */
+    private static List<Expectation> learned(List<CheckRuns> checks, JobFacts job, boolean isWholeJob, Instant now) {
+        List<Expectation> all = new ArrayList<>();
+        List<CheckRuns> together = new ArrayList<>();
+        boolean goesOn = job.learnedDue()
+                .filter(due -> !isWholeJob || !due.isOverdue(now))
+                .isPresent();
+        for (CheckRuns check : checks) {
+            byOwnHistory(check)
+                    .or(() -> goesOn && job.checks().size() > 1 ? behindItsJob(check, job, now) : Optional.empty())
+                    .ifPresentOrElse(all::add, () -> together.add(check));
+        }
+        if (isWholeJob && !together.isEmpty()) {
+            job.learnedDue()
+                    .ifPresent(due -> all.add(new Expectation(
+                            together, latestOf(together), false, job.learned(), allowing(due, together), 0)));
+        }
+        return all;
+    }
+
+    private static Optional<Expectation> byOwnHistory(CheckRuns check) {
+        return check.check()
+                .latest()
+                .group()
+                .runs()
+                .times()
+                .filter(any -> check.policy().eachGroup())
+                .flatMap(LearnedSchedule::of)
+                .map(schedule -> own(check, schedule, 0));
+    }
+
+    /** A check is not overdue before its own longest pause has passed. */
+    private static Optional<Expectation> behindItsJob(CheckRuns check, JobFacts job, Instant now) {
+        if (check.silentAt() > now.getEpochSecond()
+                || check.isOneOff()
+                || (!check.check().has(GroupRuns.Presence.STORED)
+                        && seconds(check.lastRunNanos() + JobReader.UNEXPECTED_NANOS) < now.getEpochSecond())) {
+            return Optional.empty();
+        }
+        Duration pause = Duration.ofSeconds(check.longestPauseSeconds());
+        return job.learned()
+                .get()
+                .map(ofJob -> own(
+                        check,
+                        ofJob.interval().multipliedBy(4).compareTo(pause) < 0 ? new IntervalSchedule(pause) : ofJob,
+                        check.silentAt()))
+                .filter(own -> own.due.isOverdue(now));
+    }
+
+    private static Expectation own(CheckRuns check, Schedule schedule, long notBefore) {
+        Due due = allowing(schedule.after(seconds(check.lastRunNanos())), List.of(check))
+                .notBefore(notBefore);
+        return new Expectation(List.of(check), check, true, () -> Optional.of(schedule), due, 0);
+    }
+
+    /** Allows for the grace, and for runs that have started. */
+    private static Due allowing(Due due, List<CheckRuns> checks) {
+        Due later = due.with(latestOf(checks).policy().grace());
+        for (CheckRuns check : checks) {
+            later = later.notBefore(seconds(check.endsByNanos()));
+        }
+        return later;
+    }
+
+    private static CheckRuns latestOf(List<CheckRuns> checks) {
+        return Collections.max(checks, Comparator.comparingLong(CheckRuns::lastRunNanos));
+    }
+
+    private static long seconds(long nanos) {
+        return TimeUnit.NANOSECONDS.toSeconds(nanos);
+    }
+}

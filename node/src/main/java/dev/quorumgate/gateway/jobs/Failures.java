@@ -1,0 +1,233 @@
+package dev.quorumgate.gateway.jobs;
+
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Label;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Decides which failures of a job still count. A check is judged by its own last run. Only a one-off depends on other checks. For one use. */
+final class Failures {
+    /** The name under which {@code run_labels} knows the host of a process. */
+    static final String HOST = "host_name";
+
+    private static final int RECENT_RUNS = 10;
+    private static final int RELAPSES_MIN = 3;
+
+    /** This many good runs in a row end the warning about relapses. */
+    private static final int RECOVERY_RUNS = 3;
+
+    private final List<CheckRuns> checks;
+    private final Map<List<?>, Neighbours> neighbours = new HashMap<>();
+
+    /** A failure that counts, and whether new groups can end it. */
+    record Failure(Fault fault, Report.Source source, boolean isOneOff) {}
+
+    /** The first report of a group or a host. */
+    private record Arrival(GroupingKey key, long timeNanos) {
+        /** The hosts of a new fleet are new too, but they arrive together. */
+        boolean isOfALaterRunThan(Arrival other, long gapNanos) {
+            return timeNanos > other.timeNanos
+                    && (timeNanos - other.timeNanos >= gapNanos
+                            || !CheckKey.runNumber(key).equals(CheckKey.runNumber(other.key)));
+        }
+    }
+
+    /**
+     * What the checks with one schedule say about the one-offs among them.
+     *
+     * @param secondNewest the earlier one of the last two good runs of new groups
+     */
+    private record Neighbours(Optional<Arrival> secondNewest, int failuresInARow) {}
+
+    Failures(List<CheckRuns> checks) {
+        this.checks = checks;
+    }
+
+    /** Returns the latest failure that no later run of the check has ended, whatever {@code fail_after} and other checks say. */
+    static Optional<Fault> last(CheckRuns check) {
+        return failedSeries(check).stream()
+                .flatMap(runs -> Stream.ofNullable(runs.get(runs.size() - 1).fault()))
+                .reduce(Fault::later);
+    }
+
+    Optional<Failure> of(CheckRuns check) {
+        Failure latest = null;
+        for (List<Report> runs : failedSeries(check)) {
+            Report last = runs.get(runs.size() - 1);
+            Fault fault = last.fault();
+            if (fault != null && (latest == null || fault.timeNanos() > latest.fault.timeNanos())) {
+                boolean isOneOff = hostOf(last, check).isEmpty()
+                        ? check.isOneOff()
+                        : runs.size() == 1 && !check.policy().eachGroup();
+                latest = counts(check, runs, isOneOff) ? new Failure(fault, last.source(), isOneOff) : latest;
+            }
+        }
+        return Optional.ofNullable(latest);
+    }
+
+    private boolean counts(CheckRuns check, List<Report> runs, boolean isOneOff) {
+        Report last = runs.get(runs.size() - 1);
+        int inARow = failuresInARow(runs);
+        if (isOneOff && (checks.size() > 1 || last.source() == Report.Source.PROCESS)) {
+            Neighbours others = neighbours.computeIfAbsent(
+                    List.of(check.policy().plan(), last.source()), any -> neighbours(check, last.source()));
+            if (others.secondNewest
+                    .filter(good -> good.isOfALaterRunThan(new Arrival(last.key(), last.timeNanos()), check.gapNanos()))
+                    .isPresent()) {
+                return false;
+            }
+            inARow = Math.max(inARow, others.failuresInARow);
+        }
+        return !last.source().hasRuns() || inARow >= check.policy().failAfter();
+    }
+
+    private Neighbours neighbours(CheckRuns of, Report.Source source) {
+        List<Arrival> good = new ArrayList<>();
+        List<Report> ofOneOffs = new ArrayList<>();
+        for (CheckRuns check : checks) {
+            if (check.policy().plan().equals(of.policy().plan())) {
+                List<Report> reports = check.reports().stream()
+                        .filter(each -> each.source() == source && each.counts())
+                        .toList();
+                good.addAll(goodArrivals(check, reports));
+                ofOneOffs.addAll(source == Report.Source.PROCESS || check.isOneOff() ? reports : List.of());
+            }
+        }
+        good.sort(Comparator.comparingLong(each -> -each.timeNanos));
+        ofOneOffs.sort(Report.OLDEST_FIRST);
+        return new Neighbours(good.stream().skip(1).findFirst(), failuresInARow(Report.runs(ofOneOffs)));
+    }
+
+    private static List<Arrival> goodArrivals(CheckRuns check, List<Report> reports) {
+        Map<GroupingKey, Long> firstRuns = new HashMap<>();
+        check.check()
+                .groups()
+                .forEach(each -> firstRuns.merge(each.key(), GroupRuns.firstRunNanos(each.group()), Math::max));
+        return split(reports, each -> List.of(each.key(), hostOf(each, check))).stream()
+                .filter(own -> !own.get(own.size() - 1).isFailure())
+                .map(own -> own.get(0))
+                .map(first -> new Arrival(
+                        first.key(),
+                        hostOf(first, check).isEmpty()
+                                ? Math.min(first.beginNanos(), firstRuns.getOrDefault(first.key(), 0L))
+                                : first.beginNanos()))
+                .toList();
+    }
+
+    /** Returns how often a check has failed lately, if it does so again and again. */
+    static Optional<Job.Flaky> flaky(CheckRuns check) {
+        for (List<Report> runs : check.policy().failAfter() == 1 ? failedSeries(check) : List.<List<Report>>of()) {
+            List<Boolean> latestFirst = new ArrayList<>();
+            for (int i = runs.size() - 1; i >= 0 && latestFirst.size() < RECENT_RUNS; i--) {
+                if (i == runs.size() - 1 || !isRetry(runs.get(i + 1), runs.get(i))) {
+                    latestFirst.add(runs.get(i).isFailure());
+                }
+            }
+            long relapses = IntStream.range(0, latestFirst.size())
+                    .filter(i -> latestFirst.get(i) && (i == 0 || !latestFirst.get(i - 1)))
+                    .count();
+            if (runs.get(0).source().hasRuns()
+                    && relapses >= RELAPSES_MIN
+                    && latestFirst.indexOf(true) < RECOVERY_RUNS) {
+                return Optional.of(new Job.Flaky(
+                        check.check().key().labels(), Collections.frequency(latestFirst, true), latestFirst.size()));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static boolean isRetry(Report later, Report earlier) {
+        String number =
+                earlier.isFailure() && !later.key().equals(earlier.key()) ? CheckKey.runNumber(earlier.key()) : "";
+        return !number.isEmpty() && number.equals(CheckKey.runNumber(later.key()));
+    }
+
+    /** Returns the runs of each source that has had a failure. Processes of several hosts share a group, so each host has its own list. */
+    private static List<List<Report>> failedSeries(CheckRuns check) {
+        Set<Report.Source> failed = EnumSet.noneOf(Report.Source.class);
+        for (Report each : check.reports()) {
+            if (each.isFailure()) {
+                failed.add(each.source());
+            }
+        }
+        List<List<Report>> series = new ArrayList<>();
+        for (Report.Source source : failed) {
+            List<Report> reports = new ArrayList<>(check.reports());
+            reports.removeIf(each -> each.source() != source || !each.counts());
+            split(reports, each -> hostOf(each, check)).forEach(own -> series.add(Report.runs(sideBySide(own, check))));
+        }
+        return series;
+    }
+
+    /** A container runs for as long as it exists. So a replica that lives beside a failed one is no retry, until it has reported twice. */
+    private static List<Report> sideBySide(List<Report> reports, CheckRuns check) {
+        if (check.check().groups().size() == 1
+                || check.policy().runLabels().isPresent()
+                || reports.get(0).source() == Report.Source.PROCESS) {
+            return reports;
+        }
+        Map<GroupingKey, Long> previous = new HashMap<>();
+        for (GroupRuns each : check.check().groups()) {
+            // A good push leaves no record, but the one before the last came at most this early.
+            long pause = TimeUnit.SECONDS.toNanos(each.group().pace().longestPauseSeconds() + 1);
+            if (!each.group().pace().isEmpty()) {
+                previous.put(
+                        each.key(),
+                        Math.max(each.group().pace().firstNanos(), each.group().lastRunNanos() - pause));
+            }
+        }
+        List<Report> widened = new ArrayList<>();
+        for (Report each : reports) {
+            Long since = previous.put(each.key(), each.timeNanos() + 1);
+            widened.add(
+                    since == null || since >= each.beginNanos()
+                            ? each
+                            : new Report(
+                                    each.source(),
+                                    each.key(),
+                                    since,
+                                    each.timeNanos(),
+                                    each.host(),
+                                    each.fault(),
+                                    true));
+        }
+        return widened;
+    }
+
+    private static Collection<List<Report>> split(List<Report> reports, Function<Report, Object> by) {
+        Map<Object, List<Report>> parts = new LinkedHashMap<>();
+        reports.forEach(each ->
+                parts.computeIfAbsent(by.apply(each), any -> new ArrayList<>()).add(each));
+        return parts.values();
+    }
+
+    private static String hostOf(Report report, CheckRuns check) {
+        if (report.source() != Report.Source.PROCESS) {
+            return "";
+        }
+        return check.policy().runLabels().filter(names -> names.contains(HOST)).isPresent()
+                ? ""
+                : CheckKey.lastingPart(new Label(HOST, report.host()));
+    }
+
+    private static int failuresInARow(List<Report> runs) {
+        int count = 0;
+        while (count < runs.size() && runs.get(runs.size() - 1 - count).isFailure()) {
+            count++;
+        }
+        return count;
+    }
+}

@@ -1,0 +1,204 @@
+package dev.quorumgate.gateway.jobs;
+
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.runs.Pings;
+import dev.quorumgate.state.runs.Processes;
+import dev.quorumgate.state.runs.Run;
+import dev.quorumgate.state.runs.Runs;
+import dev.quorumgate.state.view.Group;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The runs of a group, whatever has become of it. Only this class reads the lists of pings, pushes and processes. Times are Unix nanoseconds. */
+record GroupRuns(Group group, Presence presence, GroupFacts facts) {
+    static final Comparator<GroupRuns> OLDEST_FIRST =
+            Comparator.comparingLong(GroupRuns::latestNanos).thenComparing(GroupRuns::key);
+
+    enum Presence {
+        STORED,
+        EXPIRED,
+        /** Its successes still count, and its failures do not. */
+        DELETED,
+        /** Its push was refused. */
+        NEVER_STORED,
+        /** Only a schedule names it. */
+        AWAITED
+    }
+
+    static boolean areAllGood(Group group) {
+        Runs runs = group.runs();
+        return group.isLastPushSuccessful()
+                && runs.pings().open().isEmpty()
+                && areGood(runs.pings().ended())
+                && areGood(runs.pushes())
+                && areGood(runs.processes().runs());
+    }
+
+    private static boolean areGood(List<Run> runs) {
+        return runs.isEmpty() || runs.stream().noneMatch(Run::isFailure);
+    }
+
+    /** Returns when the first run of a group ended; 1 if that was at an unknown time before format 9, and 0 for never. */
+    static long firstRunNanos(Group group) {
+        List<Run> pings = group.runs().pings().ended();
+        long first =
+                group.pace().isEmpty() ? group.lastRunNanos() : group.pace().firstNanos();
+        if (!pings.isEmpty()) {
+            return Math.min(first, pings.get(0).timeNanos());
+        }
+        boolean isUnknown = group.pace().isEmpty()
+                && group.pushSequence() > group.since()
+                && group.runs().pings().open().isEmpty();
+        return isUnknown ? Math.min(first, 1) : first;
+    }
+
+    /** Returns false if a group has certainly had only one run, with this least time from one run to the next. */
+    static boolean mayHaveRepeated(Group group, long gapNanos) {
+        return group.runs().pings().ended().size() > 1 || group.lastRunNanos() - firstRunNanos(group) >= gapNanos;
+    }
+
+    GroupingKey key() {
+        return group.key();
+    }
+
+    /** Returns the time of its last run, start or refusal. */
+    long latestNanos() {
+        List<Pings.Start> open = pings().open();
+        List<Run> pushes = group.runs().pushes();
+        return Math.max(
+                Math.max(group.lastRunNanos(), group.failure().timeNanos()),
+                Math.max(
+                        open.isEmpty() ? 0 : open.get(open.size() - 1).timeNanos(),
+                        pushes.isEmpty() ? 0 : pushes.get(pushes.size() - 1).timeNanos()));
+    }
+
+    Pings pings() {
+        return group.runs().pings();
+    }
+
+    /** Returns when its last process counts as ended; 0 if none has a known start. */
+    long exportsUntilNanos() {
+        long until = 0;
+        for (Run run : group.runs().processes().runs()) {
+            until = run.startNanos() == 0 ? until : Math.max(until, Processes.silentAt(run));
+        }
+        return until;
+    }
+
+    /** Returns the time before which it has forgotten its runs; 0 if it has all. */
+    long horizonNanos() {
+        return Stream.of(
+                        pings().ended(),
+                        group.runs().pushes(),
+                        group.runs().processes().runs())
+                .filter(runs -> runs.size() == Runs.KEPT)
+                .mapToLong(runs -> runs.get(0).isOfProcess()
+                        ? runs.get(0).beginNanos()
+                        : runs.get(0).timeNanos())
+                .max()
+                .orElse(0);
+    }
+
+    /** Returns the runs that have ended. A process that has counted too little has a result only once it is silent. */
+    List<Report> reports(long nowNanos) {
+        List<Report> reports = new ArrayList<>();
+        if (presence == Presence.AWAITED) {
+            return reports;
+        }
+        long lastFailure = 0;
+        for (Run run : pings().ended()) {
+            lastFailure = run.isFailure() ? run.timeNanos() : lastFailure;
+        }
+        for (Run run : pings().ended()) {
+            reports.add(report(Report.Source.PING, run, run.timeNanos() == lastFailure ? pings().output() : "", true));
+        }
+        for (Run run : group.runs().processes().runs()) {
+            if (!Processes.isOpen(run, nowNanos)) {
+                reports.add(report(
+                        Report.Source.PROCESS,
+                        run,
+                        "",
+                        facts.conditions().stream()
+                                .anyMatch(condition -> condition.text().equals(run.detail()))));
+            }
+        }
+        addPushes(reports);
+        return reports;
+    }
+
+    /** Only problems and their ends are recorded. So the group itself says how its last push has fared. */
+    private void addPushes(List<Report> reports) {
+        List<Run> pushes = group.runs().pushes();
+        Run problem = group.runs().problem().orElse(null);
+        for (Run run : pushes.subList(0, pushes.size() - (problem == null ? 0 : 1))) {
+            Fault fault = run.isFailure() ? Fault.of(key(), run, "") : null;
+            boolean isRefusal = fault != null && fault.cause() == Fault.Cause.REFUSED;
+            reports.add(ofPush(Report.Source.REFUSAL, run.timeNanos(), isRefusal ? fault : null));
+            if (!isRefusal) {
+                reports.add(ofPush(Report.Source.CONDITION, run.timeNanos(), fault));
+            }
+        }
+        long recorded = pushes.isEmpty() ? 0 : pushes.get(pushes.size() - 1).timeNanos();
+        long accepted = pings().ended().isEmpty()
+                ? group.lastRunNanos()
+                : pushes.isEmpty() && group.hasPushedMetrics() ? group.pushTimeNanos() : 0;
+        Fault refusal = refusal(problem);
+        if (refusal != null || problem != null || accepted > recorded) {
+            reports.add(ofPush(
+                    Report.Source.REFUSAL,
+                    Math.max(recorded, refusal == null ? accepted : refusal.timeNanos()),
+                    refusal));
+        }
+        Fault met = facts.metCondition();
+        if (met != null) {
+            reports.add(ofPush(Report.Source.CONDITION, Math.max(recorded, met.timeNanos()), met));
+        } else if (problem != null && problem.kind() == Run.Kind.CONDITION_MET) {
+            // Its rule has changed, which ends the earlier failures too.
+            reports.add(report(Report.Source.CONDITION, problem, "", false));
+            reports.replaceAll(each -> each.source() == Report.Source.CONDITION && each.isFailure()
+                    ? new Report(each.source(), key(), 0, each.timeNanos(), "", each.fault(), false)
+                    : each);
+        } else if (accepted > recorded && group.runs().processes().runs().isEmpty()) {
+            reports.add(ofPush(Report.Source.CONDITION, accepted, null));
+        }
+    }
+
+    private @Nullable Fault refusal(@Nullable Run problem) {
+        Fault ofGroup = group.isLastPushSuccessful() ? null : Fault.of(key(), group.failure());
+        if (problem == null || problem.kind() == Run.Kind.CONDITION_MET) {
+            return ofGroup;
+        }
+        // The reason for a partly refused export is only in its group.
+        return problem.detail().isEmpty() && group.failure().timeNanos() != 0
+                ? Fault.of(key(), group.failure())
+                : Fault.later(ofGroup, Fault.of(key(), problem, ""));
+    }
+
+    /** A push belongs to the run within which it came. */
+    private Report ofPush(Report.Source source, long timeNanos, @Nullable Fault fault) {
+        long start = 0;
+        for (Run run : pings().ended()) {
+            start = run.beginNanos() <= timeNanos && timeNanos <= run.timeNanos() ? run.startNanos() : start;
+        }
+        return report(source, start, timeNanos, "", fault);
+    }
+
+    Report report(Report.Source source, long startNanos, long timeNanos, String host, @Nullable Fault fault) {
+        return new Report(
+                source, key(), startNanos, timeNanos, host, fault, fault == null || presence != Presence.DELETED);
+    }
+
+    private Report report(Report.Source source, Run run, String output, boolean isStillAFailure) {
+        return new Report(
+                source,
+                key(),
+                run.startNanos(),
+                run.timeNanos(),
+                run.host(),
+                run.isFailure() ? Fault.of(key(), run, output) : null,
+                !run.isFailure() || (isStillAFailure && presence != Presence.DELETED));
+    }
+}

@@ -1,0 +1,110 @@
+package dev.quorumgate.gateway.jobs;
+
+import dev.quorumgate.common.tree.FirstFew;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.view.Group;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the groups of a job that its state can depend on, because it may have 100,000. These are the ones that show a failure, the ones that
+ * may be overdue, and the latest ones among those with equal facts. For one use.
+ */
+final class GroupSample {
+    private static final int LATEST_MAX = 100;
+    private static final int SILENT_MAX = 1000;
+
+    /** The number of stored groups, and that of the checks that were left out: all of them, and those that may be overdue. */
+    record Counts(int stored, int omitted, int omittedSilent) {}
+
+    private final Silence silence;
+    private final List<GroupRuns> kept = new ArrayList<>();
+    private final Map<GroupFacts, Alike> byFacts = new HashMap<>();
+    private @Nullable Alike previous;
+    private int stored;
+
+    private static final class Alike {
+        final GroupFacts facts;
+        final List<GroupRuns> latest = new ArrayList<>();
+        final FirstFew<GroupRuns> silent = new FirstFew<>(GroupRuns.OLDEST_FIRST, SILENT_MAX);
+        int count;
+        int silentCount;
+        long droppedBeforeNanos;
+
+        Alike(GroupFacts facts) {
+            this.facts = facts;
+        }
+
+        /** Pods come in the order of time, for which a sort now and then is quicker than a heap. */
+        void trim() {
+            if (latest.size() > LATEST_MAX) {
+                latest.sort(
+                        Comparator.<GroupRuns>comparingLong(each -> each.group().lastRunNanos()));
+                latest.subList(0, latest.size() - LATEST_MAX).clear();
+                droppedBeforeNanos = latest.get(0).group().lastRunNanos();
+            }
+        }
+    }
+
+    GroupSample(Silence silence) {
+        this.silence = silence;
+    }
+
+    void keep(GroupRuns group) {
+        kept.add(group);
+    }
+
+    void offer(Group group, GroupRuns.Presence presence, GroupFacts facts) {
+        stored += presence == GroupRuns.Presence.STORED ? 1 : 0;
+        // The only group of a job needs no table.
+        if (!facts.isCalm() || (kept.isEmpty() && facts.address() == 0)) {
+            keep(new GroupRuns(group, presence, facts));
+            return;
+        }
+        Alike alike = previous != null && Objects.equals(previous.facts, facts)
+                ? previous
+                : byFacts.computeIfAbsent(facts, Alike::new);
+        previous = alike;
+        if (facts.address() == 0 && silence.mayBeOverdue(group, facts.policy())) {
+            alike.silentCount++;
+            alike.silent.offer(new GroupRuns(group, presence, facts));
+        }
+        alike.count++;
+        if (group.lastRunNanos() >= alike.droppedBeforeNanos) {
+            alike.latest.add(new GroupRuns(group, presence, facts));
+            if (alike.latest.size() == 10 * LATEST_MAX) {
+                alike.trim();
+            }
+        }
+    }
+
+    /** Adds the chosen groups to a list, in the order of their keys. */
+    Counts finish(List<GroupRuns> groups) {
+        groups.addAll(kept);
+        int omitted = 0;
+        int omittedSilent = 0;
+        for (Alike alike : byFacts.values()) {
+            alike.trim();
+            Map<GroupingKey, GroupRuns> chosen = new HashMap<>();
+            alike.silent.sorted().forEach(each -> chosen.put(each.key(), each));
+            alike.latest.forEach(each -> chosen.put(each.key(), each));
+            groups.addAll(chosen.values());
+            omitted += alike.facts.address() == 0 ? alike.count - chosen.size() : 0;
+            if (alike.silentCount > SILENT_MAX
+                    && !alike.facts.policy().isLearned()
+                    && !alike.facts.policy().isShared()) {
+                omittedSilent += alike.silentCount
+                        - (int) chosen.values().stream()
+                                .filter(each -> silence.mayBeOverdue(each.group(), alike.facts.policy()))
+                                .count();
+            }
+        }
+        groups.sort(Comparator.comparing(GroupRuns::key));
+        return new Counts(stored, omitted, omittedSilent);
+    }
+}

@@ -1,0 +1,201 @@
+package dev.quorumgate.gateway.jobs;
+
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Warning;
+import dev.quorumgate.state.runs.Runs;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Turns a verdict into the {@link Job} that pages, the API and the command line show.
+ *
+ * @param trashed the deleted groups, whose runs the strip still shows
+ * @param seesAll whether the client may see all groups of the job. The runs of hidden ones would look successful in its history
+ */
+record JobDescriber(Verdict verdict, List<GroupRuns> trashed, boolean seesAll, Predicate<GroupingKey> maySee) {
+    private static final int NAMED_MAX = 20;
+    private static final int CHECKS_MAX = 100;
+
+    Job withChecks() {
+        return job(CHECKS_MAX);
+    }
+
+    Job withoutChecks() {
+        return job(0);
+    }
+
+    private Job job(int checksMax) {
+        JobFacts facts = verdict.facts();
+        List<CheckRuns> checks = worstFirst();
+        Job.State state = verdict.state();
+        Optional<Job.Expectation> next = verdict.next().flatMap(this::shown);
+        List<PastRun> runs = runs(next);
+        Optional<Fault> failure = verdict.latestFailure();
+        return new Job(
+                facts.name(),
+                state,
+                facts.counts().stored(),
+                (int) checks.stream()
+                        .filter(check -> verdict.failureOf(check).isPresent())
+                        .count(),
+                verdict.checks().stream()
+                        .filter(check -> seesAll || !check.check().has(GroupRuns.Presence.AWAITED))
+                        .mapToLong(CheckRuns::lastRunNanos)
+                        .max()
+                        .orElse(0),
+                next,
+                silent(),
+                failure,
+                failure.filter(fault -> !fault.output().isEmpty()).or(this::lastOutput),
+                checks.stream().flatMap(check -> check.runningSince().stream()).min(Comparator.naturalOrder()),
+                runs,
+                warnings(),
+                checks.stream()
+                        .flatMap(check -> verdict.flakinessOf(check).stream())
+                        .limit(NAMED_MAX)
+                        .toList(),
+                checks.stream()
+                        .flatMap(check -> stated(check).stream())
+                        .max(Comparator.comparingLong(Job.Description::sinceNanos)),
+                checks.stream()
+                        .filter(check -> verdict.stateOf(check) == state)
+                        .findFirst()
+                        .map(new Explanations(verdict)::of)
+                        .orElse(""),
+                checks.size() + facts.counts().omitted(),
+                checks.stream()
+                        .limit(checksMax)
+                        .map(check -> describe(check, verdict.checks().size() == 1 ? runs : runsOf(check)))
+                        .toList());
+    }
+
+    private List<CheckRuns> worstFirst() {
+        Map<CheckRuns, Integer> ranks = new LinkedHashMap<>();
+        verdict.checks().stream()
+                .filter(check -> check.check().exists())
+                .forEach(check -> ranks.put(
+                        check,
+                        2 * verdict.stateOf(check).rank() - (new Explanations(verdict).isSilent(check) ? 1 : 0)));
+        return ranks.entrySet().stream()
+                .sorted(Map.Entry.<CheckRuns, Integer>comparingByValue()
+                        .thenComparingLong(
+                                each -> -each.getKey().check().latest().latestNanos()))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    private Job.CheckState describe(CheckRuns check, List<PastRun> runs) {
+        Explanations words = new Explanations(verdict);
+        return new Job.CheckState(
+                check.check().key().labels(),
+                check.check().latest().key(),
+                verdict.stateOf(check),
+                words.of(check),
+                seesAll || !check.check().has(GroupRuns.Presence.AWAITED) ? check.lastRunNanos() : 0,
+                verdict.expectationOf(check).flatMap(this::shown),
+                verdict.failureOf(check).map(Failures.Failure::fault),
+                verdict.flakinessOf(check),
+                words.isSilent(check),
+                check.runningSince(),
+                runs,
+                stated(check),
+                words.adviceFor(check));
+    }
+
+    private Optional<Job.Description> stated(CheckRuns check) {
+        return check.check().stated().filter(known -> maySee.test(known.key()));
+    }
+
+    private Optional<Job.Expectation> shown(Expectation expected) {
+        JobPolicy policy = expected.latest().policy();
+        return expected.schedule()
+                .get()
+                .map(schedule -> new Job.Expectation(
+                        schedule,
+                        expected.due(),
+                        policy.grace(),
+                        expected.since(),
+                        policy.origin(),
+                        policy.plan().rule(),
+                        policy.graceOrigin(),
+                        verdict.isExplained(expected)));
+    }
+
+    private List<PastRun> runs(Optional<Job.Expectation> next) {
+        List<CheckRuns> all = new ArrayList<>(verdict.checks());
+        trashed.forEach(each -> all.add(new CheckRuns(
+                new Check(new CheckKey(each.key()), each.facts().policy(), Optional.empty(), List.of(each)),
+                verdict.facts(),
+                verdict.now())));
+        boolean hasSeveral = verdict.expectations().size() > 1;
+        List<PastRun> runs = new RunStrip(all, verdict.facts().history().filter(any -> seesAll), next, verdict.now())
+                .ofJob(hasSeveral);
+        return hasSeveral ? Absences.mark(runs, verdict) : runs;
+    }
+
+    /** A one-off has missed nothing. */
+    private List<PastRun> runsOf(CheckRuns check) {
+        Optional<Expectation> expected = verdict.expectationOf(check)
+                .filter(known -> known.checks().size() == 1 || !check.isOneOff())
+                .flatMap(known -> known.checks().size() > 1 && check.policy().isShared()
+                        ? Expectation.stated(List.of(check), true)
+                        : Optional.of(known));
+        return new RunStrip(List.of(check), RunStrip.historyOf(check), expected.flatMap(this::shown), verdict.now())
+                .ofCheck();
+    }
+
+    private Job.SilentGroups silent() {
+        // The only check of a job needs no name.
+        Predicate<Expectation> isOneOfSeveral = each -> each.isOwn()
+                && (verdict.checks().size() > 1 || each.latest().policy().eachGroup());
+        List<Job.Silent> all = verdict.missing().stream()
+                .filter(isOneOfSeveral)
+                .map(each -> new Job.Silent(
+                        each.latest().check().key().labels(), each.latest().lastRunNanos()))
+                .sorted(Comparator.comparingLong(Job.Silent::lastRunNanos).thenComparing(Job.Silent::key))
+                .toList();
+        GroupSample.Counts counts = verdict.facts().counts();
+        int judged = verdict.expectations().stream().noneMatch(isOneOfSeveral)
+                ? 0
+                : verdict.expectations().stream()
+                                .mapToInt(each -> each.checks().size())
+                                .sum()
+                        + counts.omitted();
+        return new Job.SilentGroups(
+                all.isEmpty() ? 0 : all.size() + counts.omittedSilent(),
+                judged,
+                all.stream().limit(NAMED_MAX).toList());
+    }
+
+    private Optional<Fault> lastOutput() {
+        return verdict.checks().stream()
+                .flatMap(check -> check.reports().stream())
+                .filter(Report::counts)
+                .flatMap(report -> Stream.ofNullable(report.fault()))
+                .filter(fault -> !fault.output().isEmpty() && fault.cause() == Fault.Cause.EXIT_CODE)
+                .reduce(Fault::later);
+    }
+
+    /** Returns the latest warning of each kind. */
+    private List<Runs.Warned> warnings() {
+        Map<Warning.Kind, Runs.Warned> latest = new EnumMap<>(Warning.Kind.class);
+        verdict.facts().checks().stream()
+                .flatMap(check -> check.groups().stream())
+                .filter(each -> each.presence() != GroupRuns.Presence.DELETED)
+                .map(GroupRuns::group)
+                .flatMap(group -> group.runs().warnings().stream().filter(each -> !each.isOver(group.pushTimeNanos())))
+                .forEach(each -> latest.merge(
+                        each.warning().kind(),
+                        each,
+                        BinaryOperator.maxBy(Comparator.comparingLong(Runs.Warned::timeNanos))));
+        return List.copyOf(latest.values());
+    }
+}

@@ -1,0 +1,72 @@
+package dev.quorumgate.gateway.jobs;
+
+import dev.quorumgate.gateway.schedule.Schedule;
+import dev.quorumgate.state.rules.JobSettings;
+import dev.quorumgate.state.rules.Timing;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What the rules and the pings say about a check. A rule wins.
+ *
+ * @param schedule empty if it has to be learned, or if no run is expected
+ * @param interval that of the schedule, which takes time to compute; zero without one
+ */
+record JobPolicy(
+        Plan plan,
+        JobSettings ofRules,
+        JobSettings ofPings,
+        boolean eachGroup,
+        Optional<Schedule> schedule,
+        Duration interval) {
+    static final JobPolicy NONE =
+            new JobPolicy(Plan.LEARNED, JobSettings.NONE, JobSettings.NONE, false, Optional.empty(), Duration.ZERO);
+
+    /**
+     * Checks with the same plan can meet each other's schedule.
+     *
+     * @param rule the number of the rule that has the timing
+     * @param appliedAt when that rule began to apply, in Unix seconds; 0 if that is not known
+     */
+    record Plan(Optional<Timing> timing, Optional<Integer> rule, long appliedAt) {
+        static final Plan LEARNED = new Plan(Optional.empty(), Optional.empty(), 0);
+    }
+
+    Job.Origin origin() {
+        return plan.rule.isPresent() ? Job.Origin.RULE : plan.timing.isPresent() ? Job.Origin.PING : Job.Origin.HISTORY;
+    }
+
+    boolean isLearned() {
+        return plan.timing.isEmpty();
+    }
+
+    /** A ping must not loosen the schedule of a rule. */
+    Optional<Duration> grace() {
+        return ofRules.grace().isPresent() || plan.rule.isPresent() ? ofRules.grace() : ofPings.grace();
+    }
+
+    Optional<Job.Origin> graceOrigin() {
+        return grace().map(any -> ofRules.grace().isPresent() ? Job.Origin.RULE : Job.Origin.PING);
+    }
+
+    int failAfter() {
+        return ofRules.failAfter().or(ofPings::failAfter).orElse(1);
+    }
+
+    Optional<List<String>> runLabels() {
+        return ofRules.runLabels().isPresent()
+                ? ofRules.runLabels()
+                : eachGroup ? Optional.of(List.of()) : ofPings.runLabels();
+    }
+
+    /** Returns whether any matching group meets the schedule of the rule. */
+    boolean isShared() {
+        return plan.rule.isPresent() && runLabels().isEmpty();
+    }
+
+    /** Returns whether a check is still expected after it has deleted its own groups. */
+    boolean outlastsDeletion() {
+        return schedule.isPresent() && !eachGroup && !isShared();
+    }
+}

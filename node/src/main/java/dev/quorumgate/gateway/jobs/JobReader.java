@@ -1,0 +1,436 @@
+package dev.quorumgate.gateway.jobs;
+
+import dev.quorumgate.common.tree.Leaf;
+import dev.quorumgate.common.tree.SortedTree;
+import dev.quorumgate.common.tree.TreeCursor;
+import dev.quorumgate.gateway.schedule.Due;
+import dev.quorumgate.gateway.schedule.LearnedSchedule;
+import dev.quorumgate.gateway.schedule.Schedule;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.rules.Permissions;
+import dev.quorumgate.state.rules.Right;
+import dev.quorumgate.state.runs.Ledger;
+import dev.quorumgate.state.runs.PushHistory;
+import dev.quorumgate.state.runs.RefusedGroups;
+import dev.quorumgate.state.runs.Runs;
+import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.Placeholders;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the facts about the jobs of a view. Only this class knows its trees, and the rights of the client. For one thread. */
+final class JobReader {
+    /** An expired group without a schedule counts for this long. A weekly job has run again by then. */
+    static final long UNEXPECTED_NANOS = Duration.ofDays(8).toNanos();
+
+    /** A few pushes within this time may be one run. They show as overdue for as long, and not for good. */
+    private static final long STRETCH_SECONDS = 3600;
+
+    private final Groups view;
+    private final Permissions client;
+    private final boolean seesAll;
+    private final Instant now;
+    private final long nowNanos;
+    private final JobRules rules;
+    private final Silence silence;
+
+    // Lists ask for the jobs in their order.
+    private final TreeCursor<String, PushHistory> histories;
+    private final TreeCursor<String, Ledger> ledgers;
+
+    /** When each job in a leaf is due by its history. Only the leaves of jobs that have pushed are computed again. */
+    private record Learned(List<Optional<Due>> due) {
+        static Learned of(Leaf<String, PushHistory> leaf) {
+            return new Learned(IntStream.range(0, leaf.size())
+                    .mapToObj(leaf::value)
+                    .map(history -> LearnedSchedule.of(history).map(schedule -> schedule.after(history.last())))
+                    .toList());
+        }
+    }
+
+    /** Gets a job, with its state if a glance shows that it has no problem. */
+    interface Visitor {
+        void visit(String job, Job.@Nullable State state, long lastRunNanos);
+    }
+
+    JobReader(Groups view, Permissions client, Instant now) {
+        this.view = view;
+        this.client = client;
+        this.seesAll = client.mayAll(Right.SCRAPE);
+        this.now = now;
+        this.nowNanos = ChronoUnit.NANOS.between(Instant.EPOCH, now);
+        this.rules = new JobRules(view.rules());
+        this.silence = new Silence(now);
+        this.histories = new TreeCursor<>(view.history().jobs());
+        this.ledgers = new TreeCursor<>(view.history().ledgers().byJob());
+    }
+
+    /** Visits each job that may exist. Most have calm groups with equal facts, and that needs no memory and little time. */
+    void glance(Visitor visitor) {
+        Map<String, Boolean> others = jobsBesideStoredGroups();
+        Set<String> named = new HashSet<>(rules.document().expectedJobs());
+        Glance glance = null;
+        for (Leaf<GroupingKey, Group> leaf : view.byKey()) {
+            List<GroupFacts> facts = GroupFacts.of(leaf, rules);
+            // Keys are sorted by job first.
+            boolean continues = glance != null
+                    && glance.job.equals(leaf.key(leaf.size() - 1).job());
+            for (int i = 0; i < leaf.size(); i++) {
+                if (glance == null
+                        || !(continues || glance.job.equals(leaf.key(i).job()))) {
+                    if (glance != null) {
+                        visitor.visit(glance.job, glance.state(), glance.lastRunNanos);
+                    }
+                    glance = new Glance(leaf.key(i).job(), facts.get(i));
+                    glance.isPlain &= others.isEmpty() || others.remove(glance.job) == null;
+                    named.remove(glance.job);
+                }
+                glance.add(leaf.value(i), facts.get(i));
+            }
+        }
+        if (glance != null) {
+            visitor.visit(glance.job, glance.state(), glance.lastRunNanos);
+        }
+        others.values().removeIf(mayExist -> !mayExist);
+        named.addAll(others.keySet());
+        named.forEach(job -> visitor.visit(job, null, 0));
+    }
+
+    /** The stored groups of a job so far. */
+    private final class Glance {
+        final String job;
+        GroupFacts facts;
+        boolean isPlain;
+        boolean hasSilent;
+        int groups;
+        long lastRunNanos;
+
+        Glance(String job, GroupFacts first) {
+            this.job = job;
+            this.facts = first;
+            this.isPlain = first.isCalm();
+        }
+
+        void add(Group group, GroupFacts next) {
+            isPlain = isPlain && Objects.equals(facts, next);
+            if (isPlain) {
+                facts = next;
+                groups++;
+                lastRunNanos = Math.max(lastRunNanos, group.lastRunNanos());
+                hasSilent = hasSilent || (next.address() == 0 && silence.mayBeOverdue(group, next.policy()));
+            }
+        }
+
+        Job.@Nullable State state() {
+            JobPolicy policy = facts.policy();
+            for (JobRules.Naming rule : rules.naming(job)) {
+                isPlain &= rule.policy().plan().equals(policy.plan());
+            }
+            if (!isPlain || lastRunNanos == 0 || (hasSilent && policy.eachGroup())) {
+                return null;
+            }
+            if (!policy.isLearned()) {
+                return (hasSilent && !policy.isShared()) || silence.mayBeOverdue(lastRunNanos, policy)
+                        ? null
+                        : Job.State.OK;
+            }
+            Optional<Due> due = learnedDue(job);
+            if (due.isEmpty()) {
+                return Job.State.NEW;
+            }
+            return (hasSilent && groups > 1) || due.get().with(policy.grace()).isOverdue(now) ? null : Job.State.OK;
+        }
+    }
+
+    /** Returns the jobs about which more is known than their stored groups say, and whether that can be enough for them to exist. */
+    private Map<String, Boolean> jobsBesideStoredGroups() {
+        Map<String, Boolean> jobs = new HashMap<>();
+        visit(
+                view.history().gone().byKey(),
+                (group, facts) -> jobs.merge(
+                        group.key().job(),
+                        !facts.isCalm() || facts.policy().schedule().isPresent(),
+                        Boolean::logicalOr));
+        view.history().refused().byKey().forEachEntry((key, entry) -> jobs.put(key.job(), true));
+        if (view.history().ledgers().describedBytes() > 0) {
+            view.history()
+                    .ledgers()
+                    .byJob()
+                    .forEachEntry((job, ledger) -> ledger.description().ifPresent(any -> jobs.put(job, true)));
+        }
+        return jobs;
+    }
+
+    JobFacts read(String job) {
+        return read(job, /* withAllGone= */ false);
+    }
+
+    JobFacts read(String job, boolean withAllGone) {
+        List<GroupRuns> groups = new ArrayList<>();
+        GroupSample.Counts counts = sample(job, withAllGone).finish(groups);
+        RunLabels runLabels = new RunLabels(groups);
+        Map<CheckKey, List<GroupRuns>> byAddress = new LinkedHashMap<>();
+        groups.forEach(each -> byAddress
+                .computeIfAbsent(runLabels.addressOf(each.key(), each.facts()), any -> new ArrayList<>())
+                .add(each));
+        List<Check> checks = new ArrayList<>();
+        byAddress.forEach((address, its) -> checks.add(Check.of(address, its, settingsOfJob(job), rules)));
+        checks.addAll(awaited(job, checks));
+        return facts(job, checks, counts);
+    }
+
+    /** Returns a job as if it had only this group, and the refusal from before a ping or a restore created it. */
+    JobFacts readAlone(Group group) {
+        List<GroupRuns> groups = new ArrayList<>(List.of(runs(group, GroupRuns.Presence.STORED)));
+        Optional.ofNullable(view.history().refused().byKey().get(group.key()))
+                .flatMap(this::refused)
+                .ifPresent(groups::add);
+        String job = group.key().job();
+        return facts(
+                job,
+                List.of(Check.of(new CheckKey(group.key()), groups, settingsOfJob(job), rules)),
+                new GroupSample.Counts(1, 0, 0));
+    }
+
+    private JobFacts facts(String job, List<Check> checks, GroupSample.Counts counts) {
+        Optional<PushHistory> history = history(job);
+        Map<String, Optional<Schedule>> learned = new HashMap<>();
+        return new JobFacts(
+                job,
+                checks,
+                counts,
+                history,
+                () -> learned.computeIfAbsent(job, any -> history.flatMap(LearnedSchedule::of)),
+                counts.stored() > 0
+                                && checks.stream()
+                                        .anyMatch(check -> check.policy().isLearned())
+                        ? learnedDue(job)
+                        : Optional.empty(),
+                ledger(job),
+                rules.document());
+    }
+
+    private GroupSample sample(String job, boolean withAllGone) {
+        GroupSample sample = new GroupSample(silence);
+        visit(view.byKey(), job, (group, facts) -> sample.offer(group, GroupRuns.Presence.STORED, facts));
+        visit(view.history().gone().byKey(), job, (group, facts) -> {
+            GroupRuns gone = new GroupRuns(
+                    group, group.isExpired() ? GroupRuns.Presence.EXPIRED : GroupRuns.Presence.DELETED, facts);
+            // A refused push can create a group without taking over its runs.
+            Group stored = view.byKey().get(group.key());
+            boolean counts = (stored == null || stored.lastRunNanos() == 0)
+                    && (facts.policy().schedule().isPresent()
+                            || history(job).isPresent()
+                            || nowNanos - gone.latestNanos() < UNEXPECTED_NANOS);
+            if (counts && withAllGone) {
+                sample.keep(gone);
+            } else if (counts) {
+                sample.offer(group, gone.presence(), facts);
+            }
+        });
+        refused(job).forEach(sample::keep);
+        return sample;
+    }
+
+    private List<GroupRuns> refused(String job) {
+        RefusedGroups all = view.history().refused();
+        return all.byKey().isEmpty()
+                ? List.of()
+                : all.ofJob(job).stream()
+                        .flatMap(entry -> refused(entry).stream())
+                        .toList();
+    }
+
+    private Optional<GroupRuns> refused(RefusedGroups.Entry entry) {
+        Group group = Placeholders.refused(entry);
+        return entry.isExpired(nowNanos) ? Optional.empty() : Optional.of(runs(group, GroupRuns.Presence.NEVER_STORED));
+    }
+
+    /** Returns a check for each schedule that names the job, and has no group. A job whose groups were deleted has run nevertheless. */
+    private List<Check> awaited(String job, List<Check> checks) {
+        List<JobRules.Naming> naming = rules.naming(job);
+        Optional<Job.Description> stated =
+                settingsOfJob(job).filter(known -> known.settings().expectsRuns());
+        if (naming.isEmpty() && stated.isEmpty()) {
+            return List.of();
+        }
+        List<GroupingKey> keys = checks.stream()
+                .filter(Check::exists)
+                .flatMap(check -> check.groups().stream())
+                .map(GroupRuns::key)
+                .toList();
+        long lastOfJob =
+                TimeUnit.SECONDS.toNanos(history(job).map(PushHistory::last).orElse(0L));
+        List<Check> awaited = new ArrayList<>();
+        for (JobRules.Naming rule : naming) {
+            if (keys.stream().noneMatch(rule.selector()::matches)) {
+                long last = keys.isEmpty() && naming.size() == 1
+                        ? lastOfJob
+                        : trashed(job).stream()
+                                .filter(each -> rule.selector().matches(each.key()))
+                                .mapToLong(each -> each.group().lastRunNanos())
+                                .max()
+                                .orElse(0);
+                awaited.add(awaited(rule.selector().commonKey(), rule.policy(), Optional.empty(), last));
+            }
+        }
+        if (keys.isEmpty() && checks.stream().allMatch(check -> check.stated().isPresent())) {
+            stated.map(known -> awaited(known.key(), rules.policyOf(known.key(), known.settings()), stated, lastOfJob))
+                    .filter(check -> check.policy().origin() == Job.Origin.PING)
+                    .ifPresent(awaited::add);
+        }
+        awaited.removeIf(check -> !maySee(check.latest().key()));
+        return awaited;
+    }
+
+    private Check awaited(GroupingKey key, JobPolicy policy, Optional<Job.Description> stated, long lastRunNanos) {
+        Group group = Placeholders.awaited(key, lastRunNanos);
+        return new Check(CheckKey.of(key, policy), policy, stated, List.of(runs(group, GroupRuns.Presence.AWAITED)));
+    }
+
+    /** Returns the groups of a job that are only in the trash. */
+    List<GroupRuns> trashed(String job) {
+        return view
+                .history()
+                .trash()
+                .byKey()
+                .valuesFrom(GroupingKey.ofJob(job), key -> key.job().equals(job))
+                .stream()
+                .filter(each -> view.history().gone().byKey().get(each.key()) == null)
+                .filter(each -> Optional.ofNullable(view.byKey().get(each.key()))
+                        .filter(stored ->
+                                GroupRuns.firstRunNanos(stored) <= each.group().lastRunNanos())
+                        .isEmpty())
+                .sorted(Comparator.comparingLong(each -> -each.group().lastRunNanos()))
+                .limit(Runs.KEPT)
+                .map(each -> runs(each.group(), GroupRuns.Presence.DELETED))
+                .toList();
+    }
+
+    /** Returns all keys under which something is known about a job, or about one of its checks. */
+    List<GroupingKey> keysOf(String job, Optional<GroupingKey> address) {
+        List<GroupRuns> sample = new ArrayList<>();
+        sample(job, false).finish(sample);
+        RunLabels runLabels = new RunLabels(sample);
+        Set<GroupingKey> keys = new TreeSet<>();
+        BiConsumer<Group, GroupFacts> choose = (group, facts) -> {
+            if (address.isEmpty()
+                    || runLabels.addressOf(group.key(), facts).labels().equals(address.get())) {
+                keys.add(group.key());
+            }
+        };
+        visit(view.byKey(), job, choose);
+        visit(view.history().gone().byKey(), job, choose);
+        refused(job).forEach(each -> choose.accept(each.group(), each.facts()));
+        settingsOfJob(job)
+                .filter(known -> maySee(known.key()))
+                .map(known -> Placeholders.awaited(known.key(), 0))
+                .ifPresent(group -> choose.accept(group, GroupFacts.of(group, rules)));
+        return List.copyOf(keys);
+    }
+
+    /** Visits the stored groups that may be failing. */
+    void forEachTroubled(Consumer<Group> action) {
+        visit(view.byKey(), (group, facts) -> {
+            if (!facts.isCalm()) {
+                action.accept(group);
+            }
+        });
+        view.history()
+                .refused()
+                .byKey()
+                .forEachEntry((key, entry) ->
+                        Optional.ofNullable(view.byKey().get(key)).ifPresent(action));
+    }
+
+    private GroupRuns runs(Group group, GroupRuns.Presence presence) {
+        return new GroupRuns(group, presence, GroupFacts.of(group, rules));
+    }
+
+    private void visit(SortedTree<GroupingKey, Group> groups, BiConsumer<Group, GroupFacts> action) {
+        for (Leaf<GroupingKey, Group> leaf : groups) {
+            List<GroupFacts> facts = GroupFacts.of(leaf, rules);
+            for (int i = 0; i < leaf.size(); i++) {
+                action.accept(leaf.value(i), facts.get(i));
+            }
+        }
+    }
+
+    private void visit(SortedTree<GroupingKey, Group> groups, String job, BiConsumer<Group, GroupFacts> action) {
+        if (groups.isEmpty()) {
+            return;
+        }
+        GroupingKey first = GroupingKey.ofJob(job);
+        for (Leaf<GroupingKey, Group> leaf : groups.leavesFrom(first)) {
+            List<GroupFacts> facts = GroupFacts.of(leaf, rules);
+            boolean fillsLeaf = leaf.key(leaf.size() - 1).job().equals(job);
+            for (int i = leaf.ceiling(first, Comparator.naturalOrder()); i < leaf.size(); i++) {
+                if (!fillsLeaf && !leaf.key(i).job().equals(job)) {
+                    return;
+                }
+                action.accept(leaf.value(i), facts.get(i));
+            }
+        }
+    }
+
+    /** Returns those that format 8 has stored. */
+    private Optional<Job.Description> settingsOfJob(String job) {
+        return ledger(job)
+                .description()
+                .map(known -> new Job.Description(known.settings(), known.key(), known.source(), known.sinceNanos()));
+    }
+
+    private Ledger ledger(String job) {
+        return Objects.requireNonNullElse(ledgers.seek(job), Ledger.EMPTY);
+    }
+
+    private Optional<PushHistory> history(String job) {
+        return Optional.ofNullable(histories.seek(job));
+    }
+
+    private Optional<Due> learnedDue(String job) {
+        PushHistory pushes = histories.seek(job);
+        boolean hasLapsed = pushes == null
+                || (pushes.last() - pushes.first() < STRETCH_SECONDS
+                        && now.getEpochSecond() - pushes.last() > STRETCH_SECONDS);
+        return hasLapsed ? Optional.empty() : histories.in(leaf -> leaf.derived(Learned.class, Learned::of).due);
+    }
+
+    boolean maySee(GroupingKey key) {
+        return client.may(Right.SCRAPE, key);
+    }
+
+    /** The history and the ledger of a job have the runs of all its groups. */
+    boolean seesAllOf(String job) {
+        return seesAll
+                || client.selectors(Right.SCRAPE).stream()
+                        .anyMatch(selector -> selector.matchers().stream()
+                                .allMatch(matcher -> matcher.name().equals(GroupingKey.JOB) && matcher.matches(job)));
+    }
+
+    void forEachLedger(BiConsumer<String, Ledger> action) {
+        view.history().ledgers().byJob().forEachEntry((job, ledger) -> {
+            if (seesAllOf(job)) {
+                action.accept(job, ledger);
+            }
+        });
+    }
+}

@@ -1,0 +1,73 @@
+package dev.quorumgate.gateway.jobs;
+
+import dev.quorumgate.metrics.model.GroupingKey;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The result of a run in one group. Times are Unix nanoseconds.
+ *
+ * @param startNanos 0 if it is not known
+ * @param timeNanos its end; its start if it has never ended
+ * @param host as the client has named it; it may be empty
+ * @param fault null for a success
+ * @param counts false for a failure that has ended with its group or its rule, and that only the strip still shows
+ */
+record Report(
+        Source source,
+        GroupingKey key,
+        long startNanos,
+        long timeNanos,
+        String host,
+        @Nullable Fault fault,
+        boolean counts) {
+    static final Comparator<Report> OLDEST_FIRST = Comparator.comparingLong(Report::timeNanos);
+
+    /** A success ends only a failure of its own source. So a good ping does not hide a refused push. */
+    enum Source {
+        REFUSAL,
+        LAST_SUCCESS,
+        CONDITION,
+        PROCESS,
+        PING;
+
+        /** Returns whether each failure is one run, which {@code fail_after} counts. */
+        boolean hasRuns() {
+            return this != REFUSAL && this != LAST_SUCCESS;
+        }
+    }
+
+    boolean isFailure() {
+        return fault != null;
+    }
+
+    long beginNanos() {
+        return startNanos == 0 ? timeNanos : startNanos;
+    }
+
+    /** Joins the reports of one source that overlap, and returns one for each run: a failed one, if it has any. Both lists begin with the oldest. */
+    static List<Report> runs(List<Report> reports) {
+        List<Report> runs = new ArrayList<>();
+        long firstEnd = 0;
+        for (Report report : reports) {
+            Report last = runs.isEmpty() ? null : runs.get(runs.size() - 1);
+            boolean wouldHide = last != null && last.isFailure() && !report.isFailure();
+            if (last == null || report.repeats(last) || report.beginNanos() > (wouldHide ? last.timeNanos : firstEnd)) {
+                runs.add(report);
+                firstEnd = report.timeNanos;
+            } else if (!wouldHide) {
+                runs.set(runs.size() - 1, report);
+            }
+        }
+        return runs;
+    }
+
+    /** The results of one group follow each other. Processes share a group, and a run that hangs has no end to follow. */
+    private boolean repeats(Report earlier) {
+        return key.equals(earlier.key)
+                && source != Source.PROCESS
+                && (earlier.fault == null || earlier.fault.cause() != Fault.Cause.UNFINISHED);
+    }
+}

@@ -1,0 +1,122 @@
+package dev.quorumgate.gateway.jobs;
+
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.LogFormat;
+import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.rules.JobSettings;
+import dev.quorumgate.state.rules.Permissions;
+import dev.quorumgate.state.view.Groups;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * On the leader: proposes to forget the gone groups on which no state depends. Otherwise the pods of a frequent job would displace the hosts
+ * of a nightly one. The state machine knows no addresses, so these can change in any release.
+ */
+public record RunPruner(
+        Supplier<Groups> latest, Function<Command, CompletableFuture<Outcome>> append, BooleanSupplier leads) {
+    public static final long PAUSE_MILLIS = 60_000;
+
+    /** Fewer are not worth an entry of the log. */
+    private static final int FORGOTTEN_MIN = 20;
+
+    /** A new host has run again after this many intervals, even over a weekend. */
+    private static final int INTERVALS_KEPT = 4;
+
+    private static final Logger logger = LoggerFactory.getLogger(RunPruner.class);
+
+    /** Is to be called after each pause. It waits for its command. */
+    public void run(Instant now) {
+        Groups view = latest.get();
+        if (view.format() < LogFormat.CHECKS || !leads.getAsBoolean()) {
+            return;
+        }
+        Set<GroupingKey> needless = new TreeSet<>();
+        view.history().gone().byKey().forEachEntry((key, group) -> needless.add(key));
+        JobReader reader = new JobReader(view, Permissions.ALL, now);
+        for (String job : needless.stream().map(GroupingKey::job).distinct().toList()) {
+            forEachNeeded(new Verdict(reader.read(job, /* withAllGone= */ true), now), needless::remove);
+        }
+        try {
+            if (needless.size() >= FORGOTTEN_MIN) {
+                append.apply(new Command.DeleteGroups(
+                                List.copyOf(needless),
+                                Command.Purpose.FORGET,
+                                OptionalLong.of(view.position().sequence()),
+                                false))
+                        .join();
+            }
+        } catch (CompletionException e) {
+            logger.debug("gone groups stay while the cluster stores nothing", e);
+        }
+    }
+
+    private static void forEachNeeded(Verdict verdict, Consumer<GroupingKey> action) {
+        List<CheckRuns> latestFirst = new ArrayList<>(verdict.checks());
+        latestFirst.sort(
+                Comparator.comparingLong(check -> -check.check().latest().latestNanos()));
+        Map<JobPolicy.Plan, Integer> seen = new HashMap<>();
+        for (CheckRuns check : latestFirst) {
+            long age = ChronoUnit.NANOS.between(Instant.EPOCH, verdict.now())
+                    - check.check().latest().latestNanos();
+            boolean isLasting = check.check().exists()
+                    && !check.isOneOff()
+                    && (age < JobReader.UNEXPECTED_NANOS
+                            || check.policy().schedule().isPresent()
+                            || check.check().stated().isPresent());
+            if (seen.merge(check.policy().plan(), 1, Integer::sum) <= RunStrip.LENGTH
+                    || isLasting
+                    || age / (2 * INTERVALS_KEPT) < check.gapNanos()
+                    || verdict.failureOf(check).isPresent()) {
+                forEachNeeded(check, action);
+            }
+        }
+    }
+
+    /** These are the latest groups, the latest success and failure of each source, and the groups that have settings which later ones lack. */
+    private static void forEachNeeded(CheckRuns check, Consumer<GroupingKey> action) {
+        List<GroupRuns> groups = check.check().groups();
+        groups.stream()
+                .skip(Math.max(0, groups.size() - RunStrip.LENGTH))
+                .map(GroupRuns::key)
+                .forEach(action);
+        Map<List<?>, GroupingKey> lastResults = new HashMap<>();
+        check.reports()
+                .forEach(report ->
+                        lastResults.put(List.of(report.source(), report.isFailure(), report.counts()), report.key()));
+        lastResults.values().forEach(action);
+        // Pods that die one after the other are noticed by the oldest start.
+        check.runningSince()
+                .ifPresent(since -> groups.stream()
+                        .filter(each -> !each.pings().open().isEmpty()
+                                && !Instant.ofEpochSecond(0, each.latestNanos()).isBefore(since))
+                        .map(GroupRuns::key)
+                        .forEach(action));
+        JobSettings later = JobSettings.NONE;
+        List<GroupRuns> stating = Check.stating(groups);
+        for (int i = stating.size() - 1; i >= 0; i--) {
+            JobSettings both = stating.get(i).group().runs().settings().followedBy(later);
+            if (!both.equals(later)) {
+                action.accept(stating.get(i).key());
+            }
+            later = both;
+        }
+    }
+}

@@ -1,0 +1,67 @@
+package dev.quorumgate.gateway.jobs;
+
+import dev.quorumgate.gateway.schedule.Due;
+import dev.quorumgate.state.runs.Pace;
+import dev.quorumgate.state.view.Group;
+import java.time.Instant;
+import java.util.IdentityHashMap;
+import java.util.concurrent.TimeUnit;
+
+/** Says cheaply which groups may be overdue by themselves, so that the others need no judgement. It errs towards yes. For one thread. */
+final class Silence {
+    /** A check has shown its pace after five runs. */
+    private static final int PAUSES_MIN = 4;
+
+    private final Instant now;
+
+    /** A later run is never due earlier, so a few computations decide for all groups of a policy. */
+    private final IdentityHashMap<JobPolicy, Bounds> known = new IdentityHashMap<>();
+
+    private static final class Bounds {
+        long lateUntil;
+        long punctualFrom = Long.MAX_VALUE;
+    }
+
+    Silence(Instant now) {
+        this.now = now;
+    }
+
+    /** Returns when runs with this longest pause have been missing for too long, in Unix seconds; never if they are too few. */
+    static long overdueAt(long firstNanos, long lastNanos, long pauseSeconds, boolean eachGroup) {
+        // The longest pause exceeds the usual one.
+        boolean isRegular = pauseSeconds > 0
+                && 2 * TimeUnit.NANOSECONDS.toSeconds(lastNanos - firstNanos) >= (2 * PAUSES_MIN - 1) * pauseSeconds;
+        return isRegular || eachGroup
+                ? TimeUnit.NANOSECONDS.toSeconds(lastNanos) + pauseSeconds + Due.tolerance(pauseSeconds)
+                : Long.MAX_VALUE;
+    }
+
+    boolean mayBeOverdue(Group group, JobPolicy policy) {
+        if (policy.isLearned()) {
+            Pace pace = group.pace();
+            return policy.eachGroup()
+                    || (!pace.isEmpty()
+                            && overdueAt(pace.firstNanos(), pace.lastNanos(), pace.longestPauseSeconds(), false)
+                                    <= now.getEpochSecond());
+        }
+        return (policy.eachGroup()
+                        || GroupRuns.mayHaveRepeated(group, policy.interval().toNanos() / 2))
+                && mayBeOverdue(group.lastRunNanos(), policy);
+    }
+
+    boolean mayBeOverdue(long lastRunNanos, JobPolicy policy) {
+        if (policy.schedule().isEmpty()) {
+            return false;
+        }
+        long last = TimeUnit.NANOSECONDS.toSeconds(lastRunNanos);
+        Bounds bounds = known.computeIfAbsent(policy, any -> new Bounds());
+        if (last > bounds.lateUntil && last < bounds.punctualFrom) {
+            if (policy.schedule().get().after(last).with(policy.grace()).isOverdue(now)) {
+                bounds.lateUntil = last;
+            } else {
+                bounds.punctualFrom = last;
+            }
+        }
+        return last <= bounds.lateUntil;
+    }
+}

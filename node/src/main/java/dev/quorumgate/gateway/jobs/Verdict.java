@@ -1,0 +1,126 @@
+package dev.quorumgate.gateway.jobs;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The states of a job and of its checks at one moment. */
+final class Verdict {
+    private final JobFacts facts;
+    private final Instant now;
+    private final List<CheckRuns> checks = new ArrayList<>();
+    private final Map<CheckRuns, Failures.Failure> failures = new LinkedHashMap<>();
+    private final List<Expectation> expectations;
+    private final Map<CheckRuns, Expectation> byCheck = new HashMap<>();
+
+    Verdict(JobFacts facts, Instant now) {
+        this.facts = facts;
+        this.now = now;
+        facts.checks().forEach(check -> checks.add(new CheckRuns(check, facts, now)));
+        Failures judge = new Failures(checks);
+        checks.forEach(check -> judge.of(check).ifPresent(failure -> failures.put(check, failure)));
+        this.expectations = Expectation.of(checks, facts, now);
+        expectations.forEach(expectation -> expectation.checks().forEach(check -> byCheck.put(check, expectation)));
+    }
+
+    Job.State stateOf(CheckRuns check) {
+        Optional<Expectation> expectation = expectationOf(check);
+        if (failures.containsKey(check)) {
+            return Job.State.FAILING;
+        }
+        if (expectation.filter(known -> known.due().isOverdue(now)).isPresent()) {
+            return Job.State.OVERDUE;
+        }
+        boolean canBeJudged = check.policy().isLearned()
+                ? expectation.isPresent() || facts.learnedDue().isPresent()
+                : check.policy().schedule().isEmpty()
+                        || expectation.map(Expectation::latest).orElse(check).lastRunNanos() != 0;
+        return canBeJudged ? Job.State.OK : Job.State.NEW;
+    }
+
+    /** Returns the worst state. A job is new only if all its checks are. */
+    Job.State state() {
+        Job.State worst = Job.State.NEW;
+        for (CheckRuns check : checks) {
+            Job.State state = check.check().exists() ? stateOf(check) : Job.State.NEW;
+            worst = worst == Job.State.NEW || state.rank() < worst.rank() ? state : worst;
+        }
+        return worst;
+    }
+
+    /** Returns whether there is anything to show. */
+    boolean exists() {
+        return facts.counts().stored() > 0
+                || !failures.isEmpty()
+                || !expectations.isEmpty()
+                || checks.stream()
+                        .anyMatch(check -> check.runningSince().isPresent()
+                                || check.check().has(GroupRuns.Presence.AWAITED));
+    }
+
+    /** Returns whether a run is missing because it hangs, or because its push was refused. One alert is enough then. */
+    boolean isExplained(Expectation expectation) {
+        return !failures.isEmpty()
+                && expectation.checks().stream()
+                        .flatMap(check -> failureOf(check).stream())
+                        .map(Failures.Failure::fault)
+                        .anyMatch(fault -> (fault.cause() == Fault.Cause.UNFINISHED
+                                        || fault.cause() == Fault.Cause.REFUSED)
+                                && fault.timeNanos() >= expectation.latest().lastRunNanos());
+    }
+
+    /** Returns the missing runs for which no failure is the reason. */
+    List<Expectation> missing() {
+        return expectations.stream()
+                .filter(each -> each.due().isOverdue(now) && !isExplained(each))
+                .toList();
+    }
+
+    /** Returns the run that is overdue first. */
+    Optional<Expectation> next() {
+        return expectations.stream()
+                .min(Comparator.comparingLong(each -> each.due().overdue()));
+    }
+
+    Optional<Fault> latestFailure() {
+        return failures.values().stream().map(Failures.Failure::fault).reduce(Fault::later);
+    }
+
+    long lastRunNanos() {
+        return checks.stream().mapToLong(CheckRuns::lastRunNanos).max().orElse(0);
+    }
+
+    Optional<Failures.Failure> failureOf(CheckRuns check) {
+        return Optional.ofNullable(failures.get(check));
+    }
+
+    Optional<Job.Flaky> flakinessOf(CheckRuns check) {
+        return failures.containsKey(check) ? Optional.empty() : Failures.flaky(check);
+    }
+
+    Optional<Expectation> expectationOf(CheckRuns check) {
+        return Optional.ofNullable(byCheck.get(check));
+    }
+
+    List<Expectation> expectations() {
+        return expectations;
+    }
+
+    /** Includes those that no longer exist. */
+    List<CheckRuns> checks() {
+        return checks;
+    }
+
+    JobFacts facts() {
+        return facts;
+    }
+
+    Instant now() {
+        return now;
+    }
+}

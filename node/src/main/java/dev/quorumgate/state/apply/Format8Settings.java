@@ -1,0 +1,51 @@
+package dev.quorumgate.state.apply;
+
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.rules.JobSettings;
+import dev.quorumgate.state.rules.Right;
+import dev.quorumgate.state.runs.Ledger;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** How entries of format 8 store the settings of a ping: for the whole job. The state hash includes the two sentences. */
+record Format8Settings(EntryContext entry, Caller caller, Command.Ping ping, GroupingKey key) {
+    private static final int GROUPS_CHECKED_MAX = 1000;
+
+    /** The settings apply to the whole job, so they could silence the alerts of another team. */
+    private boolean mayPushToAll() {
+        List<GroupingKey> keys = new ArrayList<>();
+        if (!caller.rights().mayAll(Right.PUSH)) {
+            entry.history().ledgers().of(key.job()).description().ifPresent(known -> keys.add(known.key()));
+            entry.groups()
+                    .byKey()
+                    .visitFrom(
+                            GroupingKey.ofJob(key.job()),
+                            (each, group) ->
+                                    each.job().equals(key.job()) && keys.add(each) && keys.size() < GROUPS_CHECKED_MAX);
+        }
+        return keys.stream().allMatch(each -> caller.rights().may(Right.PUSH, each));
+    }
+
+    /** Stores the settings of the ping, or returns why it cannot. */
+    Optional<String> store(JobSettings sent) {
+        JobSettings before = entry.history().ledgers().of(key.job()).settings();
+        JobSettings next = before.with(sent);
+        if (!next.equals(before)) {
+            if (!mayPushToAll()) {
+                return Optional.of(
+                        "the job has groups to which this user may not push; use a job of your own, or ask for a rule");
+            }
+            Optional<Ledger.Description> description = Optional.of(
+                            new Ledger.Description(next, key, ping.source(), entry.timeNanos()))
+                    .filter(any -> !next.equals(JobSettings.NONE));
+            if (!description.map(entry.history().ledgers()::hasRoomFor).orElse(true)) {
+                return Optional.of(
+                        "the labels are too long, or too many jobs have settings; withdraw some with schedule=none, or write a rule");
+            }
+            entry.history().changeLedger(key.job(), ledger -> ledger.with(description));
+        }
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,38 @@
+package dev.quorumgate.state.runs;
+
+import dev.quorumgate.metrics.model.Hash64;
+import dev.quorumgate.state.rules.JobSettings;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What the pings of one group have stated. It includes withdrawals, because other groups of the same check may have stated more.
+ *
+ * @param source the client that has last changed the settings
+ * @param sinceNanos the time of that change
+ * @param latestNanos when a ping has last stated any
+ */
+public record StatedSettings(JobSettings settings, String source, long sinceNanos, long latestNanos) {
+    private static final int OWN_BYTES = 200;
+
+    /** Returns the settings of a group after a ping. */
+    public static StatedSettings after(
+            Optional<StatedSettings> before, JobSettings sent, String source, long timeNanos) {
+        JobSettings next = before.map(known -> known.settings.followedBy(sent)).orElse(sent);
+        return before.filter(known -> known.settings.equals(next))
+                .map(known -> new StatedSettings(known.settings, known.source, known.sinceNanos, timeNanos))
+                .orElseGet(() -> new StatedSettings(next, source, timeNanos, timeNanos));
+    }
+
+    long bytes() {
+        return OWN_BYTES
+                + settings.timing().map(timing -> timing.cron().length()).orElse(0)
+                + settings.runLabels().orElse(List.of()).stream()
+                        .mapToLong(String::length)
+                        .sum();
+    }
+
+    long hash() {
+        return Hash64.mix(Hash64.mix(settings.hash(), sinceNanos), latestNanos + Hash64.of(source));
+    }
+}
