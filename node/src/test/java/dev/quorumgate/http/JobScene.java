@@ -2,9 +2,14 @@ package dev.quorumgate.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.parse.otlp.TestExports;
+import dev.quorumgate.state.command.Command;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -27,6 +32,33 @@ public final class JobScene implements AutoCloseable {
     public TestServer at(Instant time) {
         server.log.useClock(() -> time);
         return server;
+    }
+
+    /** Lets all groups expire whose rule has {@code expire_after: 1s}. */
+    public void expire() {
+        List<GroupingKey> keys = new ArrayList<>();
+        server.log.latest().byKey().forEachEntry((key, group) -> keys.add(key));
+        for (int i = 0; i < 3; i++) {
+            server.log
+                    .append(new Command.Expire(
+                            server.log.latest().rules().clock().nowNanos(), Long.MAX_VALUE, keys))
+                    .join();
+        }
+    }
+
+    /** Exports the gauge {@code ok} from a new process with these attributes. */
+    public void export(String resource, Instant time, int ok) throws IOException {
+        var gauge = TestExports.gauge("ok", ok);
+        gauge.getGaugeBuilder()
+                .getDataPointsBuilder(0)
+                .setStartTimeUnixNano(0)
+                .setTimeUnixNano(ChronoUnit.NANOS.between(Instant.EPOCH, time));
+        at(time).ask(
+                        "POST",
+                        "/v1/metrics",
+                        TestExports.request(TestExports.resource(resource, gauge))
+                                .toByteArray(),
+                        "Content-Type: application/x-protobuf");
     }
 
     public JsonNode get(String path) throws IOException {

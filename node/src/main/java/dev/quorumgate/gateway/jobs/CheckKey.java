@@ -48,8 +48,9 @@ record CheckKey(GroupingKey labels) {
                 labels = labels == null ? new ArrayList<>(key.labels()) : labels;
                 labels.set(i, new Label(label.name(), lasting));
                 // The node is all that distinguishes the pods of a DaemonSet.
-                hasPod |= POD_OF_CRON_JOB.matcher(label.value()).matches()
-                        || POD_OF_DEPLOYMENT.matcher(label.value()).matches();
+                hasPod |= key.labels().size() > 2
+                        && (POD_OF_CRON_JOB.matcher(label.value()).matches()
+                                || POD_OF_DEPLOYMENT.matcher(label.value()).matches());
             }
         }
         return labels == null ? new CheckKey(key) : without(GroupingKey.of(labels), hasPod ? NODES : Set.of());

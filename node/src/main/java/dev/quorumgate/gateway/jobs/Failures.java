@@ -174,9 +174,7 @@ final class Failures {
 
     /** A container runs for as long as it exists. So a replica that lives beside a failed one is no retry, until it has reported twice. */
     private static List<Report> sideBySide(List<Report> reports, CheckRuns check) {
-        if (check.check().groups().size() == 1
-                || check.policy().runLabels().isPresent()
-                || reports.get(0).source() == Report.Source.PROCESS) {
+        if (check.check().groups().size() == 1 || check.policy().runLabels().isPresent()) {
             return reports;
         }
         Map<GroupingKey, Long> previous = new HashMap<>();

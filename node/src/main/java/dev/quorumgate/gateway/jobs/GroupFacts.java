@@ -12,6 +12,7 @@ import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.LastSuccess;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -34,34 +35,45 @@ record GroupFacts(
         Optional<Long> lastSuccess) {
     private static final GroupFacts PLAIN = new GroupFacts(JobPolicy.NONE, 0, true, List.of(), null, Optional.empty());
 
-    private record OfLeaf(long rulesVersion, List<GroupFacts> facts) {}
+    /**
+     * The facts for each position in a leaf.
+     *
+     * @param plainUntil before this time, in Unix seconds, its groups have no problem, unless their whole job is overdue by its history
+     */
+    record OfLeaf(long rulesVersion, List<GroupFacts> facts, long plainUntil) {}
 
     private static final class Kept {
         private volatile @Nullable OfLeaf latest;
     }
 
-    /** Returns the facts for each position in a leaf. */
-    static List<GroupFacts> of(Leaf<GroupingKey, Group> leaf, JobRules rules) {
+    static OfLeaf of(Leaf<GroupingKey, Group> leaf, JobRules rules) {
         Kept kept = leaf.derived(Kept.class, any -> new Kept());
         OfLeaf known = kept.latest;
         if (known == null || known.rulesVersion != rules.version()) {
             List<GroupFacts> all = new ArrayList<>(leaf.size());
             GroupFacts previous = PLAIN;
+            long plainUntil = Long.MAX_VALUE;
             for (int i = 0; i < leaf.size(); i++) {
                 GroupFacts facts = of(leaf.value(i), rules);
-                previous = facts.equals(previous) ? previous : facts;
+                previous = Objects.equals(facts, previous) ? previous : facts;
                 all.add(previous);
+                plainUntil = Objects.equals(previous, PLAIN)
+                        ? Math.min(plainUntil, Silence.overdueAt(leaf.value(i).pace()))
+                        : 0;
             }
-            known = new OfLeaf(rules.version(), all);
+            known = new OfLeaf(rules.version(), all, plainUntil);
             kept.latest = known;
         }
-        return known.facts;
+        return known;
     }
 
     static GroupFacts of(Group group, JobRules rules) {
         GroupingKey key = group.key();
         JobPolicy policy = rules.policyOf(group);
         GroupingKey address = CheckKey.of(key, policy).labels();
+        if (!rules.judgesAny() && group.runs().isEmpty() && group.isLastPushSuccessful() && address.equals(key)) {
+            return PLAIN;
+        }
         List<FailureCondition> conditions = rules.document().conditionsOf(key, Matching.DIRECT);
         Fault met = conditions.isEmpty()
                 ? null

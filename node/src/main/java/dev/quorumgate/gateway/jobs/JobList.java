@@ -109,24 +109,28 @@ public final class JobList {
     }
 
     private static void forEach(JobJudge judge, Predicate<String> isWanted, BiConsumer<Job.State, Place> action) {
-        judge.reader().glance((job, plainState, lastRunNanos) -> {
-            if (!isWanted.test(job)) {
-                return;
-            }
-            if (plainState != null) {
-                action.accept(plainState, new Place(job, plainState.rank(), lastRunNanos));
-                return;
-            }
-            Verdict verdict = judge.verdict(job);
-            if (verdict.exists()) {
-                Job.State state = verdict.state();
-                action.accept(
-                        state,
-                        new Place(
-                                job,
-                                state.rank(),
-                                verdict.latestFailure().map(Fault::timeNanos).orElseGet(verdict::lastRunNanos)));
-            }
-        });
+        judge.reader()
+                .glance(
+                        /* onlyProblems= */ false, (job, plainState, lastRunNanos) -> {
+                            if (!isWanted.test(job)) {
+                                return;
+                            }
+                            if (plainState != null) {
+                                action.accept(plainState, new Place(job, plainState.rank(), lastRunNanos));
+                                return;
+                            }
+                            Verdict verdict = judge.verdict(job);
+                            if (verdict.exists()) {
+                                Job.State state = verdict.state();
+                                action.accept(
+                                        state,
+                                        new Place(
+                                                job,
+                                                state.rank(),
+                                                verdict.latestFailure()
+                                                        .map(Fault::timeNanos)
+                                                        .orElseGet(verdict::lastRunNanos)));
+                            }
+                        });
     }
 }

@@ -45,17 +45,21 @@ public record JobProblems(
                 Map.Entry.<String, Duration>comparingByValue().thenComparing(Map.Entry.comparingByKey()), JOBS_MAX);
         FirstFew<Fault> failing = new FirstFew<>(
                 Comparator.comparingLong(Fault::timeNanos).reversed().thenComparing(Fault::key), JOBS_MAX);
-        judge.reader().glance((job, plainState, lastRunNanos) -> {
-            Verdict verdict = plainState == null ? judge.verdict(job) : null;
-            if (verdict != null && verdict.exists()) {
-                verdict.latestFailure().ifPresent(failing::offer);
-                JobAlert.of(verdict).forEach(alerts::offer);
-                verdict.next()
-                        .map(Expectation::due)
-                        .filter(due -> due.isOverdue(now))
-                        .ifPresent(due -> overdue.offer(Map.entry(job, Duration.between(due.overdueAt(), now))));
-            }
-        });
+        judge.reader()
+                .glance(
+                        /* onlyProblems= */ true, (job, plainState, lastRunNanos) -> {
+                            Verdict verdict =
+                                    plainState == null || plainState == Job.State.OVERDUE ? judge.verdict(job) : null;
+                            if (verdict != null && verdict.exists()) {
+                                verdict.latestFailure().ifPresent(failing::offer);
+                                JobAlert.of(verdict).forEach(alerts::offer);
+                                verdict.next()
+                                        .map(Expectation::due)
+                                        .filter(due -> due.isOverdue(now))
+                                        .ifPresent(due ->
+                                                overdue.offer(Map.entry(job, Duration.between(due.overdueAt(), now))));
+                            }
+                        });
         return new JobProblems(
                 overdue.sorted(),
                 failing.sorted(),

@@ -33,6 +33,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +52,7 @@ final class JobReader {
     private final long nowNanos;
     private final JobRules rules;
     private final Silence silence;
+    private final Function<String, Optional<Due>> learnedDues = this::learnedDue;
 
     // Lists ask for the jobs in their order.
     private final TreeCursor<String, PushHistory> histories;
@@ -66,7 +68,7 @@ final class JobReader {
         }
     }
 
-    /** Gets a job, with its state if a glance shows that it has no problem. */
+    /** Gets a job, with its state if a {@link Glance} shows that. */
     interface Visitor {
         void visit(String job, Job.@Nullable State state, long lastRunNanos);
     }
@@ -83,81 +85,69 @@ final class JobReader {
         this.ledgers = new TreeCursor<>(view.history().ledgers().byJob());
     }
 
-    /** Visits each job that may exist. Most have calm groups with equal facts, and that needs no memory and little time. */
-    void glance(Visitor visitor) {
+    /**
+     * Visits each job that may exist.
+     *
+     * @param onlyProblems whether it may pass over jobs without a problem, as each scrape does
+     */
+    void glance(boolean onlyProblems, Visitor visitor) {
         Map<String, Boolean> others = jobsBesideStoredGroups();
-        Set<String> named = new HashSet<>(rules.document().expectedJobs());
+        Set<String> unseen = new HashSet<>(rules.document().expectedJobs());
+        unseen.addAll(onlyProblems ? overdueByHistory() : List.of());
         Glance glance = null;
+        String passedOver = "";
         for (Leaf<GroupingKey, Group> leaf : view.byKey()) {
-            List<GroupFacts> facts = GroupFacts.of(leaf, rules);
+            GroupFacts.OfLeaf known = GroupFacts.of(leaf, rules);
             // Keys are sorted by job first.
-            boolean continues = glance != null
-                    && glance.job.equals(leaf.key(leaf.size() - 1).job());
+            String lastJob = leaf.key(leaf.size() - 1).job();
+            if (onlyProblems && known.plainUntil() > now.getEpochSecond()) {
+                passedOver = lastJob;
+                if (glance != null && glance.job().equals(leaf.key(0).job())) {
+                    others.put(glance.job(), true);
+                }
+                continue;
+            }
+            boolean continues = glance != null && glance.job().equals(lastJob);
             for (int i = 0; i < leaf.size(); i++) {
                 if (glance == null
-                        || !(continues || glance.job.equals(leaf.key(i).job()))) {
-                    if (glance != null) {
-                        visitor.visit(glance.job, glance.state(), glance.lastRunNanos);
+                        || !(continues || glance.job().equals(leaf.key(i).job()))) {
+                    finish(glance, others, visitor);
+                    glance = new Glance(leaf.key(i).job(), known.facts().get(i), silence);
+                    unseen.remove(glance.job());
+                    if (glance.job().equals(passedOver)) {
+                        others.put(passedOver, true);
                     }
-                    glance = new Glance(leaf.key(i).job(), facts.get(i));
-                    glance.isPlain &= others.isEmpty() || others.remove(glance.job) == null;
-                    named.remove(glance.job);
                 }
-                glance.add(leaf.value(i), facts.get(i));
+                glance.add(leaf.value(i), known.facts().get(i));
             }
         }
-        if (glance != null) {
-            visitor.visit(glance.job, glance.state(), glance.lastRunNanos);
-        }
-        others.values().removeIf(mayExist -> !mayExist);
-        named.addAll(others.keySet());
-        named.forEach(job -> visitor.visit(job, null, 0));
+        finish(glance, others, visitor);
+        others.entrySet().removeIf(job -> !job.getValue() && !Groups.hasJob(view.byKey(), job.getKey()));
+        unseen.addAll(others.keySet());
+        unseen.forEach(job -> visitor.visit(job, null, 0));
     }
 
-    /** The stored groups of a job so far. */
-    private final class Glance {
-        final String job;
-        GroupFacts facts;
-        boolean isPlain;
-        boolean hasSilent;
-        int groups;
-        long lastRunNanos;
-
-        Glance(String job, GroupFacts first) {
-            this.job = job;
-            this.facts = first;
-            this.isPlain = first.isCalm();
+    private void finish(@Nullable Glance glance, Map<String, Boolean> others, Visitor visitor) {
+        if (glance != null) {
+            String job = glance.job();
+            visitor.visit(
+                    job,
+                    others.remove(job) == null ? glance.state(rules.naming(job), learnedDues, now) : null,
+                    glance.lastRunNanos());
         }
+    }
 
-        void add(Group group, GroupFacts next) {
-            isPlain = isPlain && Objects.equals(facts, next);
-            if (isPlain) {
-                facts = next;
-                groups++;
-                lastRunNanos = Math.max(lastRunNanos, group.lastRunNanos());
-                hasSilent = hasSilent || (next.address() == 0 && silence.mayBeOverdue(group, next.policy()));
+    private List<String> overdueByHistory() {
+        List<String> jobs = new ArrayList<>();
+        for (Leaf<String, PushHistory> leaf : view.history().jobs()) {
+            List<Optional<Due>> due = leaf.derived(Learned.class, Learned::of).due;
+            for (int i = 0; i < due.size(); i++) {
+                if (due.get(i).isPresent() && due.get(i).get().isOverdue(now)) {
+                    jobs.add(leaf.key(i));
+                }
             }
         }
-
-        Job.@Nullable State state() {
-            JobPolicy policy = facts.policy();
-            for (JobRules.Naming rule : rules.naming(job)) {
-                isPlain &= rule.policy().plan().equals(policy.plan());
-            }
-            if (!isPlain || lastRunNanos == 0 || (hasSilent && policy.eachGroup())) {
-                return null;
-            }
-            if (!policy.isLearned()) {
-                return (hasSilent && !policy.isShared()) || silence.mayBeOverdue(lastRunNanos, policy)
-                        ? null
-                        : Job.State.OK;
-            }
-            Optional<Due> due = learnedDue(job);
-            if (due.isEmpty()) {
-                return Job.State.NEW;
-            }
-            return (hasSilent && groups > 1) || due.get().with(policy.grace()).isOverdue(now) ? null : Job.State.OK;
-        }
+        return jobs;
     }
 
     /** Returns the jobs about which more is known than their stored groups say, and whether that can be enough for them to exist. */
@@ -367,7 +357,7 @@ final class JobReader {
 
     private void visit(SortedTree<GroupingKey, Group> groups, BiConsumer<Group, GroupFacts> action) {
         for (Leaf<GroupingKey, Group> leaf : groups) {
-            List<GroupFacts> facts = GroupFacts.of(leaf, rules);
+            List<GroupFacts> facts = GroupFacts.of(leaf, rules).facts();
             for (int i = 0; i < leaf.size(); i++) {
                 action.accept(leaf.value(i), facts.get(i));
             }
@@ -380,7 +370,7 @@ final class JobReader {
         }
         GroupingKey first = GroupingKey.ofJob(job);
         for (Leaf<GroupingKey, Group> leaf : groups.leavesFrom(first)) {
-            List<GroupFacts> facts = GroupFacts.of(leaf, rules);
+            List<GroupFacts> facts = GroupFacts.of(leaf, rules).facts();
             boolean fillsLeaf = leaf.key(leaf.size() - 1).job().equals(job);
             for (int i = leaf.ceiling(first, Comparator.naturalOrder()); i < leaf.size(); i++) {
                 if (!fillsLeaf && !leaf.key(i).job().equals(job)) {

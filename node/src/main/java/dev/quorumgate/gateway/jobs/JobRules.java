@@ -43,6 +43,11 @@ final class JobRules {
         return active.document();
     }
 
+    /** Returns whether any rule has a key for jobs. */
+    boolean judgesAny() {
+        return judgesAny;
+    }
+
     long version() {
         return active.version();
     }

@@ -2,6 +2,7 @@ package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.gateway.schedule.Due;
 import dev.quorumgate.gateway.schedule.LearnedSchedule;
+import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.runs.PushHistory;
 import dev.quorumgate.state.view.Placeholders;
 import java.time.Duration;
@@ -9,10 +10,13 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -28,6 +32,7 @@ final class RunStrip {
     /** A longer pause always separates two runs. */
     private static final long BURST_GAP_MAX = 3600;
 
+    private static final long PUSH_TO_PING_SECONDS = 10;
     private static final int MISSES_SEARCHED_MAX = 2000;
 
     private final Optional<PushHistory> history;
@@ -36,6 +41,8 @@ final class RunStrip {
     private final boolean isRunning;
     private final long gap;
     private final NavigableMap<Long, Burst> bursts = new TreeMap<>();
+
+    private final Set<Long> reported = new HashSet<>();
 
     /** Before this time, some group has forgotten its failures. */
     private long horizon;
@@ -114,8 +121,8 @@ final class RunStrip {
             if (runs.size() >= LENGTH || burst.last < horizon) {
                 break;
             }
-            if (burst.cells.isEmpty() && burst.first >= next && !runs.isEmpty()) {
-                continue; // a push in the middle of a long run
+            if (burst.cells.isEmpty() && (reported.contains(burst.last) || (burst.first >= next && !runs.isEmpty()))) {
+                continue; // a part of a run that has its cell in another burst
             }
             // Without a history, the runs between the known ones may have taken place.
             if (expectation.isPresent() && (runs.isEmpty() ? !isAwaited : history.isPresent())) {
@@ -163,20 +170,25 @@ final class RunStrip {
 
     /** Each end of a ping is a run. The other reports belong to the ping of their run, if it has one. */
     private void add(CheckRuns check) {
+        check.reports().stream()
+                .filter(report -> report.source().hasRuns())
+                .forEach(report -> reported.add(seconds(report.timeNanos())));
         check.check().groups().forEach(group -> horizon = Math.max(horizon, seconds(group.horizonNanos())));
         Map<Report.Source, List<Report>> bySource = check.reports().stream()
                 .filter(report -> report.isFailure() || report.source().hasRuns())
                 .collect(Collectors.groupingBy(Report::source));
         NavigableMap<Long, List<Report>> pings =
-                place(Report.runs(bySource.getOrDefault(Report.Source.PING, List.of())));
-        place(Stream.of(
-                        Report.runs(bySource.getOrDefault(Report.Source.PROCESS, List.of())),
-                        bySource.getOrDefault(Report.Source.CONDITION, List.of()),
-                        bySource.getOrDefault(Report.Source.REFUSAL, List.of()))
-                .flatMap(List::stream)
-                .sorted(Report.OLDEST_FIRST)
-                .filter(report -> !joinsPing(report, pings))
-                .toList());
+                place(check, Report.runs(bySource.getOrDefault(Report.Source.PING, List.of())));
+        place(
+                check,
+                Stream.of(
+                                Report.runs(bySource.getOrDefault(Report.Source.PROCESS, List.of())),
+                                bySource.getOrDefault(Report.Source.CONDITION, List.of()),
+                                bySource.getOrDefault(Report.Source.REFUSAL, List.of()))
+                        .flatMap(List::stream)
+                        .sorted(Report.OLDEST_FIRST)
+                        .filter(report -> !joinsPing(report, pings))
+                        .toList());
         for (Report stale : bySource.getOrDefault(Report.Source.LAST_SUCCESS, List.of())) {
             long last = burstOf(stale).first;
             bursts.subMap(Math.min(last, seconds(stale.beginNanos())), last + 1)
@@ -197,7 +209,7 @@ final class RunStrip {
         Optional<List<Report>> cell = Stream.of(
                         pings.ceilingEntry(report.timeNanos()), pings.floorEntry(report.timeNanos()))
                 .filter(ping -> ping != null
-                        && (Math.abs(seconds(ping.getKey() - report.timeNanos())) < gap
+                        && (Math.abs(seconds(ping.getKey() - report.timeNanos())) < Math.max(gap, PUSH_TO_PING_SECONDS)
                                 || (ping.getKey() > report.timeNanos()
                                         && ping.getValue().get(0).beginNanos() <= report.timeNanos())))
                 .map(Map.Entry::getValue)
@@ -207,18 +219,27 @@ final class RunStrip {
     }
 
     /** Returns the cells by the times of these reports. A run can have many pushes, but only one end. */
-    private NavigableMap<Long, List<Report>> place(List<Report> reports) {
+    private NavigableMap<Long, List<Report>> place(CheckRuns check, List<Report> reports) {
+        Map<GroupingKey, Long> firstRuns = new HashMap<>();
+        if (check.check().groups().size() > 1 && check.policy().runLabels().isEmpty()) {
+            check.check()
+                    .groups()
+                    .forEach(each -> firstRuns.put(each.key(), seconds(GroupRuns.firstRunNanos(each.group()))));
+        }
+        GroupingKey previousKey = null;
         NavigableMap<Long, List<Report>> cells = new TreeMap<>();
         long previous = -1;
         boolean hasFailed = false;
         int position = 0;
         for (Report report : reports) {
             Burst burst = burstOf(report);
-            position = burst.first != previous
-                    ? 0
-                    : report.source() == Report.Source.PING || report.isFailure() != hasFailed
-                            ? position + 1
-                            : position;
+            // A container from an earlier run is a replica, and no retry.
+            long firstRun = firstRuns.getOrDefault(report.key(), 0L);
+            boolean isReplica =
+                    firstRun != 0 && firstRun < burst.first && !report.key().equals(previousKey);
+            boolean isNewRun = !isReplica && (report.source() == Report.Source.PING || report.isFailure() != hasFailed);
+            position = burst.first != previous ? 0 : position + (isNewRun ? 1 : 0);
+            previousKey = report.key();
             previous = burst.first;
             hasFailed = report.isFailure();
             burst.cell(position).add(report);

@@ -36,13 +36,13 @@ final class Silence {
                 : Long.MAX_VALUE;
     }
 
+    static long overdueAt(Pace pace) {
+        return overdueAt(pace.firstNanos(), pace.lastNanos(), pace.longestPauseSeconds(), false);
+    }
+
     boolean mayBeOverdue(Group group, JobPolicy policy) {
         if (policy.isLearned()) {
-            Pace pace = group.pace();
-            return policy.eachGroup()
-                    || (!pace.isEmpty()
-                            && overdueAt(pace.firstNanos(), pace.lastNanos(), pace.longestPauseSeconds(), false)
-                                    <= now.getEpochSecond());
+            return policy.eachGroup() || overdueAt(group.pace()) <= now.getEpochSecond();
         }
         return (policy.eachGroup()
                         || GroupRuns.mayHaveRepeated(group, policy.interval().toNanos() / 2))

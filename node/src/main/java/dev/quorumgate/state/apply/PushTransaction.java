@@ -96,9 +96,11 @@ final class PushTransaction {
             return old.pace();
         }
         Pace before = entry.history().paceOf(old);
-        return push.families().isEmpty() && push.scope() == Command.Scope.NAMED_FAMILIES
-                ? before.pushedNothing(entry.timeNanos())
-                : before.ran(entry.timeNanos());
+        if (push.families().isEmpty() && push.scope() == Command.Scope.NAMED_FAMILIES) {
+            return before.pushedNothing(entry.timeNanos());
+        }
+        // Without a pace, an older group would look like one that was pushed often before format 9.
+        return before.isEmpty() && old.since() != sequence ? Pace.of(entry.timeNanos()) : before.ran(entry.timeNanos());
     }
 
     /** Returns the names of the stored families that a PUT lacks, except those of pings. */

@@ -90,7 +90,7 @@ final class RunRecorder {
                         .find(run.id())
                         .filter(known -> known.kind() != run.kind())
                         .isPresent()) {
-            runs = runs.with(runs.processes().with(run));
+            runs = runs.with(runs.processes().with(run, delta.format().keepsHosts()));
         }
         if (push.isPresent()
                 && (push.get() == Run.Kind.REFUSED || runs.problem().isPresent())) {

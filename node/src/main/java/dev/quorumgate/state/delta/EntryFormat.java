@@ -175,7 +175,7 @@ public final class EntryFormat {
         return number >= LogFormat.CHECKS;
     }
 
-    /** Whether runs have the names of their hosts. Older entries ignore them. */
+    /** Whether runs have the names of their hosts, and a failed process stays until its host has run again. Older entries ignore hosts. */
     public boolean keepsHosts() {
         return number >= LogFormat.CHECKS;
     }

@@ -52,7 +52,7 @@ public record Processes(List<Run> runs) {
     }
 
     /** Adds a run, in place of its earlier state. */
-    public Processes with(Run run) {
+    public Processes with(Run run, boolean keepsFailures) {
         List<Run> next = new ArrayList<>(runs);
         boolean isKnown = next.removeIf(other -> other.id() == run.id());
         // A process that was running beside a failed one does not make up for it.
@@ -67,17 +67,16 @@ public record Processes(List<Run> runs) {
                     next.stream().allMatch(each -> each.kind() == Run.Kind.EXPORTED_TOO_LITTLE)
                                     && isOpen(next.get(1), run.timeNanos())
                             ? 1
-                            : oldestDispensable(next, run.timeNanos()));
+                            : keepsFailures ? oldestDispensable(next, run.timeNanos()) : 0);
         }
         return new Processes(next);
     }
 
-    /** The runs of other hosts must not displace the failure of a host. Such failures may fill half of the list. */
+    /** The runs of other hosts and shards must not displace a failure. Such failures may fill half of the list. */
     private static int oldestDispensable(List<Run> all, long nowNanos) {
         for (int i = 0; i <= Runs.KEPT / 2; i++) {
             Run run = all.get(i);
             if (!run.isFailure()
-                    || run.host().isEmpty()
                     || nowNanos - run.timeNanos() > FAILURE_KEPT_NANOS
                     || all.stream()
                             .anyMatch(

@@ -38,6 +38,8 @@ final class PlayedScenes implements TestExecutionListener, LogTap.Listener {
             "state.apply.FittingKeysTest",
             "state.apply.SingleSeriesTest",
             "state.apply.TotalsTest",
+            "gateway.jobs.ChecksTest",
+            "gateway.jobs.ShortcutsTest",
             "http.otlp.OtlpHttpTest",
             "http.push.HardJobsTest",
             "http.push.JobSettingsTest",
@@ -52,6 +54,7 @@ final class PlayedScenes implements TestExecutionListener, LogTap.Listener {
             "JobSettingsTest.tenThousandJobs",
             "SeriesApiTest.aRestoreThatMeetsALimit",
             "SeriesApiTest.deletesAndRestoresHalf",
+            "ShortcutsTest.theSilentHosts",
             "SingleSeriesTest.aLargeMetric");
 
     private final List<Scene> scenes = new ArrayList<>();

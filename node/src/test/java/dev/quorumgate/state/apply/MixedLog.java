@@ -268,10 +268,11 @@ public final class MixedLog {
                 random.nextInt(2),
                 random.nextInt(3),
                 pick(List.of("", "output")),
-                "",
+                pick(List.of("", "db-1")),
                 JobSettingsParser.parse(pick(List.of(
                         Map.of(),
                         Map.of("schedule", List.of("@daily"), "grace", List.of("1m")),
+                        Map.of("run_labels", List.of("instance")),
                         Map.of("schedule", List.of("none"))))),
                 pick(List.of("", "", "a mistake")),
                 flags.checked(),

@@ -26,6 +26,7 @@ public final class RandomRunLog {
             "schedule: '0 3 * * 1-5', timezone: Europe/Berlin",
             "schedule: '* * * * *', grace: 1s",
             "expected_every: never",
+            "run_labels: [i]",
             "aggregate: true",
             "aggregate: true, drop_labels: [i]",
             "expire_after: 2s, keep_push_time: 2s",
@@ -64,6 +65,9 @@ public final class RandomRunLog {
             case 1, 2 ->
                 new Command.Expire(view.rules().clock().nowNanos(), TimeUnit.SECONDS.toNanos(1), List.of(key(), key()));
             case 3 -> random.nextInt(5) == 0 ? new Command.Wipe() : new Command.Delete(key());
+            case 16 ->
+                new Command.DeleteGroups(
+                        List.of(key()), pick(List.of(Command.Purpose.values())), OptionalLong.empty(), false);
             case 4, 5 -> new Command.Restore(List.of(key()), true, StoreLimits.UNLIMITED);
             case 6 -> TestPushes.failure(key(), "inconsistent");
             case 7, 8, 9 ->

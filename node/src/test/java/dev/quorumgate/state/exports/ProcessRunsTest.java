@@ -123,4 +123,30 @@ class ProcessRunsTest {
         assertThat(first.nextMetric()).isTrue();
         assertThat(etl.value("exported_push_time_seconds")).isEqualTo(5);
     }
+
+    @Test
+    void aCounterThatAnEndedProcessHasNotSentIsZero() {
+        etl.rule("failed_when: ['rows_total < 1000', 'ok == 0']");
+        etl.run(gauge("took", 1));
+        assertThat(etl.job().failure()).isEmpty();
+
+        etl.after(160);
+        assertThat(etl.job().failure().orElseThrow().reason()).contains("has reported 0", "rows_total");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 30})
+    void goodShardsDoNotEndTheFailureOfOneThatRanBesideThem(int good) {
+        etl.rule("failed_when: 'errors_total > 0'");
+        long start = etl.after(1);
+        for (int shard = 0; shard <= good; shard++) {
+            etl.export(
+                    "id=s" + shard,
+                    start + 2L * shard,
+                    etl.after(2),
+                    counter("errors", CUMULATIVE, shard == 0 ? 1 : 0));
+        }
+
+        assertThat(etl.job().state()).isEqualTo(Job.State.FAILING);
+    }
 }

@@ -185,7 +185,7 @@ class CommandCodecTest {
                         Groups.EMPTY.position().sequence(), GroupSelector.ALL, OptionalLong.of(3)),
                 new dev.quorumgate.state.command.Command.DeleteGroups(
                         List.of(TestPushes.key("a")),
-                        dev.quorumgate.state.command.Command.Purpose.RETIRE,
+                        dev.quorumgate.state.command.Command.Purpose.DELETE,
                         OptionalLong.of(4),
                         true),
                 new dev.quorumgate.state.command.Command.Resume(4));

@@ -1,0 +1,76 @@
+package dev.quorumgate.gateway.jobs;
+
+import dev.quorumgate.gateway.schedule.Due;
+import dev.quorumgate.state.view.Group;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the state of a job without a {@link Verdict}, if its groups are calm and have equal facts. That is true of most jobs, and five times as quick. */
+final class Glance {
+    private final String job;
+    private final Silence silence;
+    private GroupFacts facts;
+    private boolean isPlain;
+    private boolean hasSilent;
+    private boolean mayBeRunning;
+    private int groups;
+    private long lastRunNanos;
+    private long statedNanos;
+
+    Glance(String job, GroupFacts first, Silence silence) {
+        this.job = job;
+        this.silence = silence;
+        this.facts = first;
+        this.isPlain = first.isCalm();
+    }
+
+    String job() {
+        return job;
+    }
+
+    long lastRunNanos() {
+        return lastRunNanos;
+    }
+
+    void add(Group group, GroupFacts next) {
+        isPlain = isPlain && Objects.equals(facts, next);
+        if (isPlain) {
+            facts = next;
+            groups++;
+            lastRunNanos = Math.max(lastRunNanos, group.lastRunNanos());
+            statedNanos = group.runs().stated().isEmpty()
+                    ? statedNanos
+                    : Math.max(statedNanos, group.runs().stated().get().sinceNanos());
+            mayBeRunning |= group.hasExports() || group.isExpired();
+            hasSilent = hasSilent || (next.address() == 0 && silence.mayBeOverdue(group, next.policy()));
+        }
+    }
+
+    /** Returns null if it takes a verdict. */
+    Job.@Nullable State state(List<JobRules.Naming> naming, Function<String, Optional<Due>> learnedDue, Instant now) {
+        JobPolicy policy = facts.policy();
+        for (JobRules.Naming rule : naming) {
+            isPlain &= rule.policy().plan().equals(policy.plan());
+        }
+        if (!isPlain || lastRunNanos == 0 || (hasSilent && policy.eachGroup())) {
+            return null;
+        }
+        Optional<Due> learned = policy.isLearned() ? learnedDue.apply(job) : Optional.empty();
+        if (policy.isLearned() && learned.isEmpty()) {
+            return Job.State.NEW;
+        }
+        if (learned.isPresent()
+                ? learned.get().with(policy.grace()).isOverdue(now)
+                : silence.mayBeOverdue(lastRunNanos, policy)) {
+            boolean isScheduleNew =
+                    Math.max(statedNanos, TimeUnit.SECONDS.toNanos(policy.plan().appliedAt())) > lastRunNanos;
+            return mayBeRunning || isScheduleNew ? null : Job.State.OVERDUE;
+        }
+        return hasSilent && groups > 1 && !policy.isShared() ? null : Job.State.OK;
+    }
+}

@@ -1,0 +1,38 @@
+package dev.quorumgate.gateway.jobs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.metrics.model.Label;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class CheckKeyTest {
+    @ParameterizedTest
+    @CsvSource({
+        "instance, backup-29001440-x7k2p, backup-*",
+        "instance, backup-29001440-3-x7k2p, backup-*-3",
+        "instance, backup-29001440-3, backup-*-3",
+        "instance, mailer-7d9c6b5f48-q4wzn, mailer-*",
+        "pod, migrate-x7k2p, migrate-*",
+        "instance, 3f9a0c17be21, *",
+        "run, 0B5E2C1A-7D3F-4A69-9C21-5F8E7A6B4D30, *"
+    })
+    void aGeneratedPartBecomesAStar(String name, String value, String lasting) {
+        assertThat(CheckKey.lastingPart(new Label(name, value))).isEqualTo(lasting);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "billing-pgsql",
+                "123456789012",
+                "customer-23456789",
+                "i-0abc1234def567890",
+                "postgres-primary-0",
+                "web-production-blue1"
+            })
+    void aChosenNameStays(String value) {
+        assertThat(CheckKey.lastingPart(new Label("instance", value))).isEqualTo(value);
+    }
+}

@@ -1,0 +1,206 @@
+package dev.quorumgate.gateway.jobs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.quorumgate.http.JobScene;
+import dev.quorumgate.http.TestServer;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Goal: each pattern of hosts and containers has the state that the manual predicts, wherever a user looks.
+ *
+ * <p>Method: ten nights of each pattern are sent with each source of results, with and without expiry.
+ */
+@Tag("slow")
+class CheckPatternsTest {
+    /**
+     * A row has a name, the nights of each sender, the state, the number of alerts, and the end of the strip. In a night, {@code .} succeeds,
+     * {@code X} fails, {@code R} succeeds in a retry, {@code D} dies after its start, and {@code _} is silent. A sender may have a setting.
+     */
+    private static final String TABLE = """
+            all hosts are good       | instance/db-1 ..........; instance/db-2 ..........                           | ok      | 0 | ....
+            a host has recovered     | instance/db-1 .......XX.; instance/db-2 ..........                           | ok      | 0 | .XX.
+            a host fails             | instance/db-1 .........X; instance/db-2 ..........                           | failing | 1 | ...X
+            a new fleet has a fault  | instance/db-1 _________X; instance/db-2 _________.; instance/db-3 _________. | failing | 1 | X
+            it fails and is silent   | instance/db-1 .......X__; instance/db-2 ..........                           | failing | 2 | .X__
+            it fails as others join  | instance/db-1 .......XXX; instance/db-2 ________..; instance/db-3 _________. | failing | 1 | .XXX
+            a new host fails, dies   | instance/db-1 _______X__; instance/db-2 ..........                           | failing | 1 | .X..
+            prod is silent           | env/prod ......____; env/staging ..........                                  | overdue | 1 | .____
+            a database is silent     | db/a-pgsql ........__; db/a-mssql ..........                                 | overdue | 1 | .__
+            a namespace is silent    | ns/a/pod/etl-SLOT-POD ........__; ns/b/pod/etl-SLOT-POD ..........           | overdue | 1 | .__
+            a CronJob has healed     | instance/etl-SLOT-POD/node/nNIGHT .......XX.                                 | ok      | 0 | .
+            a CronJob retries        | instance/etl-SLOT-POD ......RRRR                                             | ok      | 0 | X.
+            a start by hand failed   | instance/etl-SLOT-POD ..........; instance/etl-manual-POD _______X__         | ok      | 0 | ..
+            all pods die             | instance/etl-SLOT-POD .......DDD                                             | failing | 1 | X
+            a shard fails            | pod/etl-SLOT-0-POD .........X; pod/etl-SLOT-1-POD ..........                 | failing | 1 | ...X
+            a CronJob is suspended   | instance/etl-SLOT-POD .......___                                             | overdue | 1 | .___
+            one of two CronJobs ends | instance/a-SLOT-POD ........__; instance/b-SLOT-POD ..........               | overdue | 1 | .__
+            a Deployment is mended   | pod/a-7d9c6b5f48-q4wzn .......XX_; pod/a-5c8f7d6b94-t2xkm _________.         | ok      | 0 | .XX.
+            a replica fails          | pod/a-7d9c6b5f48-q4wzn .........X; pod/a-7d9c6b5f48-t2xkm ..........         | failing | 1 | ...X
+            a container is recreated | instance/3f9a0c17be21 .......XX_; instance/c04d9e6b1a77 _________.           | ok      | 0 | .XX.
+            CI has healed            | attempt/rNIGHT .......X..                                                    | ok      | 0 | ..
+            the last build fails     | attempt/rNIGHT .........X                                                    | failing | 1 | ...X
+            CI stops                 | attempt/rNIGHT .......___                                                    | overdue | 1 | .___
+            a rerun by hand          | instance/db-1 .........X; instance/laptop _________.                         | failing | 1 | X
+            the same, mended         | instance/db-1 .........X; instance/laptop _________. run_labels=instance     | ok      | 0 | X.
+            a pool of agents         | agent/a ._._._.___; agent/b _._._._...                                       | overdue | 1 | ___
+            the same, mended         | agent/a ._._._.___; agent/b _._._._... run_labels=agent                      | ok      | 0 | ....
+            a host is replaced       | instance/vm-a .......___; instance/vm-b _______...                           | overdue | 1 | ___
+            the same, mended         | instance/vm-a .......___; instance/vm-b _______... run_labels=instance       | ok      | 0 | ....
+            """;
+
+    private static final int NIGHTS = 10;
+    private static JobScene scene;
+
+    private final Instant lastNight = Instant.now().minus(Duration.ofHours(9));
+    private Instant time = Instant.EPOCH;
+    private int pods;
+
+    enum Source {
+        PING,
+        CONDITION,
+        PROCESS,
+        REFUSAL
+    }
+
+    @BeforeAll
+    static void start() throws IOException {
+        scene = new JobScene(TestServer.with());
+    }
+
+    @AfterAll
+    static void stop() {
+        scene.close();
+    }
+
+    static Stream<Arguments> cases() {
+        return TABLE.lines()
+                .map(line -> line.split(" +\\| ", -1))
+                .flatMap(row -> Stream.of(Source.values())
+                        // Only a ping reports a start.
+                        .filter(source -> source == Source.PING || !row[1].endsWith("DD"))
+                        .flatMap(source -> Stream.of(false, true)
+                                .map(expires -> Arguments.of(
+                                        row[0], source, expires, row[1], row[2], Integer.valueOf(row[3]), row[4]))));
+    }
+
+    /** Each pattern occurs, with another source and presence than the one before it. */
+    static Stream<Arguments> someCases() {
+        List<Arguments> all = cases().toList();
+        return IntStream.range(0, all.size()).filter(i -> i % 7 == 0).mapToObj(all::get);
+    }
+
+    @ParameterizedTest(name = "{0}: {1}, expiry: {2}")
+    @MethodSource("someCases")
+    void aSelectionIsRight(
+            String name, Source source, boolean expires, String senders, String state, int alerts, String strip)
+            throws IOException {
+        allPlacesShowTheRightState(name, source, expires, senders, state, alerts, strip);
+    }
+
+    @Tag("long")
+    @ParameterizedTest(name = "{0}: {1}, expiry: {2}")
+    @MethodSource("cases")
+    void allPlacesShowTheRightState(
+            String name, Source source, boolean expires, String senders, String state, int alerts, String strip)
+            throws IOException {
+        String nights = play(source, expires, senders);
+
+        JsonNode job = scene.get("jobs?job=etl").at("/jobs/0");
+        assertThat(job.path("state").asText()).as(name).isEqualTo(state);
+        assertThat(job.get("group_count").asInt() == 0).isEqualTo(expires);
+        assertThat(marksOf(job)).endsWith(strip);
+        // A refusal is the reason for the missing run after it.
+        assertThat(scene.samples("quorumgate_job_problem"))
+                .hasSize(source == Source.REFUSAL ? Math.min(1, alerts) : alerts);
+        assertThat(counts())
+                .containsExactly(
+                        source == Source.REFUSAL ? 0 : count(nights, "XR"), count(nights, ".R"), count(nights, "D"));
+        // CLI
+    }
+
+    /** Returns what has happened in all nights. */
+    private String play(Source source, boolean expires, String senders) throws IOException {
+        scene.server.log.clear();
+        scene.at(lastNight.minus(Duration.ofDays(NIGHTS)))
+                .rules(
+                        "rules: [{match: '{}', failed_when: 'ok == 0', resource_labels: [instance, env, db, ns, pod, node, attempt, agent]"
+                                + (expires ? ", expire_after: 1s, keep_push_time: 0s" : "") + "}]");
+        StringBuilder all = new StringBuilder();
+        for (int night = 0; night < NIGHTS; night++) {
+            time = lastNight.minus(Duration.ofDays(NIGHTS - 1 - night));
+            for (String sender : senders.split("; ", -1)) {
+                String[] parts = (sender + " ").split(" ", -1);
+                char fate = parts[1].charAt(night);
+                all.append(fate);
+                for (char attempt : (fate == 'R' ? "X." : fate == '_' ? "" : String.valueOf(fate)).toCharArray()) {
+                    String labels = parts[0].replace("SLOT", "" + (29_000_000 + 1440 * night))
+                            .replace("POD", "x" + (2000 + pods++))
+                            .replace("NIGHT", "" + night);
+                    run(source, labels, attempt, "?expected_every=1d&" + parts[2]);
+                }
+            }
+            scene.expire();
+        }
+        return all.toString();
+    }
+
+    private void run(Source source, String labels, char fate, String settings) throws IOException {
+        String path = "/job/etl/" + labels;
+        later().get("/ping" + path + (source == Source.PING ? "/start" : "/log") + settings);
+        if (fate == 'D') {
+            return;
+        }
+        switch (source) {
+            case PING -> later().get("/ping" + path + (fate == '.' ? "/0" : "/1"));
+            case PROCESS ->
+                scene.export(
+                        labels.replaceAll("([^/]+)/([^/]+)/?", "$1=$2 ") + "service.name=etl",
+                        time.plusSeconds(1),
+                        fate == '.' ? 1 : 0);
+            case REFUSAL -> later().post("/metrics" + path, fate == '.' ? "ok 1\n" : "ok no\n");
+            case CONDITION -> {
+                if (labels.startsWith("attempt")) {
+                    later().post("/metrics" + path, "step 1\n");
+                }
+                later().post("/metrics" + path, fate == '.' ? "ok 1\n" : "ok 0\n");
+            }
+        }
+    }
+
+    private TestServer later() {
+        time = time.plusSeconds(20);
+        return scene.at(time);
+    }
+
+    private static String marksOf(JsonNode job) {
+        return job.get("runs").findValuesAsText("result").stream()
+                .map(Map.of("ok", ".", "failed", "X", "missed", "_")::get)
+                .collect(Collectors.joining());
+    }
+
+    /** Returns those of failed, good and unfinished runs. */
+    private static List<Integer> counts() throws IOException {
+        return scene.samples("quorumgate_job_runs_total").stream()
+                .map(line -> Integer.valueOf(line.replaceFirst(".* ", "")))
+                .toList();
+    }
+
+    private static int count(String nights, String fates) {
+        return (int) nights.chars().filter(fate -> fates.indexOf(fate) >= 0).count();
+    }
+}

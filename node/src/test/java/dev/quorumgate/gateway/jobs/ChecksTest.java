@@ -1,0 +1,211 @@
+package dev.quorumgate.gateway.jobs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.http.JobScene;
+import dev.quorumgate.http.TestServer;
+import dev.quorumgate.state.rules.Permissions;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Goal: the settings, the counts and the failures of one check do not affect another. */
+class ChecksTest {
+    private JobScene scene;
+    private TestServer server;
+
+    @BeforeEach
+    void start() throws IOException {
+        scene = new JobScene(TestServer.with());
+        server = scene.ago("999H");
+    }
+
+    @AfterEach
+    void stop() {
+        scene.close();
+    }
+
+    private void ping(String ago, String path) throws IOException {
+        assertThat(scene.ago(ago).get("/ping/job/a" + path).text()).isEqualTo("OK");
+    }
+
+    private Job job() {
+        return new JobJudge(server.log.latest(), Permissions.ALL, Instant.now())
+                .job("a")
+                .orElseThrow();
+    }
+
+    private List<String> alerts() throws IOException {
+        return scene.samples("quorumgate_job_problem");
+    }
+
+    private String counts() throws IOException {
+        return scene.samples("quorumgate_job_runs_total").stream()
+                .map(line -> line.replaceAll(".*result=|[\"}]", ""))
+                .collect(Collectors.joining(", "));
+    }
+
+    @Test
+    void aNightlyScheduleDoesNotReplaceAnHourlyOne() throws IOException {
+        ping("5H", "/kind/hourly?expected_every=1h");
+        ping("1M", "/kind/nightly?expected_every=1d");
+
+        assertThat(alerts())
+                .singleElement()
+                .asString()
+                .contains("kind=\"hourly\"", "overdue")
+                .doesNotContain("severity");
+    }
+
+    @Test
+    void aSilentHostWithPlainPushesRaisesOnlyALearnedAlert() throws IOException {
+        for (int hours = 12; hours >= 0; hours--) {
+            for (String host : hours > 3 ? List.of("x", "y") : List.of("y")) {
+                scene.ago(hours + "H").put("/metrics/job/a/instance/" + host, "m 1\n");
+            }
+        }
+        assertThat(scene.states()).containsExactly("a overdue");
+        assertThat(alerts())
+                .singleElement()
+                .asString()
+                .contains("pushed_instance=\"x\"", "severity=\"info\"", "schedule_origin=\"learned\"");
+        List<Job.Advice> advice = job().checks().get(0).advice();
+        assertThat(advice)
+                .extracting(Job.Advice::parameter)
+                .containsExactly("run_labels=instance", "expected_every=1h");
+
+        server.rules("rules:\n" + advice.get(1).rule());
+        assertThat(alerts()).singleElement().asString().doesNotContain("learned");
+
+        server.rules("rules:\n" + advice.get(0).rule());
+        assertThat(alerts()).isEmpty();
+    }
+
+    @Test
+    void anyGroupMeetsARuleUntilThatHasRunLabels() throws IOException {
+        server.rules("rules: [{match: '{}', expected_every: 1h}]");
+        scene.ago("5H").put("/metrics/job/a/env/prod", "m 1\n");
+        scene.ago("4H").put("/metrics/job/a/env/prod", "m 1\n");
+        scene.ago("1M").put("/metrics/job/a/env/staging", "m 1\n");
+        assertThat(scene.states()).containsExactly("a ok");
+        assertThat(job().checks()).extracting(Job.CheckState::isSilent).containsExactly(true, false);
+
+        server.rules("rules: [{match: '{}', expected_every: 1h, run_labels: []}]");
+        assertThat(scene.states()).containsExactly("a overdue");
+    }
+
+    @Test
+    void aPingJoinsAndSplitsChecks() throws IOException {
+        ping("3M", "/agent/x/1");
+        ping("2M", "/agent/y?run_labels=agent");
+        assertThat(job().checkCount()).isEqualTo(1);
+
+        ping("1M", "/agent/z?run_labels=none");
+        assertThat(job().checkCount()).isEqualTo(3);
+    }
+
+    @Test
+    void aHostIsOnlyShown() throws IOException {
+        ping("2M", "/1?host=x");
+        assertThat(alerts()).singleElement().asString().contains("host=\\\"x\\\"");
+
+        ping("1M", "/0?host=y");
+        assertThat(alerts()).isEmpty();
+        assertThat(job().runs()).extracting(PastRun::host).containsExactly("x", "y");
+    }
+
+    @Test
+    void podsThatOverlapAreOneRun() throws IOException {
+        ping("9M", "/pod/a-29000000-x7k2p/start");
+        ping("8M", "/pod/a-29000000-b4n8q/start");
+        ping("7M", "/pod/a-29000000-x7k2p/1");
+        ping("6M", "/pod/a-29000000-b4n8q/0");
+
+        assertThat(job().state()).isEqualTo(Job.State.FAILING);
+        assertThat(scene.strip("a")).isEqualTo("failed:120");
+    }
+
+    @Test
+    void onlyAPushOfTheNextPodEndsTheRefusalOfOneThatWasNeverStored() throws IOException {
+        scene.ago("3M").put("/metrics/job/a/pod/a-29000000-x7k2p", "m one\n");
+        ping("2M", "/pod/a-29000001-b4n8q");
+        assertThat(alerts()).hasSize(1);
+
+        scene.ago("1M").put("/metrics/job/a/pod/a-29000001-b4n8q", "m 1\n");
+        server.delete("/metrics/job/a/pod/a-29000001-b4n8q");
+        assertThat(alerts()).isEmpty();
+    }
+
+    @Test
+    void buildsCountTogetherForFailAfterAndTwoGoodOnesEndTheirFailures() throws IOException {
+        List<Integer> alerts = new ArrayList<>();
+        for (int build = 1; build <= 4; build++) {
+            ping(9 - build + "S", "/build/" + build + (build <= 2 ? "/1" : "/0") + "?fail_after=2");
+            alerts.add(alerts().size());
+        }
+        assertThat(alerts).containsExactly(0, 2, 0, 0);
+
+        server.rules("rules: [{match: '{}', fail_after: 1}]");
+        assertThat(alerts()).isEmpty();
+    }
+
+    @Test
+    void theProcessesOfOtherHostsDoNotEndAFailure() throws IOException {
+        server.rules("rules: [{match: '{}', failed_when: 'ok == 0', expected_every: 1d}]");
+        for (int host = 0; host < 30; host++) {
+            scene.export(
+                    "service.name=a host.name=db-" + host, Instant.now().minusSeconds(100 - host), Math.min(host, 1));
+        }
+        assertThat(job().failure().map(Fault::host)).contains("db-0");
+        assertThat(job().checks().get(0).advice())
+                .extracting(Job.Advice::parameter)
+                .containsExactly("run_labels=host_name");
+
+        scene.export("service.name=a host.name=db-0", Instant.now(), 1);
+        assertThat(job().failure()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/start", "/log"})
+    void aRunThatExportsAndThenFailsCountsOnce(String first) throws IOException {
+        ping("3S", first);
+        scene.export("service.name=a", Instant.now().minusSeconds(2), 1);
+        ping("0S", "/1");
+
+        assertThat(counts()).isEqualTo("failed 1, ok 0, unfinished 0");
+        assertThat(job().runs()).extracting(PastRun::result).containsExactly(PastRun.Result.FAILED);
+    }
+
+    @Test
+    void aRunCountsWithItsWorstResult() throws IOException {
+        server.rules("rules: [{match: '{}', failed_when: 'ok == 0'}]");
+        for (int run = 0; run < 4; run++) {
+            scene.ago(9 - run + "H1S").put("/metrics/job/a", "ok " + run / 2 + "\n");
+            ping(9 - run + "H", "/" + run % 2);
+        }
+        ping("3H", "/start?max_duration=1m");
+        ping("2H", "/0");
+
+        assertThat(counts()).isEqualTo("failed 3, ok 1, unfinished 1");
+        assertThat(scene.strip("a")).startsWith("failed failed ok failed");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anEmptyPostIsNoRun(boolean isSum) throws IOException {
+        server.rules("rules: [{match: '{}', expected_every: 1h, failed_when: 'errors_total > 0', aggregate: " + isSum
+                + "}]");
+        scene.ago("3H").post("/metrics/job/a", "errors_total 1\n");
+        scene.ago("1M").post("/metrics/job/a", "");
+
+        assertThat(alerts()).hasSize(2);
+        assertThat(scene.strip("a")).isEqualTo("failed missed missed");
+    }
+}

@@ -1,0 +1,147 @@
+package dev.quorumgate.gateway.jobs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.gateway.rules.JobSettingsParser;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.apply.TestPushes;
+import dev.quorumgate.state.apply.TestReplica;
+import dev.quorumgate.state.apply.TestRules;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.LogFormat;
+import dev.quorumgate.state.rules.Permissions;
+import dev.quorumgate.state.rules.StoreLimits;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Goal: a glance, a sample, the pruning of gone groups and an upgrade lose no state. */
+class ShortcutsTest {
+    private final TestReplica replica = new TestReplica();
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void aGlanceAgreesWithTheVerdict(int seed) {
+        Random random = new Random(seed);
+        replica.run(
+                TestRules.set(
+                        "rules: [{match: 'job=\"j0\"', expected_every: 1h}, {match: 'job=\"j1\"', each_group: true}, {match: 'job=\"j2\"', schedule: '@hourly', run_labels: []}]"));
+        Set<Job.State> seen = new HashSet<>();
+        for (int hour = 0; hour < 40; hour++) {
+            for (int i = 0; i < 12; i++) {
+                if (hour < 8 || random.nextInt(3) > 0) {
+                    ping(
+                            "j" + i / 2,
+                            i >= 10 ? pod(hour) : "h" + i,
+                            0,
+                            i / 2 == 3 ? Map.of("expected_every", List.of("1h")) : Map.of());
+                }
+            }
+            JobJudge judge = new JobJudge(replica.view(), Permissions.ALL, now().plusSeconds(random.nextInt(9000)));
+            judge.reader()
+                    .glance(
+                            /* onlyProblems= */ false, (job, state, lastRunNanos) -> {
+                                seen.add(judge.verdict(job).state());
+                                assertThat(state)
+                                        .as(job)
+                                        .isIn(null, judge.verdict(job).state());
+                            });
+            replica.pass(Duration.ofHours(1));
+        }
+        assertThat(seen).containsExactlyInAnyOrder(Job.State.NEW, Job.State.OK, Job.State.OVERDUE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 1200})
+    void theSilentHostsOfALargeFleetAreCounted(int silent) {
+        replica.run(TestRules.set("rules: [{match: '{}', expected_every: 1h, each_group: true}]"));
+        for (int hosts : List.of(1500, 1500 - silent)) {
+            replica.pass(Duration.ofHours(2));
+            replica.store(IntStream.range(0, hosts)
+                    .mapToObj(i -> TestPushes.put(TestPushes.key("a", "instance", "h" + i)))
+                    .toList());
+        }
+        assertThat(job("a").silent().count()).isEqualTo(silent);
+        assertThat(job("a").checkCount()).isEqualTo(1500);
+    }
+
+    @Test
+    void theLeaderForgetsOldPodsAndBuildsButNoHostAndNoSetting() {
+        Map<String, List<String>> hourly = Map.of("expected_every", List.of("1h"));
+        replica.run(TestRules.set("rules: [{match: '{}', expire_after: 1s, keep_push_time: 0s}]"));
+        for (int hour = 0; hour < 60; hour++) {
+            replica.pass(Duration.ofHours(1));
+            ping("pods", pod(hour), hour == 3 ? 1 : 0, hour == 0 ? hourly : Map.of());
+            ping("builds", "b" + hour, hour == 3 ? 1 : 0, hourly);
+            ping("hosts", "h" + hour / 2, hour == 3 ? 1 : 0, hourly);
+        }
+        List<GroupingKey> keys = new ArrayList<>();
+        replica.view().byKey().forEachEntry((key, group) -> keys.add(key));
+        for (int i = 0; i < 3; i++) {
+            replica.run(new Command.Expire(replica.view().rules().clock().nowNanos(), Long.MAX_VALUE, keys));
+        }
+        List<JobAlert> before = JobProblems.of(replica.view(), now()).alerts();
+
+        new RunPruner(replica::view, command -> CompletableFuture.completedFuture(replica.run(command)), () -> true)
+                .run(now());
+
+        assertThat(Stream.of("pods", "builds", "hosts")
+                        .map(job -> replica.view().history().gone().ofJob(job).size()))
+                .containsExactly(22, 20, 30);
+        assertThat(JobProblems.of(replica.view(), now()).alerts()).isNotEmpty().isEqualTo(before);
+        assertThat(job("pods").expectation().map(Job.Expectation::origin)).contains(Job.Origin.PING);
+    }
+
+    @Test
+    void theSettingsThatFormat8HasStoredApplyToChecksWithoutTheirOwn() {
+        replica.useFormat(LogFormat.FITTING_KEYS);
+        ping("a", "x", 0, Map.of("expected_every", List.of("1h")));
+        ping("a", "y", 0, Map.of());
+        replica.useFormat(LogFormat.CHECKS);
+        replica.pass(Duration.ofHours(3));
+        ping("a", "x", 0, Map.of("expected_every", List.of("1d")));
+
+        assertThat(job("a").checks())
+                .extracting(check -> check.address().asMap().get("instance") + " "
+                        + check.state().word())
+                .containsExactly("y overdue", "x ok");
+    }
+
+    private static String pod(int hour) {
+        return "a-" + (29_000_000 + 60 * hour) + "-x7k2p";
+    }
+
+    private Instant now() {
+        return Instant.ofEpochSecond(1, replica.view().position().timeNanos());
+    }
+
+    private Job job(String name) {
+        return new JobJudge(replica.view(), Permissions.ALL, now()).job(name).orElseThrow();
+    }
+
+    private void ping(String job, String host, int exitCode, Map<String, List<String>> settings) {
+        replica.run(new Command.Ping(
+                TestPushes.key(job, "instance", host),
+                Command.Signal.EXIT,
+                exitCode,
+                0,
+                "",
+                "",
+                JobSettingsParser.parse(settings),
+                "",
+                true,
+                StoreLimits.UNLIMITED,
+                "test"));
+    }
+}
