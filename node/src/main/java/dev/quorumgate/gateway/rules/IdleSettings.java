@@ -1,16 +1,17 @@
 package dev.quorumgate.gateway.rules;
 
-import dev.quorumgate.gateway.schedule.Schedule;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.parse.otlp.OtlpNames;
 import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.metrics.sum.GaugeMode;
 import dev.quorumgate.state.command.ReservedFamilies;
+import dev.quorumgate.state.rules.FailureCondition;
 import dev.quorumgate.state.rules.Grant;
 import dev.quorumgate.state.rules.Right;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.rules.Timing;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.state.view.SharedFamily;
@@ -25,16 +26,24 @@ import java.util.regex.Pattern;
 public final class IdleSettings {
     private static final Pattern REGULAR_EXPRESSION = Pattern.compile("[|?+(\\[{^$,\\s]|\\.\\*");
 
+    /** All conditions together read this much of the stored series. */
+    private static final long SERIES_BYTES_MAX = 16 << 20;
+
     private final Groups view;
+    private final long bytesEachCondition;
     private final List<String> warnings = new ArrayList<>();
 
-    private IdleSettings(Groups view) {
+    private IdleSettings(Rules next, Groups view) {
+        long conditions = next.list().stream()
+                .mapToLong(rule -> rule.failedWhen().orElse(List.of()).size())
+                .sum();
         this.view = view;
+        this.bytesEachCondition = SERIES_BYTES_MAX / Math.max(1, conditions);
     }
 
     /** Returns a sentence for each. The view has the types of the stored metrics. */
     public static List<String> of(Rules next, Groups view) {
-        IdleSettings idle = new IdleSettings(view);
+        IdleSettings idle = new IdleSettings(next, view);
         for (int i = 0; i < next.list().size(); i++) {
             idle.check(next.list().get(i), " of rule " + (i + 1) + " ");
             idle.checkAccess(next.list().get(i), next.access(), i + 1);
@@ -48,9 +57,13 @@ public final class IdleSettings {
                         && !expiry.keepPushTime().equals(RulesParser.KEEP_PUSH_TIME_DEFAULT_MIN))
                 .ifPresent(any ->
                         warnings.add("keep_push_time" + ofRule + "has no effect, because its groups never expire"));
-        if (rule.eachGroup().orElse(false)) {
-            checkEachGroup(rule, ofRule);
+        if (rule.eachGroup().orElse(false)
+                && rule.timing().filter(Timing::isNever).isPresent()) {
+            warnings.add("each_group" + ofRule + "has no effect, because its groups are never expected");
         }
+        rule.runLabels()
+                .ifPresent(names -> UnknownLabels.inGroups(names, rule.selector(), view)
+                        .forEach(finding -> warnings.add("run_labels" + ofRule + finding)));
         if (rule.resourceLabels().isPresent()) {
             rule.selector().matchers().stream()
                     .filter(matcher -> !matcher.name().equals(GroupingKey.JOB) && !matcher.matches(""))
@@ -59,12 +72,10 @@ public final class IdleSettings {
                             warnings.add("resource_labels" + ofRule + "has no effect, because an export has no label "
                                     + matcher.name() + " until a rule adds it; match only the job"));
         }
-        rule.failedWhen().orElse(List.of()).stream()
-                .filter(condition -> Optional.ofNullable(view.byName().get(condition.distribution()))
-                        .filter(stored -> !stored.type().isPlain())
-                        .isEmpty())
-                .forEach(condition -> checkCondition(condition.metric(), "'" + condition.text() + "'" + ofRule));
-        rule.lastSuccess().ifPresent(metric -> checkCondition(metric, "last_success" + ofRule));
+        rule.failedWhen()
+                .orElse(List.of())
+                .forEach(condition -> checkCondition(condition, "'" + condition.text() + "'" + ofRule));
+        rule.lastSuccess().ifPresent(metric -> checkMetric(metric, "last_success" + ofRule));
         rule.aggregation().ifPresent(aggregation -> {
             aggregation.droppedLabels().stream()
                     .filter(name -> !NameRules.LEGACY.allowsLabel(name))
@@ -92,6 +103,11 @@ public final class IdleSettings {
                             dropped.contains(matcher.name()) && !matcher.matches("") && grant.gives(Right.PUSH))
                     .forEach(matcher -> warnings.add("drop_labels of rule " + number + " removes " + matcher.name()
                             + ", so user \"" + grant.user() + "\" adds to totals outside its own groups"));
+            grant.selector().matchers().stream()
+                    .filter(matcher -> rule.runLabels().orElse(List.of()).contains(matcher.name()))
+                    .forEach(matcher -> warnings.add("run_labels of rule " + number + " leaves out " + matcher.name()
+                            + ", so the groups of user \"" + grant.user()
+                            + "\" share a check with others, and they end each other's failures"));
         }
     }
 
@@ -102,21 +118,16 @@ public final class IdleSettings {
                 .isPresent();
     }
 
-    /** Only stored groups are judged, so a silent host must stay until it is overdue. */
-    private void checkEachGroup(Rule rule, String ofRule) {
-        Optional<Schedule> schedule = rule.timing().flatMap(Schedule::of);
-        if (rule.timing().isPresent() && schedule.isEmpty()) {
-            warnings.add("each_group" + ofRule + "has no effect, because its groups are never expected");
-        }
-        schedule.flatMap(known -> rule.expiry()
-                        .filter(expiry -> !expiry.after().isZero()
-                                && expiry.after().plus(expiry.keepPushTime()).compareTo(known.interval()) <= 0))
-                .ifPresent(any -> warnings.add("each_group" + ofRule
-                        + "has no effect, because its groups are gone before they are due; raise keep_push_time"));
+    private void checkCondition(FailureCondition condition, String subject) {
+        Optional.ofNullable(view.byName().get(condition.distribution()))
+                .filter(stored -> !stored.type().isPlain())
+                .or(() -> checkMetric(condition.metric(), subject))
+                .ifPresent(stored -> UnknownLabels.inSeries(condition.labels(), stored, view, bytesEachCondition)
+                        .forEach(finding -> warnings.add(subject + finding)));
     }
 
-    /** A mistake in the name would leave a failing job green. */
-    private void checkCondition(String metric, String subject) {
+    /** A mistake in the name would leave a failing job green. Returns the metric if it can be compared. */
+    private Optional<SharedFamily> checkMetric(String metric, String subject) {
         SharedFamily stored = view.byName().get(metric);
         if (ReservedFamilies.isSetByGateway(metric)) {
             warnings.add(subject
@@ -126,7 +137,10 @@ public final class IdleSettings {
         } else if (!stored.type().isPlain()) {
             warnings.add(subject + "has no effect, because a " + stored.type().word()
                     + " has no single value; name its _count or _sum");
+        } else {
+            return Optional.of(stored);
         }
+        return Optional.empty();
     }
 
     private void checkGauge(String key, String subject) {

@@ -34,6 +34,11 @@ class RulesParserTest {
             rules: [{match: '{}', schedule: '@daily', expected_every: 1h}]  | 1:23: schedule: a rule takes either
             rules: [{match: '{}', failed_when: 'a = 0'}]   | 1:36: failed_when: expected the name of a metric
             rules: [{match: '{}', failed_when: 'a > 0 or b > 0'}]           | 1:36: failed_when: expected the name of a metric
+            rules: [{match: '{}', run_labels: job}]        | 1:35: run_labels: expected the name of a grouping label
+            rules: [{match: '{}', run_labels: [a, __b]}]   | 1:39: run_labels: expected the name of a grouping label
+            rules: [{match: '{}', run_labels: 'a, b'}]     | 1:35: run_labels: expected the name of a grouping label
+            rules: [{match: '{}', run_labels: 'run_*'}]    | 1:35: run_labels: expected the name of a grouping label
+            rules: [{match: '{}', run_labels: }]           | 1:23: run_labels: the value is missing
             access: [{user: a, match: '', may: push}]      | 1:20: match: the value is missing
             access: [{user: a, may: [psh]}]                | 1:26: may: expected one of [push, delete, scrape, admin], got 'psh'
             access: [{user: *}]                            | 1:18: this is not YAML: a value that begins with *
@@ -54,6 +59,18 @@ class RulesParserTest {
                         .get(0)
                         .expiry())
                 .contains(new Rule.Expiry(after, kept));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"pod | [pod]", "[pod, build, pod] | [build, pod]", "[] | []"})
+    void readsRunLabels(String text, String names) throws InvalidRulesException {
+        Rule rule = RulesParser.parse("rules: [{match: '{}', run_labels: " + text + "}]")
+                .list()
+                .get(0);
+
+        assertThat(rule.runLabels().orElseThrow()).hasToString(names);
     }
 
     @Test

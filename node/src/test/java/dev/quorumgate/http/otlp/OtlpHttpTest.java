@@ -219,6 +219,18 @@ class OtlpHttpTest {
     }
 
     @Test
+    void theHostOfAProcessIsAKnownRunLabel() throws IOException {
+        export(rows("a", 5));
+        Rules rules = TestRules.set("rules: [{match: '{}', run_labels: [host_name, host.name]}]")
+                .rules();
+
+        assertThat(IdleSettings.of(rules, server.log.latest()))
+                .singleElement()
+                .asString()
+                .contains("names the label \"host.name\"", "did you mean \"host_name\"?");
+    }
+
+    @Test
     void afterADeletionOnlyNewGainsCountAndAnUndoAddsTheOldOnes() throws IOException {
         export(rows("a", 5));
         JsonNode deleted = new ObjectMapper()

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import dev.quorumgate.gateway.rules.JobSettingsParser;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.proto.log.Command;
 import dev.quorumgate.proto.log.Family;
@@ -18,12 +19,15 @@ import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.apply.TestRules;
 import dev.quorumgate.state.apply.Transition;
 import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.state.command.Command.Ping;
 import dev.quorumgate.state.command.Command.SetRules;
+import dev.quorumgate.state.command.Command.Signal;
 import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.PushLimits;
 import dev.quorumgate.state.command.PushRules;
+import dev.quorumgate.state.rules.JobSettings;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.select.GroupSelector;
@@ -36,6 +40,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -46,6 +51,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CommandCodecTest {
     static IntStream seeds() {
@@ -78,6 +84,31 @@ class CommandCodecTest {
 
         assertThat(read.commands()).containsExactly(change);
         assertThat(read.format()).isEqualTo(8);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"[]", "[build, pod]"})
+    void runLabelsInARuleNeedFormat9(String names) throws IOException {
+        SetRules change = TestRules.set("rules: [{match: '{}', run_labels: " + names + "}]");
+
+        Batch read = CommandCodec.decode(1, ByteBuffer.wrap(CommandCodec.encode(List.of(CommandCodec.encode(change)))));
+
+        assertThat(read.commands()).containsExactly(change);
+        assertThat(read.format()).isEqualTo(9);
+    }
+
+    /** Otherwise its run would be lost during an upgrade. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "none", "build,pod"})
+    void aPingWithRunLabelsAndAHostNeedsNoNewFormat(String names) throws IOException {
+        JobSettings settings = JobSettingsParser.parse(Map.of("run_labels", List.of(names)));
+        Ping ping = new Ping(
+                TestPushes.key("a"), Signal.EXIT, 0, 0, "", "db-1", settings, "", true, StoreLimits.UNLIMITED, "test");
+
+        Batch read = CommandCodec.decode(1, ByteBuffer.wrap(CommandCodec.encode(List.of(CommandCodec.encode(ping)))));
+
+        assertThat(read.commands()).containsExactly(ping);
+        assertThat(read.format()).isEqualTo(7);
     }
 
     /** A push, a failure and a deletion, as the version before limits wrote them. */
