@@ -111,7 +111,7 @@ final class PingParser {
 
     /** Only a plain failure overrules a suffix. */
     private void readSuffix(String suffix, Map<String, List<String>> all) {
-        result = PingResult.ofSuffix(suffix)
+        result = PingResult.ofSuffix(suffix.strip())
                 .orElseThrow(() -> malformed(
                         "the path ends in " + quoted(suffix) + ", which is neither start, fail, log nor an exit code"));
         parameters.putAll(all);
@@ -146,7 +146,7 @@ final class PingParser {
         int slash = value.lastIndexOf('/');
         Optional<PingResult> appended =
                 slash >= 0 && APPENDED.matcher(name + "=" + value).matches()
-                        ? PingResult.ofToolSuffix(value.substring(slash + 1))
+                        ? PingResult.ofToolSuffix(value.substring(slash + 1).strip())
                         : Optional.empty();
         appended.ifPresent(this::add);
         parameters
@@ -174,8 +174,11 @@ final class PingParser {
         }
         String runId = parameters.getOrDefault("rid", List.of("")).get(0);
         String host = Utf16.cut(
-                ControlCharacters.escape(
-                        parameters.getOrDefault("host", List.of("")).get(0).strip()),
+                ControlCharacters.escape(parameters
+                        .getOrDefault("host", List.of(""))
+                        .get(0)
+                        .strip()
+                        .replaceAll("\\s+", " ")),
                 HOST_LENGTH_MAX);
         return new Parsed(
                 new Ping(key, result.signal(), result.exitCode(), runId, host, settings, mistake),

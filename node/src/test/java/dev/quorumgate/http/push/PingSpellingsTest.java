@@ -2,9 +2,16 @@ package dev.quorumgate.http.push;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.gateway.push.Ping;
 import dev.quorumgate.http.JobScene;
 import dev.quorumgate.http.TestServer;
+import dev.quorumgate.http.server.RequestPath;
+import dev.quorumgate.metrics.format.NameRules;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.rules.JobSettings;
 import java.io.IOException;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -60,6 +67,9 @@ class PingSpellingsTest {
         "/0?status=1, ok",
         "/0?s=fail, failed",
         "?rc=1%0D, failed",
+        "?host=db-1/3%0D, failed",
+        "?run_labels=pod/3+, failed",
+        "/failure%0D, failed",
         "?status=down+, failed",
         "?result=KILL, failed",
         "/0?status=KILL, failed",
@@ -140,6 +150,65 @@ class PingSpellingsTest {
         assertThat(scene.strip("a")).isEqualTo("ok");
     }
 
+    @ParameterizedTest
+    @CsvSource({"failure, success", "Failed, Succeeded", "FAILED, COMPLETED", "fail, complete", "error, ok", "down, up"
+    })
+    void bothWordsOfAPairCount(String bad, String good) throws IOException {
+        assertThat(scene.ago("2M").get("/ping/job/a/" + bad).text()).isEqualTo("OK");
+        assertThat(ping("/" + good)).isEqualTo("OK");
+        assertThat(scene.strip("a")).isEqualTo("failed ok");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "db-1, db-1, 0",
+        "' db-1\r', db-1, 0",
+        "'', '', 0",
+        "db-1/3, db-1, 3",
+        "db-1/0, db-1, 0",
+        "10.0.0.7/24, 10.0.0.7/24, 0",
+        "fe80::1/64, fe80::1/64, 0"
+    })
+    void aHostIsNoLabelAndMayHaveASuffix(String written, String host, int exitCode) {
+        Ping ping = parse("host", written);
+
+        assertThat(ping.key()).isEqualTo(GroupingKey.ofJob("a"));
+        assertThat(ping.host()).isEqualTo(host);
+        assertThat(ping.exitCode()).isEqualTo(exitCode);
+    }
+
+    @Test
+    void aHostIsOneShortLine() {
+        assertThat(parse("host", "a\nb" + "c".repeat(500)).host())
+                .hasLineCount(1)
+                .hasSizeLessThan(110);
+    }
+
+    @Test
+    void readsRunLabels() {
+        assertThat(parse("run_labels", "pod, build\r").settings().runLabels()).contains(List.of("build", "pod"));
+        assertThat(parse("run_labels", "pod", "build", "pod").settings().runLabels())
+                .contains(List.of("build", "pod"));
+        assertThat(parse("run_labels", "").settings().runLabels()).contains(List.of());
+        assertThat(parse("run_labels", "none").settings().runLabels()).contains(JobSettings.DEFAULT_RUN_LABELS);
+        assertThat(parse("run_labels", "pod/3").settings().runLabels()).contains(List.of("pod"));
+        assertThat(parse("run_labels", "pod/3").exitCode()).isEqualTo(3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "run_labels=job",
+                "run_labels=a+b",
+                "run_labels=a,,b",
+                "run_labels=a,b,c,d,e,f,g,h,i,j,k",
+                "run-labels=a"
+            })
+    void aMistakeInRunLabelsLosesNoRun(String parameter) throws IOException {
+        assertThat(ping("/3?" + parameter)).startsWith("OK\nwarning: ").contains("run_labels");
+        assertThat(scene.strip("a")).isEqualTo("failed");
+    }
+
     @Test
     void eachWarningHasOneLine() throws IOException {
         assertThat(ping("?state=a%0Ab&grace=soon")).matches("OK\nwarning: .*state=a.*\nwarning: .*grace.*\n");
@@ -149,6 +218,11 @@ class PingSpellingsTest {
     void onlyTheFailuresOfRunitorWithAKeyAreRefused() throws IOException {
         assertThat(ping("/backup/0", "User-Agent: runitor/1.4")).startsWith("OK\nwarning: ");
         assertThat(ping("/backup/1", "User-Agent: runitor/1.4")).contains("give runitor no key");
+    }
+
+    private static Ping parse(String name, String... values) {
+        return PingParser.parse(new RequestPath("/ping/job/a"), Map.of(name, List.of(values)), "", NameRules.LEGACY)
+                .ping();
     }
 
     private String ping(String rest, String... headers) throws IOException {
