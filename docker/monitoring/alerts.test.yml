@@ -555,8 +555,29 @@ tests:
             exp_annotations:
               summary: The job a&b is failing on db-1.
               description: exit code 3
-              job_url: http://localhost:9091/groups?q=job%3D%22a%26b%22
+              job_url: http://localhost:9091/job?name=a%26b
               runbook_url: http://localhost:9091/docs?page=docs/runbooks/QuorumgateJobFailing.md
+  - name: the alert of a learned interval says so, and keeps the severity of its series
+    interval: 1m
+    input_series:
+      - {series: 'quorumgate_job_problem_time_seconds{job="quorumgate-nodes", instance="n1", pushed_job="flink", pushed_instance="w1", schedule_origin="learned", severity="info", problem_id="1", cause="overdue", reason="a run was due"}', values: '0x9'}
+      - {series: 'quorumgate_job_problem_time_seconds{job="quorumgate-nodes", instance="n1", pushed_job="a/b c", problem_id="2", cause="overdue", reason="a run was due"}', values: '0x9'}
+    alert_rule_test:
+      - alertname: QuorumgateJobOverdue
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {severity: info, schedule_origin: learned, job: quorumgate-nodes, pushed_job: flink, instance: w1, problem_id: '1'}
+            exp_annotations:
+              summary: The job flink is overdue on w1, by its learned interval.
+              description: a run was due
+              job_url: http://localhost:9091/job?name=flink
+              runbook_url: http://localhost:9091/docs?page=docs/runbooks/QuorumgateJobOverdue.md
+          - exp_labels: {severity: warning, job: quorumgate-nodes, pushed_job: a/b c, problem_id: '2'}
+            exp_annotations:
+              summary: The job a/b c is overdue.
+              description: a run was due
+              job_url: http://localhost:9091/job?name=a%2Fb+c
+              runbook_url: http://localhost:9091/docs?page=docs/runbooks/QuorumgateJobOverdue.md
   - name: the limit of a rule is reached, and another rule admits no groups on purpose
     interval: 1m
     input_series:

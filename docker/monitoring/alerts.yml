@@ -253,9 +253,10 @@ groups:
           description: Without a majority, a node cannot know whether it is up to date. Refused scrapes leave gaps in Prometheus. Stale ones, which --scrape.max-staleness allows, return old values.
           runbook_url: '{{ query "quorumgate_docs:info" | first | label "url" }}/docs?page=docs/runbooks/QuorumgateScrapesFail.md'
 
-      # Jobs. These alerts have the labels of the group and of its rule; see docs/alerts.md.
+      # Jobs. These alerts have the labels of the check and of its rule; see docs/alerts.md.
       - alert: QuorumgateJobOverdue
         # Only the leader counts, because a node that is cut off sees no pushes. keep_firing_for bridges a change of the leader.
+        # A learned interval is a guess. Its series has schedule_origin="learned", and severity="info" unless a rule sets another.
         expr: |
           max without (pushed_instance) (label_replace(
             max without (instance, pod, node, cause, reason) (time() - quorumgate_job_problem_time_seconds{cause="overdue"} > 300 unless on (job, instance) quorumgate_raft_is_leader == 0),
@@ -264,9 +265,9 @@ groups:
         keep_firing_for: 3m
         labels: {severity: '{{ or $labels.severity "warning" }}'}
         annotations:
-          summary: The job {{ $labels.pushed_job }} is overdue{{ with $labels.instance }} on {{ . }}{{ end }}.
+          summary: The job {{ $labels.pushed_job }} is overdue{{ with $labels.instance }} on {{ . }}{{ end }}{{ if eq $labels.schedule_origin "learned" }}, by its learned interval{{ end }}.
           description: '{{ range printf "topk(1, quorumgate_job_problem_time_seconds{job=%q, problem_id=%q})" $labels.job $labels.problem_id | query }}{{ .Labels.reason }}{{ end }}'
-          job_url: '{{ printf "quorumgate_web_info{job=%q} or on () quorumgate_docs:info" $labels.job | query | first | label "url" }}/groups?q={{ printf "job=%q" $labels.pushed_job | urlquery }}'
+          job_url: '{{ printf "quorumgate_web_info{job=%q} or on () quorumgate_docs:info" $labels.job | query | first | label "url" }}/job?name={{ $labels.pushed_job | urlquery }}'
           runbook_url: '{{ query "quorumgate_docs:info" | first | label "url" }}/docs?page=docs/runbooks/QuorumgateJobOverdue.md'
       - alert: QuorumgateJobFailing
         # The cause is not a label, because the alert would end and begin again whenever the cause changes.
@@ -280,5 +281,5 @@ groups:
         annotations:
           summary: The job {{ $labels.pushed_job }} is failing{{ with $labels.instance }} on {{ . }}{{ end }}.
           description: '{{ range printf "topk(1, quorumgate_job_problem_time_seconds{job=%q, problem_id=%q})" $labels.job $labels.problem_id | query }}{{ .Labels.reason }}{{ end }}'
-          job_url: '{{ printf "quorumgate_web_info{job=%q} or on () quorumgate_docs:info" $labels.job | query | first | label "url" }}/groups?q={{ printf "job=%q" $labels.pushed_job | urlquery }}'
+          job_url: '{{ printf "quorumgate_web_info{job=%q} or on () quorumgate_docs:info" $labels.job | query | first | label "url" }}/job?name={{ $labels.pushed_job | urlquery }}'
           runbook_url: '{{ query "quorumgate_docs:info" | first | label "url" }}/docs?page=docs/runbooks/QuorumgateJobFailing.md'

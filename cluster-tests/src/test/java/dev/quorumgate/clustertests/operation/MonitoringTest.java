@@ -87,7 +87,7 @@ class MonitoringTest {
     private static final List<String> FAULTS = List.of(
             "QuorumgateDiskLow{instance=n3, job=quorumgate}",
             "QuorumgateNoSpace{job=quorumgate, member=n3}",
-            "QuorumgateJobOverdue{instance=batch-01, job=quorumgate, pushed_job=invoices}",
+            "QuorumgateJobOverdue{instance=batch-01, job=quorumgate, pushed_job=invoices, schedule_origin=learned}",
             "QuorumgateJobFailing{instance=second, job=quorumgate, pushed_job=team}",
             "QuorumgateBackupOld{job=quorumgate}",
             "QuorumgatePushesRefused{job=quorumgate, reason=limit}",
@@ -169,6 +169,10 @@ class MonitoringTest {
                 assertThat(panel.get("description").getAsString()).isNotEmpty();
             }
         }
+        assertThat(dashboard.panels())
+                .filteredOn(panel -> panel.toString().contains("${web:raw}/job?name="))
+                .extracting(panel -> panel.get("title").getAsString())
+                .containsExactly("Failing jobs", "Overdue jobs");
         assertThat(rows(dashboard))
                 .containsExactly(
                         "Is it all right?",

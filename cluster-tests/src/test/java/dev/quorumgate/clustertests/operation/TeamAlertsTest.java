@@ -7,6 +7,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.sun.net.httpserver.HttpServer;
+import dev.quorumgate.clustertests.features.SampleJobs;
 import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.FreePorts;
@@ -29,21 +30,30 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Goal: with the shipped alerts and the route of the manual, each team hears of its own failures and missed runs. */
+/** Goal: with the shipped alerts and the route of the manual, each team hears of its own failures and missed runs, and nobody of a guess. */
 @ClusterTest
 @Tag("long")
 class TeamAlertsTest {
+    private static final String RULES = """
+            rules:
+            - {match: '{job="index"}', expected_every: 1s, grace: 1s, labels: {team: search}}
+            - {match: '{job="invoices"}', labels: {team: payments}}
+            """;
+
     /** The receiver, the summary and the description of each alert, with its link. */
     private final Map<String, String> messages = new ConcurrentHashMap<>();
 
     @Test
     void eachTeamGetsItsOwnMessages(TestRun run) throws Exception {
         assumeTrue(Shell.has("prometheus-alertmanager"), "skipped: the program 'prometheus-alertmanager' is missing");
-        TestCluster cluster = run.cluster().start();
-        cluster.cli()
-                .applyRules(
-                        "rules: [{match: '{job=\"index\"}', expected_every: 1s, grace: 1s, labels: {team: search}}]");
-        startPrometheus(run, cluster, startAlertmanager(run, startWebhook(run)));
+        TestCluster cluster = SampleJobs.start(run, run.cluster(), 0); // invoices is overdue by its learned interval
+        cluster.cli().applyRules(RULES);
+        String alertmanager = startAlertmanager(run, startWebhook(run));
+        startPrometheus(run, cluster, alertmanager);
+        Waiting.untilAsserted(
+                "the guess is routed to nobody",
+                () -> assertThat(curl("http://" + alertmanager + "/api/v2/alerts?filter=pushed_job%3Dinvoices"))
+                        .contains("\"receivers\":[{\"name\":\"nobody\"}]"));
         String ping = cluster.followers().get(0).gateway().url() + "/ping/job/";
 
         curl(ping + "dump/team/payments/instance/db-1/113");
@@ -52,7 +62,7 @@ class TeamAlertsTest {
         curl(ping + "dump/team/payments/instance/db-2/KILL");
         curl(ping + "dump/team/search/instance/db-3/114");
         curl(ping + "dump/team/search/instance/db-4/0");
-        curl(ping + "invoices/team/payments?expected_every=1s&grace=1s");
+        curl(ping + "billing/team/payments?expected_every=1s&grace=1s");
 
         Waiting.untilAsserted(
                 "each team has its messages",
@@ -60,12 +70,20 @@ class TeamAlertsTest {
                         .containsOnlyKeys(
                                 "/payments The job dump is failing on db-1. exit code 113 on {instance=\"db-1\",team=\"payments\"}",
                                 "/payments The job dump is failing on db-2. exit code 137 on {instance=\"db-2\",team=\"payments\"}",
-                                "/payments The job invoices is overdue. a run was due at TIME on {team=\"payments\"}",
+                                "/payments The job billing is overdue. a run was due at TIME on {team=\"payments\"}",
                                 "/search The job dump is failing on db-3. exit code 114 on {instance=\"db-3\",team=\"search\"}",
                                 "/search The job index is overdue. a run was due at TIME"));
+
+        cluster.cli().applyRules(RULES.replace("team: payments", "team: payments, severity: warning"));
+        Waiting.untilAsserted(
+                "a rule has raised the severity of the guess",
+                () -> assertThat(messages.keySet())
+                        .anyMatch(message -> message.startsWith(
+                                "/payments The job invoices is overdue on batch-01, by its learned interval.")));
         for (Map.Entry<String, String> message : messages.entrySet()) {
-            assertThat(curl(message.getValue()))
-                    .contains(">" + message.getKey().split(" ", -1)[3] + "</a>", "Last runs, latest first");
+            String job = message.getKey().split(" ", -1)[3];
+            assertThat(message.getValue()).endsWith("/job?name=" + job);
+            assertThat(curl(message.getValue())).containsPattern("(?s)<h1.*" + job + ".*</h1>");
         }
     }
 

@@ -29,7 +29,7 @@ final class JobMetrics implements MultiCollector {
         GaugeSnapshot.Builder overdue = GaugeSnapshot.builder()
                 .name("quorumgate_job_overdue_seconds")
                 .help(
-                        "Time since a job should have run, by its schedule or its usual interval. Only for overdue jobs: at most "
+                        "Time since a job should have run, by its schedule or its learned interval. Only for overdue jobs: at most "
                                 + JobProblems.JOBS_MAX + ", those that became overdue last.");
         now.overdue()
                 .forEach(job -> overdue.dataPoint(
@@ -49,7 +49,7 @@ final class JobMetrics implements MultiCollector {
         GaugeSnapshot.Builder alerts = GaugeSnapshot.builder()
                 .name("quorumgate_job_problem_time_seconds")
                 .help(
-                        "Unix time of each failure and each missing run, with the labels of its group and its rule. At most "
+                        "Unix time of each failure and each missing run, with the labels of its check and its rule. A learned interval adds schedule_origin=learned and, by default, severity=info. At most "
                                 + JobProblems.ALERTS_MAX + " series.");
         for (JobAlert alert : problems.alerts()) {
             Labels.Builder labels = Labels.builder()
