@@ -94,6 +94,8 @@ public final class EveryRead {
                 "/api/v2/trash",
                 "/api/v2/status",
                 "/",
+                "/?q=o",
+                "/job?name=" + job,
                 "/groups?sort=size",
                 "/groups?q=o",
                 "/group?job=" + job,

@@ -25,7 +25,10 @@ enum Correction {
     SUM_OF_EXPORTED_GAUGES(PromisesTest.FORMAT_7),
 
     /** A parameter such as {@code status=200}, {@code result=1500} or {@code s=log} kept a ping from being a success. */
-    VALUE_THAT_IS_NO_RESULT(PromisesTest.FORMAT_8);
+    VALUE_THAT_IS_NO_RESULT(PromisesTest.FORMAT_8),
+
+    /** A tool had appended its exit code to an address that ends in {@code ?host=web1}, and the run was stored as a success. */
+    EXIT_CODE_AFTER_A_HOST(PromisesTest.FORMAT_8);
 
     private final String revision;
 
@@ -65,6 +68,10 @@ enum Correction {
                 PingWords.haveUnclearValue(ping)
                         && changesOnly(step, "(push|quorumgate)_.*")
                         && showsSuccess(step.currentSeries()) != PingWords.sayFailedOrStarted(ping);
+            case EXIT_CODE_AFTER_A_HOST ->
+                PingWords.haveCodeAfterHost(ping)
+                        && changesOnly(step, "(push|quorumgate)_.*")
+                        && !showsSuccess(step.currentSeries());
         };
     }
 

@@ -30,7 +30,11 @@ final class PingWords {
     private PingWords() {}
 
     static boolean sayFailedOrStarted(String target) {
-        return PLAIN.matcher(target).find();
+        return PLAIN.matcher(target).find() || haveCodeAfterHost(target);
+    }
+
+    static boolean haveCodeAfterHost(String target) {
+        return target.matches(".*[?&]host=[a-z]\\w*/" + CODE);
     }
 
     static boolean haveUnclearValue(String target) {

@@ -34,6 +34,7 @@ final class RandomPings {
         }
         PARAMETERS.forEach(name -> pairs.add("?" + name + "="));
         USUAL_PARAMETERS.forEach(parameter -> pairs.add("?" + parameter));
+        words("web1/0 web1/3 10.0.0.7/24 eu/web1").forEach(host -> pairs.add("?host=" + host));
         return pairs;
     }
 

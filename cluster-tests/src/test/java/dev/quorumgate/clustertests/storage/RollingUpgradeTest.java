@@ -2,6 +2,8 @@ package dev.quorumgate.clustertests.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import dev.quorumgate.clustertests.harness.Answer;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
@@ -24,9 +26,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Goal: an upgrade from the last version of log format 7 fails no request, counts each once, and ends in the newest format.
+ * Goal: an upgrade from log format 7 or 8 fails no request, counts each once, and ends in the newest format.
  *
  * <p>Method: a client for each kind of write sends to all nodes in turn, and never retries. Like a load balancer, the
  * test takes a node out of service before it stops it.
@@ -36,6 +40,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 20, unit = TimeUnit.MINUTES) // the first run builds the older version
 class RollingUpgradeTest {
     private static final String LAST_OF_FORMAT_7 = "c7911ca1";
+    private static final String OF_FORMAT_8 = "86159b39";
     private static final String NEWEST_FORMAT = "the cluster uses log format " + LogFormat.NEWEST;
     private static final int REQUESTS_EACH_PHASE = 40;
     private static final int DELTA = 1;
@@ -52,9 +57,10 @@ class RollingUpgradeTest {
     private volatile List<ClusterNode> inService = List.of();
     private volatile boolean isEnding;
 
-    @Test
-    void failsNoRequestAndKeepsExactTotals(TestRun run) throws Exception {
-        TestCluster cluster = startWithRules(run, OlderBuild.of(LAST_OF_FORMAT_7));
+    @ParameterizedTest
+    @ValueSource(strings = {LAST_OF_FORMAT_7, OF_FORMAT_8})
+    void failsNoRequestAndKeepsExactTotals(String revision, TestRun run) throws Exception {
+        TestCluster cluster = startWithRules(run, OlderBuild.of(revision));
         inService = cluster.all();
         run.atEnd(() -> isEnding = true);
         long start = nowNanos();
@@ -92,9 +98,10 @@ class RollingUpgradeTest {
                 + clients.stream().map(Client::count).toList());
     }
 
-    @Test
-    void canGoBackUntilTheLastVoterAndThenNeedsNoWrite(TestRun run) throws Exception {
-        Program older = OlderBuild.of(LAST_OF_FORMAT_7);
+    @ParameterizedTest
+    @ValueSource(strings = {LAST_OF_FORMAT_7, OF_FORMAT_8})
+    void canGoBackUntilTheLastVoterAndThenNeedsNoWrite(String revision, TestRun run) throws Exception {
+        Program older = OlderBuild.of(revision);
         TestCluster cluster = startWithRules(run, older);
         restart(cluster, cluster.node("n1"), Program.QUORUMGATE);
         restart(cluster, cluster.node("n2"), Program.QUORUMGATE);
@@ -110,10 +117,55 @@ class RollingUpgradeTest {
         cluster.awaitEqualStates();
     }
 
+    @Test
+    void theScheduleOfAWholeJobStaysForChecksWithoutTheirOwn(TestRun run) throws Exception {
+        TestCluster cluster = startWithRules(run, OlderBuild.of(OF_FORMAT_8));
+        Waiting.untilAsserted("the old version has stored the schedule", () -> {
+            ping(cluster.node("n1"), "db-1?expected_every=1h");
+            assertNextInterval(cluster, 3600);
+        });
+
+        for (ClusterNode node : cluster.all()) {
+            ClusterNode upgraded = restart(cluster, node, Program.QUORUMGATE);
+            // The old members know neither parameter, so the new ones must not store them yet.
+            ping(upgraded, "db-2?host=rack-7&run_labels=build");
+            assertNextInterval(cluster, 3600);
+        }
+        cluster.all().forEach(node -> node.log().awaitSaying(NEWEST_FORMAT));
+        assertNextInterval(cluster, 3600);
+
+        ping(cluster.node("n2"), "db-2?expected_every=10m");
+        assertNextInterval(cluster, 600);
+        ping(cluster.node("n2"), "db-2?expected_every=1d");
+        assertNextInterval(cluster, 3600); // that of db-1, which has not pinged since the upgrade
+        cluster.cli().require("verify");
+    }
+
+    private static void ping(ClusterNode node, String rest) throws Exception {
+        assertThat(node.gateway().get("/ping/job/backup/instance/" + rest).text())
+                .isEqualTo("OK");
+    }
+
+    /** A job shows the schedule of the check that is due first. */
+    private static void assertNextInterval(TestCluster cluster, int seconds) throws Exception {
+        cluster.awaitEqualStates();
+        for (ClusterNode node : cluster.all()) {
+            JsonObject job = JsonParser.parseString(
+                            node.gateway().get("/api/v2/jobs?job=backup").text())
+                    .getAsJsonObject()
+                    .getAsJsonArray("jobs")
+                    .get(0)
+                    .getAsJsonObject();
+            assertThat(job.get("schedule").toString())
+                    .as("on %s", node)
+                    .contains("\"origin\":\"ping\"", "\"interval_seconds\":" + seconds + ",");
+        }
+    }
+
     private static TestCluster startWithRules(TestRun run, Program program) throws Exception {
         TestCluster cluster = run.cluster().program(program).start();
         Waiting.until(
-                "the cluster has format 7",
+                "the cluster takes pings",
                 () -> cluster.node("n1").gateway().get("/ping/job/cron").status() == 200);
         cluster.cli().applyRules("rules: [{match: 'job=\"sum\"', aggregate: true}]");
         return cluster;
