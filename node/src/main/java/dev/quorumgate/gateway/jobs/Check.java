@@ -1,13 +1,16 @@
 package dev.quorumgate.gateway.jobs;
 
+import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.state.rules.JobSettings;
 import dev.quorumgate.state.runs.StatedSettings;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * The groups that share an address.
@@ -52,6 +55,16 @@ record Check(CheckKey key, JobPolicy policy, Optional<Job.Description> stated, L
 
     GroupRuns latest() {
         return groups.get(groups.size() - 1);
+    }
+
+    /** Returns whether it has several groups with generated names. */
+    boolean hasContainers() {
+        return groups.size() > 1 && policy.runLabels().isEmpty();
+    }
+
+    Map<GroupingKey, Long> firstRuns() {
+        return groups.stream()
+                .collect(Collectors.toMap(GroupRuns::key, each -> GroupRuns.firstRunNanos(each.group()), Math::max));
     }
 
     boolean has(GroupRuns.Presence presence) {

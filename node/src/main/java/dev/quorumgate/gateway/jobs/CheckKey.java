@@ -16,7 +16,8 @@ record CheckKey(GroupingKey labels) {
     private static final String RANDOM = "[b-df-hj-np-tv-z0-9]";
 
     /** The host name of an indexed pod has no random part. */
-    private static final Pattern POD_OF_CRON_JOB = Pattern.compile("(.+)-[2-9]\\d{7}(?=-)(-\\d{1,4})?(-[a-z0-9]{5})?");
+    private static final Pattern POD_OF_CRON_JOB =
+            Pattern.compile("(.+)-([2-9]\\d{7})(?=-)(-\\d{1,4})?(-[a-z0-9]{5})?");
 
     private static final Pattern POD_OF_DEPLOYMENT =
             Pattern.compile("(.+)-(" + RANDOM + "{8,10}|[0-9a-f]{8,10})-" + RANDOM + "{5}");
@@ -28,8 +29,9 @@ record CheckKey(GroupingKey labels) {
     private static final Pattern ID =
             Pattern.compile("(?!\\d+$)[0-9a-f]{12}|[0-9a-f]{64}|\\p{XDigit}{8}(-\\p{XDigit}{4}){4}\\p{XDigit}{8}");
 
-    private static final Pattern NAME_OF_A_RUN = Pattern.compile("(ci_)?(run|build|pipeline|job)(_?(id|number))?");
-    private static final Pattern LONG_NUMBER = Pattern.compile("(?<![\\w.:])\\d{4,}(?!\\w)");
+    private static final Pattern NAME_OF_A_RUN =
+            Pattern.compile("(ci_)?(run|build|(run|build|pipeline|job)_?(id|number))");
+    private static final Pattern NUMBER_OF_A_RUN = Pattern.compile("(ci|run|build|pipeline)[-_]?\\d+|\\d{3,11}");
     private static final Set<String> NODES = Set.of("node", "node_name", "k8s_node_name");
     private static final int ID_LENGTH_MIN = 12;
     private static final int LENGTH_MAX = 253;
@@ -72,7 +74,7 @@ record CheckKey(GroupingKey labels) {
         }
         Matcher name = POD_OF_CRON_JOB.matcher(value);
         if (name.matches()) {
-            return name.group(1) + "-*" + Objects.toString(name.group(2), "");
+            return name.group(1) + "-*" + Objects.toString(name.group(3), "");
         }
         if (name.usePattern(POD_OF_DEPLOYMENT).matches()
                 || (namesPod && name.usePattern(OTHER_POD).matches())) {
@@ -84,15 +86,22 @@ record CheckKey(GroupingKey labels) {
     /** Returns the build number or the scheduled time in a key, which the shards and retries of a run share; an empty text if it has none. */
     static String runNumber(GroupingKey key) {
         StringBuilder numbers = new StringBuilder();
-        for (Label label : without(key, NODES).labels.labels()) {
-            Matcher number = LONG_NUMBER.matcher(label.value());
-            if (!label.name().equals(GroupingKey.JOB)) {
-                numbers.append(
-                        NAME_OF_A_RUN.matcher(label.name()).matches()
-                                ? label.value()
-                                : number.find() ? number.group() : "");
-            }
+        for (Label label : key.labels()) {
+            Matcher pod = POD_OF_CRON_JOB.matcher(label.value().length() > LENGTH_MAX ? "" : label.value());
+            numbers.append(isBuildNumber(label) ? label.value() : pod.matches() ? pod.group(2) : "");
         }
         return numbers.toString();
+    }
+
+    /** Returns the labels that the builds of a pipeline share; empty if this is no build. */
+    Optional<List<Label>> pipeline() {
+        List<Label> rest = new ArrayList<>(labels.labels());
+        return rest.removeIf(CheckKey::isBuildNumber) ? Optional.of(rest) : Optional.empty();
+    }
+
+    private static boolean isBuildNumber(Label label) {
+        return !label.name().equals(GroupingKey.JOB)
+                && (NAME_OF_A_RUN.matcher(label.name()).matches()
+                        || NUMBER_OF_A_RUN.matcher(label.value()).matches());
     }
 }

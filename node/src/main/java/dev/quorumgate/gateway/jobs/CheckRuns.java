@@ -31,12 +31,13 @@ final class CheckRuns {
         this.check = check;
         this.job = job;
         long nowNanos = ChronoUnit.NANOS.between(Instant.EPOCH, now);
+        int left = check.groups().size();
         for (GroupRuns each : check.groups()) {
             reports.addAll(each.reports(nowNanos));
             each.pings().open().forEach(start -> add(each, start, nowNanos));
             each.facts().lastSuccess().ifPresent(seconds -> reports.add(lastSuccess(each, seconds, now)));
             endsByNanos = Math.max(endsByNanos, each.exportsUntilNanos());
-            addTimes(each.group());
+            addTimes(each.group(), --left < RunStrip.LENGTH - 1);
         }
         reports.sort(Report.OLDEST_FIRST);
     }
@@ -82,10 +83,12 @@ final class CheckRuns {
         return runs.report(Report.Source.LAST_SUCCESS, unsuccessfulFrom.orElse(0L), group.pushTimeNanos(), "", fault);
     }
 
-    private void addTimes(Group group) {
+    /** @param followsPrevious false among old groups, of which only some are known */
+    private void addTimes(Group group, boolean followsPrevious) {
         if (group.lastRunNanos() != 0) {
             long first = GroupRuns.firstRunNanos(group);
-            long sincePrevious = lastRunNanos == 0 ? 0 : TimeUnit.NANOSECONDS.toSeconds(first - lastRunNanos);
+            long sincePrevious =
+                    lastRunNanos == 0 || !followsPrevious ? 0 : TimeUnit.NANOSECONDS.toSeconds(first - lastRunNanos);
             longestPauseSeconds = Math.max(
                     longestPauseSeconds, Math.max(sincePrevious, group.pace().longestPauseSeconds()));
             firstRunNanos = Math.min(
@@ -156,7 +159,17 @@ final class CheckRuns {
         long last = reports.isEmpty()
                 ? lastRunNanos
                 : Math.max(lastRunNanos, reports.get(reports.size() - 1).timeNanos());
-        if (policy().eachGroup() || (last > first && last - first >= gapNanos())) {
+        long span = Math.max(0, last - first);
+        if (policy().eachGroup()) {
+            return false;
+        }
+        // The stages of a build may each send a ping, and it may outlast a learned interval.
+        if (span > 0
+                && span < Math.max(gapNanos(), policy().isLearned() ? DEFAULT_GAP.toNanos() : 0)
+                && check.key().pipeline().isPresent()) {
+            return true;
+        }
+        if (span > 0 && span >= gapNanos()) {
             return false;
         }
         boolean hasSucceeded = false;

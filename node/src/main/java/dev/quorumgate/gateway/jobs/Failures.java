@@ -112,12 +112,11 @@ final class Failures {
     }
 
     private static List<Arrival> goodArrivals(CheckRuns check, List<Report> reports) {
-        Map<GroupingKey, Long> firstRuns = new HashMap<>();
-        check.check()
-                .groups()
-                .forEach(each -> firstRuns.merge(each.key(), GroupRuns.firstRunNanos(each.group()), Math::max));
+        Map<GroupingKey, Long> firstRuns = check.check().firstRuns();
         return split(reports, each -> List.of(each.key(), hostOf(each, check))).stream()
                 .filter(own -> !own.get(own.size() - 1).isFailure())
+                // A host that repeats may have had earlier runs, which are forgotten.
+                .filter(own -> own.size() == 1 || hostOf(own.get(0), check).isEmpty())
                 .map(own -> own.get(0))
                 .map(first -> new Arrival(
                         first.key(),
@@ -167,6 +166,13 @@ final class Failures {
         for (Report.Source source : failed) {
             List<Report> reports = new ArrayList<>(check.reports());
             reports.removeIf(each -> each.source() != source || !each.counts());
+            // A process from before format 9 or from a backup has no host, so any later one follows it.
+            long lastWithHost = reports.stream()
+                    .filter(each -> !hostOf(each, check).isEmpty())
+                    .mapToLong(Report::beginNanos)
+                    .max()
+                    .orElse(0);
+            reports.removeIf(each -> each.host().isEmpty() && each.timeNanos() < lastWithHost);
             split(reports, each -> hostOf(each, check)).forEach(own -> series.add(Report.runs(sideBySide(own, check))));
         }
         return series;
@@ -174,7 +180,7 @@ final class Failures {
 
     /** A container runs for as long as it exists. So a replica that lives beside a failed one is no retry, until it has reported twice. */
     private static List<Report> sideBySide(List<Report> reports, CheckRuns check) {
-        if (check.check().groups().size() == 1 || check.policy().runLabels().isPresent()) {
+        if (!check.check().hasContainers()) {
             return reports;
         }
         Map<GroupingKey, Long> previous = new HashMap<>();

@@ -3,6 +3,7 @@ package dev.quorumgate.gateway.jobs;
 import dev.quorumgate.common.tree.Leaf;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.rules.FailureCondition;
+import dev.quorumgate.state.rules.JobSettings;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.runs.Run;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * What the rules say about one group, whatever the time is. Lists and scrapes need that for all groups, so the leaves of a view keep
  * it until their groups or the rules change. Neighbours with equal facts share one object.
  *
+ * @param stated also has withdrawals, which a sample must not lose
  * @param address the hash of its address; 0 if that is its key
  * @param isCalm whether it shows no failure, and cannot fail without a further push
  * @param metCondition why its present values are a failure; null if they are not
@@ -28,12 +30,14 @@ import org.jspecify.annotations.Nullable;
  */
 record GroupFacts(
         JobPolicy policy,
+        JobSettings stated,
         long address,
         boolean isCalm,
         List<FailureCondition> conditions,
         @Nullable Fault metCondition,
         Optional<Long> lastSuccess) {
-    private static final GroupFacts PLAIN = new GroupFacts(JobPolicy.NONE, 0, true, List.of(), null, Optional.empty());
+    private static final GroupFacts PLAIN =
+            new GroupFacts(JobPolicy.NONE, JobSettings.NONE, 0, true, List.of(), null, Optional.empty());
 
     /**
      * The facts for each position in a leaf.
@@ -82,6 +86,7 @@ record GroupFacts(
         Optional<Long> lastSuccess = gauge.isEmpty() ? Optional.empty() : LastSuccess.of(group, gauge.get());
         return new GroupFacts(
                 policy,
+                group.runs().settings(),
                 address.equals(key) ? 0 : address.hash64(),
                 met == null && lastSuccess.isEmpty() && GroupRuns.areAllGood(group),
                 conditions,

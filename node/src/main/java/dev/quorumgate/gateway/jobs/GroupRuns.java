@@ -142,9 +142,7 @@ record GroupRuns(Group group, Presence presence, GroupFacts facts) {
             }
         }
         long recorded = pushes.isEmpty() ? 0 : pushes.get(pushes.size() - 1).timeNanos();
-        long accepted = pings().ended().isEmpty()
-                ? group.lastRunNanos()
-                : pushes.isEmpty() && group.hasPushedMetrics() ? group.pushTimeNanos() : 0;
+        long accepted = pings().ended().isEmpty() ? group.lastRunNanos() : group.metricsPushNanos();
         Fault refusal = refusal(problem);
         if (refusal != null || problem != null || accepted > recorded) {
             reports.add(ofPush(

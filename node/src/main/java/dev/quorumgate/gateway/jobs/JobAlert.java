@@ -91,9 +91,16 @@ public record JobAlert(
                 + (where.isEmpty() ? "" : " on " + Utf16.cut(Label.format(where), REASON_LENGTH_MAX));
         List<Label> routed = check.lastingLabels();
         routed.retainAll(problem.address.labels());
+        SortedMap<String, String> labels = AlertLabels.of(routed, check.latest().key(), rules, isGuess(problem));
+        long id = Hash64.mix(problem.address.hash64(), problem.cause.equals(OVERDUE) ? 1 : 0);
+        // The hosts of two rules may share only their job.
         return new JobAlert(
-                Hash64.mix(problem.address.hash64(), problem.cause.equals(OVERDUE) ? 1 : 0),
-                AlertLabels.of(routed, check.latest().key(), rules, isGuess(problem)),
+                problem.address.equals(check.key().labels())
+                        ? id
+                        : Hash64.mix(
+                                id,
+                                Hash64.of(labels + " " + check.policy().plan().timing())),
+                labels,
                 problem.cause,
                 reason,
                 problem.since,

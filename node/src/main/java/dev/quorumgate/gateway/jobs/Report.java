@@ -1,6 +1,7 @@
 package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.metrics.model.GroupingKey;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -24,6 +25,9 @@ record Report(
         @Nullable Fault fault,
         boolean counts) {
     static final Comparator<Report> OLDEST_FIRST = Comparator.comparingLong(Report::timeNanos);
+
+    /** Kubernetes waits longer before a retry. */
+    private static final long BACKOFF_NANOS = Duration.ofSeconds(5).toNanos();
 
     /** A success ends only a failure of its own source. So a good ping does not hide a refused push. */
     enum Source {
@@ -54,7 +58,9 @@ record Report(
         for (Report report : reports) {
             Report last = runs.isEmpty() ? null : runs.get(runs.size() - 1);
             boolean wouldHide = last != null && last.isFailure() && !report.isFailure();
-            if (last == null || report.repeats(last) || report.beginNanos() > (wouldHide ? last.timeNanos : firstEnd)) {
+            if (last == null
+                    || report.repeats(last)
+                    || report.beginNanos() > (wouldHide ? last.timeNanos + report.startsBeside(last) : firstEnd)) {
                 runs.add(report);
                 firstEnd = report.timeNanos;
             } else if (!wouldHide) {
@@ -64,10 +70,18 @@ record Report(
         return runs;
     }
 
+    /** Returns how long after a pod that never ended this one may start, and still be a part of its run. */
+    private long startsBeside(Report earlier) {
+        String number = earlier.isUnfinished() && !key.equals(earlier.key) ? CheckKey.runNumber(key) : "";
+        return !number.isEmpty() && number.equals(CheckKey.runNumber(earlier.key)) ? BACKOFF_NANOS : 0;
+    }
+
+    private boolean isUnfinished() {
+        return fault != null && fault.cause() == Fault.Cause.UNFINISHED;
+    }
+
     /** The results of one group follow each other. Processes share a group, and a run that hangs has no end to follow. */
     private boolean repeats(Report earlier) {
-        return key.equals(earlier.key)
-                && source != Source.PROCESS
-                && (earlier.fault == null || earlier.fault.cause() != Fault.Cause.UNFINISHED);
+        return key.equals(earlier.key) && source != Source.PROCESS && !earlier.isUnfinished();
     }
 }

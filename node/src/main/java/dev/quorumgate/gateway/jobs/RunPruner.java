@@ -12,6 +12,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -72,6 +73,7 @@ public record RunPruner(
         List<CheckRuns> latestFirst = new ArrayList<>(verdict.checks());
         latestFirst.sort(
                 Comparator.comparingLong(check -> -check.check().latest().latestNanos()));
+        Set<JobPolicy.Plan> statedPlans = new HashSet<>();
         Map<JobPolicy.Plan, Integer> seen = new HashMap<>();
         for (CheckRuns check : latestFirst) {
             long age = ChronoUnit.NANOS.between(Instant.EPOCH, verdict.now())
@@ -81,7 +83,10 @@ public record RunPruner(
                     && (age < JobReader.UNEXPECTED_NANOS
                             || check.policy().schedule().isPresent()
                             || check.check().stated().isPresent());
+            boolean isLastToState = !Check.stating(check.check().groups()).isEmpty()
+                    && statedPlans.add(check.policy().plan());
             if (seen.merge(check.policy().plan(), 1, Integer::sum) <= RunStrip.LENGTH
+                    || isLastToState
                     || isLasting
                     || age / (2 * INTERVALS_KEPT) < check.gapNanos()
                     || verdict.failureOf(check).isPresent()) {

@@ -10,7 +10,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -220,12 +219,8 @@ final class RunStrip {
 
     /** Returns the cells by the times of these reports. A run can have many pushes, but only one end. */
     private NavigableMap<Long, List<Report>> place(CheckRuns check, List<Report> reports) {
-        Map<GroupingKey, Long> firstRuns = new HashMap<>();
-        if (check.check().groups().size() > 1 && check.policy().runLabels().isEmpty()) {
-            check.check()
-                    .groups()
-                    .forEach(each -> firstRuns.put(each.key(), seconds(GroupRuns.firstRunNanos(each.group()))));
-        }
+        Map<GroupingKey, Long> firstRuns =
+                check.check().hasContainers() ? check.check().firstRuns() : Map.of();
         GroupingKey previousKey = null;
         NavigableMap<Long, List<Report>> cells = new TreeMap<>();
         long previous = -1;
@@ -234,7 +229,7 @@ final class RunStrip {
         for (Report report : reports) {
             Burst burst = burstOf(report);
             // A container from an earlier run is a replica, and no retry.
-            long firstRun = firstRuns.getOrDefault(report.key(), 0L);
+            long firstRun = seconds(firstRuns.getOrDefault(report.key(), 0L));
             boolean isReplica =
                     firstRun != 0 && firstRun < burst.first && !report.key().equals(previousKey);
             boolean isNewRun = !isReplica && (report.source() == Report.Source.PING || report.isFailure() != hasFailed);

@@ -1,5 +1,6 @@
 package dev.quorumgate.gateway.jobs;
 
+import dev.quorumgate.metrics.model.Label;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -8,6 +9,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BinaryOperator;
+import java.util.function.Function;
 
 /** The states of a job and of its checks at one moment. */
 final class Verdict {
@@ -22,10 +25,44 @@ final class Verdict {
         this.facts = facts;
         this.now = now;
         facts.checks().forEach(check -> checks.add(new CheckRuns(check, facts, now)));
+        if (checks.size() > 1
+                && checks.stream()
+                        .anyMatch(check -> !check.policy()
+                                .plan()
+                                .equals(checks.get(0).policy().plan()))) {
+            followLatestBuilds();
+        }
         Failures judge = new Failures(checks);
         checks.forEach(check -> judge.of(check).ifPresent(failure -> failures.put(check, failure)));
         this.expectations = Expectation.of(checks, facts, now);
         expectations.forEach(expectation -> expectation.checks().forEach(check -> byCheck.put(check, expectation)));
+    }
+
+    /** An old build never states a new schedule, and nothing would meet its old one. */
+    private void followLatestBuilds() {
+        Map<List<Label>, Check> latest = new HashMap<>();
+        Function<CheckRuns, Optional<List<Label>>> pipeline =
+                each -> each.policy().origin() != Job.Origin.RULE && each.isOneOff()
+                        ? each.check().key().pipeline()
+                        : Optional.empty();
+        checks.stream()
+                .filter(each -> !Check.stating(each.check().groups()).isEmpty())
+                .forEach(each -> pipeline.apply(each)
+                        .ifPresent(labels -> latest.merge(
+                                labels,
+                                each.check(),
+                                BinaryOperator.maxBy(Comparator.comparing(Check::latest, GroupRuns.OLDEST_FIRST)))));
+        checks.replaceAll(each -> pipeline.apply(each)
+                .map(latest::get)
+                .map(last -> new CheckRuns(
+                        new Check(
+                                each.check().key(),
+                                last.policy(),
+                                last.stated(),
+                                each.check().groups()),
+                        facts,
+                        now))
+                .orElse(each));
     }
 
     Job.State stateOf(CheckRuns check) {

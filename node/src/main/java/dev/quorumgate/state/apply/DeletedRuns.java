@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides what becomes of the runs and the settings of a group that is deleted, expires or is retired. */
 record DeletedRuns(EntryContext entry) {
+    private static final int FAILURES_ENDED_MAX = 500;
+
     /** Jobs delete their own groups by their paths. That ends a failure, but the next run is still expected. */
     void deletedByPath(GroupingKey key, @Nullable Group stored, Permissions client) {
         HistoryDelta history = entry.history();
@@ -25,8 +27,12 @@ record DeletedRuns(EntryContext entry) {
             deletedInFormat8(key, stored, client);
             return;
         }
-        Stream<Group> gone = key.labels().size() == 1
+        // The path of a job that has no such group stands for its expired failures.
+        Stream<Group> gone = key.labels().size() == 1 && stored == null
                 ? history.deletableGone(key.job(), client).stream()
+                        .filter(group -> group.isExpired()
+                                && (group.key().equals(key) || group.runs().hasTrouble()))
+                        .limit(FAILURES_ENDED_MAX)
                 : Stream.ofNullable(history.gone(key));
         Stream.concat(gone.filter(Group::isExpired), Stream.ofNullable(stored).map(this::withPushNoted))
                 .forEach(group -> history.keepRuns(group.toBuilder()
@@ -77,12 +83,14 @@ record DeletedRuns(EntryContext entry) {
     /** Returns a group that is about to lose its metrics. Pings move the push time too, so only its runs can show that it was pushed. */
     Group withPushNoted(Group group) {
         Runs runs = group.runs();
-        return entry.format().keepsAllGoneGroups()
+        long pushed = entry.format().keepsAllGoneGroups()
                         && !runs.pings().ended().isEmpty()
-                        && runs.pushes().isEmpty()
-                        && group.hasPushedMetrics()
+                        && runs.problem().isEmpty()
+                ? group.metricsPushNanos()
+                : 0;
+        return pushed != 0 && runs.pushes().stream().allMatch(run -> run.timeNanos() < pushed)
                 ? group.toBuilder()
-                        .runs(runs.with(Run.ofPush(Run.Kind.RECOVERED, group.pushTimeNanos(), 0, "", "")))
+                        .runs(runs.with(Run.ofPush(Run.Kind.RECOVERED, pushed, 0, "", "")))
                         .build()
                 : group;
     }

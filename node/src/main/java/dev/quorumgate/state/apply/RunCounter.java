@@ -103,20 +103,27 @@ record RunCounter(GroupsDelta delta, HistoryDelta history, long timeNanos) {
                 && timeNanos - history.lastRunOf(key.job()) < FIRST_END_NANOS;
     }
 
-    /** Exports usually go to the group of the whole job. Only a start shows which of them belong to a run in another group. */
+    /** Exports usually go to the group of the whole job. Only the start and the host show which of them belong to a run in another group. */
     private boolean hasMetCondition(GroupingKey key, Runs runs, Run end) {
         List<Run> ends = runs.pings().ended();
-        long from = end.startNanos() != 0 || ends.size() == 1
+        long from = end.startNanos() != 0
                 ? end.startNanos()
-                : ends.get(ends.size() - 2).timeNanos() + 1;
+                : ends.size() == 1
+                        ? timeNanos - FIRST_END_NANOS
+                        : ends.get(ends.size() - 2).timeNanos() + 1;
         Group ofJob = end.startNanos() == 0 ? null : delta.group(GroupingKey.ofJob(key.job()));
-        return Stream.of(
-                        runs.pushes(),
-                        runs.processes().runs(),
-                        ofJob == null
-                                ? List.<Run>of()
-                                : ofJob.runs().processes().runs())
-                .flatMap(List::stream)
+        List<Run> meanwhile = ofJob == null
+                ? List.of()
+                : ofJob.runs().processes().runs().stream()
+                        .filter(run -> run.timeNanos() >= from)
+                        .toList();
+        Stream<Run> ofItsHost = meanwhile.stream()
+                .filter(run -> meanwhile.size() == 1
+                        || (!run.host().isEmpty()
+                                && (run.host().equals(end.host())
+                                        || key.labels().stream()
+                                                .anyMatch(label -> label.value().equals(run.host())))));
+        return Stream.concat(Stream.concat(runs.pushes().stream(), runs.processes().runs().stream()), ofItsHost)
                 .anyMatch(run -> run.timeNanos() >= from && run.isFailure() && run.kind() != Run.Kind.REFUSED);
     }
 

@@ -46,6 +46,9 @@ public final class HistoryDelta {
     private static final long JOB_STEPS = 10;
     private static final long GONE_STEPS = 150;
 
+    /** That many small groups make room for the largest one. */
+    private static final int GONE_DROPPED_MAX = 50;
+
     private final Groups before;
     private final GroupsDelta groups;
     private final EntryWork work;
@@ -176,9 +179,11 @@ public final class HistoryDelta {
             Pace pace = group.lastRunNanos() == 0 ? paceOf(group) : group.pace();
             history = history.with(history.gone()
                     .withRunsOf(group.toBuilder().runs(runsOf(group)).pace(pace).build()));
-            for (Group excess = history.gone().excess();
-                    excess != null;
-                    excess = history.gone().excess()) {
+            for (int i = 0; i < GONE_DROPPED_MAX; i++) {
+                Group excess = history.gone().excess(room.trashBytes() / 2);
+                if (excess == null) {
+                    return;
+                }
                 work.spendExcused(GONE_STEPS, 0);
                 forgetGone(excess.key());
             }

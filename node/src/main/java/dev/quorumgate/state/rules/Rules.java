@@ -134,10 +134,6 @@ public final class Rules {
         return recordsRuns && first(key, Rule::eachGroup, matching).orElse(false);
     }
 
-    public Optional<Duration> graceOf(GroupingKey key) {
-        return first(key, Rule::grace, Matching.DIRECT);
-    }
-
     public Optional<Rule.Expiry> expiryOf(GroupingKey key) {
         return expiryOf(key, Matching.DIRECT);
     }

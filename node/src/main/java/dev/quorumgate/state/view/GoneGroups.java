@@ -29,6 +29,7 @@ public record GoneGroups(
             0,
             0);
 
+    private static final long BYTES_MIN = 2 << 20;
     private static final long BYTES_MAX = 10 << 20;
     private static final long GROUP_BYTES = 400;
     private static final int KEY_BYTES_MAX = 1000;
@@ -77,9 +78,13 @@ public record GoneGroups(
                         .build());
     }
 
-    /** Returns the group that has to make room; null if there is enough. */
-    public @Nullable Group excess() {
-        return bytes > BYTES_MAX ? byWorth.firstKey() : null;
+    /** Returns the group that has to make room; null if there is enough. Only failures and settings may exceed the room that the heap has. */
+    public @Nullable Group excess(long roomBytes) {
+        Group least = byWorth.firstKey();
+        boolean isValuable = least == null
+                || least.runs().hasTrouble()
+                || least.runs().stated().isPresent();
+        return bytes > (isValuable ? BYTES_MAX : Math.min(BYTES_MAX, Math.max(BYTES_MIN, roomBytes))) ? least : null;
     }
 
     private static long bytesOf(Group group) {

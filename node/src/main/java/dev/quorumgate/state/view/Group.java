@@ -132,10 +132,15 @@ public record Group(
         return pace.isEmpty() && lastRunNanos() != 0 ? Pace.of(lastRunNanos()) : pace;
     }
 
-    /** Returns whether the group has metrics other than those that pings set. */
-    public boolean hasPushedMetrics() {
-        return families.size() > RunFamilies.values().length
-                || !familyNames().stream().allMatch(RunFamilies::has);
+    /** Returns when its latest metric was pushed, in Unix nanoseconds; 0 if it has none. Unlike the push time, that ignores pings. */
+    public long metricsPushNanos() {
+        return familyNames().stream().allMatch(RunFamilies::has)
+                ? 0
+                : families.all().stream()
+                        .filter(family -> !RunFamilies.has(family.name()))
+                        .mapToLong(GroupFamily::pushedAtNanos)
+                        .max()
+                        .orElse(0);
     }
 
     /** Returns when the oldest run began that its pings still show, or else the time of its last push. */

@@ -208,4 +208,75 @@ class ChecksTest {
         assertThat(alerts()).hasSize(2);
         assertThat(scene.strip("a")).isEqualTo("failed missed missed");
     }
+
+    @Test
+    void oldBuildsFollowANewScheduleAndMayPingTwice() throws IOException {
+        ping("50H", "/build/1?expected_every=1h");
+        ping("49H59M", "/build/1/1");
+        ping("26H", "/build/2?expected_every=1d");
+        ping("2H", "/build/3?expected_every=1d");
+
+        assertThat(alerts()).isEmpty();
+    }
+
+    @Test
+    void numberedHostsAreNoBuilds() throws IOException {
+        for (int host = 1; host <= 3; host++) {
+            ping(9 - host + "S", "/instance/web-100" + host + (host == 1 ? "/1" : "/0"));
+        }
+        assertThat(alerts()).hasSize(1);
+    }
+
+    @Test
+    void onlyAPushOfAnotherAgentEndsARefusal() throws IOException {
+        scene.ago("4M").put("/metrics/job/a/agent/y", "m 1\n");
+        scene.ago("3M").put("/metrics/job/a/agent/x", "m one\n");
+        ping("2M", "/agent/y?run_labels=agent");
+        assertThat(alerts()).hasSize(1);
+
+        scene.ago("1M").put("/metrics/job/a/agent/y", "m 1\n");
+        assertThat(alerts()).isEmpty();
+    }
+
+    @Test
+    void aPodThatHangsBesideAGoodOneFails() throws IOException {
+        ping("3H1S", "/pod/a-29000000-x7k2p/start?max_duration=1h");
+        ping("3H", "/pod/a-29000000-b4n8q/start");
+        ping("2H59M", "/pod/a-29000000-b4n8q/0");
+
+        assertThat(alerts()).singleElement().asString().contains("unfinished");
+    }
+
+    @Test
+    void anyLaterProcessEndsAFailureWithoutAHost() throws IOException {
+        server.rules("rules: [{match: '{}', failed_when: 'ok == 0'}]");
+        scene.export("service.name=a", Instant.now().minusSeconds(9), 0);
+        assertThat(alerts()).hasSize(1);
+
+        scene.export("service.name=a host.name=x", Instant.now(), 1);
+        assertThat(alerts()).isEmpty();
+    }
+
+    @Test
+    void aJobThatDeletesItsOwnGroupEndsNoOtherFailure() throws IOException {
+        server.rules("rules: [{match: '{}', expire_after: 1s, keep_push_time: 0s}]");
+        ping("2M", "/instance/x/1");
+        scene.expire();
+        ping("1M", "");
+        server.delete("/metrics/job/a");
+        assertThat(alerts()).hasSize(1);
+
+        server.delete("/metrics/job/a");
+        assertThat(alerts()).isEmpty();
+    }
+
+    @Test
+    void twoRulesForOneJobHaveAnAlertEach() throws IOException {
+        server.rules(
+                "rules: [{match: 'i=~\"x.\"', expected_every: 1h, labels: {team: x}}, {match: '{}', expected_every: 1h, labels: {team: y}}]");
+        for (String host : List.of("x1", "x2", "y1", "y2")) {
+            ping("3H", "/i/" + host);
+        }
+        assertThat(alerts()).hasSize(2);
+    }
 }
