@@ -3,11 +3,10 @@ package dev.quorumgate.state.apply;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.delta.HistoryDelta;
 import dev.quorumgate.state.rules.Permissions;
+import dev.quorumgate.state.runs.Ledger;
 import dev.quorumgate.state.runs.RefusedGroups;
 import dev.quorumgate.state.runs.Run;
 import dev.quorumgate.state.runs.Runs;
-import dev.quorumgate.state.runs.StatedSettings;
-import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.Groups;
 import java.util.Optional;
@@ -64,10 +63,29 @@ record DeletedRuns(EntryContext entry) {
         endSettingsOfEmptyJob(key.job());
     }
 
-    void retired(GroupingKey key) {
+    /** Forgets what the trash has taken over. The settings of the whole job end only with a key that can bring them back. */
+    void retired(Remains remains) {
+        GroupingKey key = remains.group().key();
         entry.history().forgetGone(key);
         entry.history().removed(key);
-        endSettingsOfEmptyJob(key.job());
+        if (remains.settingsOfJob().isPresent() && !hasCheck(key.job())) {
+            entry.history().changeLedger(key.job(), ledger -> ledger.with(Optional.empty()));
+        }
+    }
+
+    private boolean hasCheck(String job) {
+        boolean[] found = {Groups.hasJob(entry.groups().byKey(), job)};
+        entry.history().gone().byKey().visitFrom(GroupingKey.ofJob(job), (key, gone) -> {
+            entry.work().spendExcused(1, 0);
+            found[0] |= key.job().equals(job) && isCheck(gone);
+            return !found[0] && key.job().equals(job);
+        });
+        return found[0];
+    }
+
+    /** The settings of a whole job do not expect each group that has deleted itself. */
+    private static boolean isCheck(Group gone) {
+        return gone.isExpired() || gone.runs().stated().isPresent();
     }
 
     private void endSettingsOfEmptyJob(String job) {
@@ -95,45 +113,89 @@ record DeletedRuns(EntryContext entry) {
                 : group;
     }
 
-    /** Returns what the trash needs to undo the retirement of a key without a stored group; null if nothing is known about it. */
+    /** Returns what the trash needs to undo the retirement of a key; null if nothing is known about it. */
     @Nullable
-    Group remainsOf(GroupingKey key, long sequence) {
+    Remains remainsOf(GroupingKey key, @Nullable Group stored) {
         HistoryDelta history = entry.history();
         Group gone = history.gone(key);
-        RefusedGroups.Entry refused = history.refusals().byKey().get(key);
-        boolean hasDescribedJob = history.ledgers()
+        Optional<RefusedGroups.Entry> refusal =
+                Optional.ofNullable(history.refusals().byKey().get(key));
+        Optional<Ledger.Description> ofJob = history.ledgers()
                 .of(key.job())
                 .description()
-                .filter(known -> known.key().equals(key))
-                .isPresent();
-        if (gone == null && refused == null && !hasDescribedJob) {
-            return null;
+                .filter(known -> stored != null
+                        || (gone != null && isCheck(gone))
+                        || known.key().equals(key));
+        if (stored != null) {
+            return new Remains(withTrashedMetrics(withRunsOf(gone, stored)), Remains.Place.STORED, refusal, ofJob);
         }
-        DeletedGroup earlier = entry.trash().group(key);
-        Group.Builder remains = earlier != null
-                ? earlier.group().toBuilder()
-                : (gone != null ? gone : Group.empty(key, sequence)).toBuilder().expired();
-        Runs runs = gone != null ? gone.runs() : Runs.NONE;
-        return remains.runs(refused == null ? runs : runs.with(refused.refusal()))
-                .build();
+        if (gone != null) {
+            return new Remains(
+                    withTrashedMetrics(gone),
+                    gone.isExpired() ? Remains.Place.EXPIRED : Remains.Place.DELETED,
+                    refusal,
+                    ofJob);
+        }
+        return refusal.isEmpty() && ofJob.isEmpty()
+                ? null
+                : new Remains(trashed(key).orElseGet(() -> Group.empty(key, 0)), Remains.Place.NOWHERE, refusal, ofJob);
+    }
+
+    /** A refused push can create a group without taking over its runs. */
+    private Group withRunsOf(@Nullable Group gone, Group stored) {
+        return gone == null || stored.lastRunNanos() != 0
+                ? stored
+                : stored.toBuilder()
+                        .runs(gone.isExpired() ? gone.runs() : entry.history().runsOf(stored))
+                        .pace(gone.paceSoFar())
+                        .build();
+    }
+
+    /** The trash has one version of each group, so a group without metrics takes over those of its expiry or deletion. */
+    private Group withTrashedMetrics(Group group) {
+        boolean hasOwn = group.wasPushed() && entry.groups().group(group.key()) != null;
+        return trashed(group.key())
+                .filter(any -> !hasOwn)
+                .map(earlier -> earlier.toBuilder()
+                        .pushSequence(group.pushSequence())
+                        .failure(group.failure())
+                        .runs(group.runs())
+                        .pace(group.pace())
+                        .build())
+                .orElse(group);
+    }
+
+    private Optional<Group> trashed(GroupingKey key) {
+        return Optional.ofNullable(entry.trash().group(key))
+                .map(deleted -> Remains.unpack(deleted.group()).group())
+                .filter(Group::wasPushed);
     }
 
     /** Returns a group for the trash. The settings of its whole job may end with it, and an undo has to bring them back. */
     Group withSettingsOfJob(Group group) {
-        Optional<StatedSettings> own = group.runs().stated();
-        return entry.history()
-                .ledgers()
-                .of(group.key().job())
-                .description()
-                .filter(any -> entry.format().keepsSettingsInGroups())
-                .map(ofJob -> new StatedSettings(
-                        ofJob.settings().followedBy(group.runs().settings()),
-                        ofJob.source(),
-                        own.map(StatedSettings::sinceNanos).orElse(ofJob.sinceNanos()),
-                        own.map(StatedSettings::latestNanos).orElse(ofJob.sinceNanos())))
-                .map(stated -> group.toBuilder()
-                        .runs(group.runs().with(Optional.of(stated)))
-                        .build())
-                .orElse(group);
+        Optional<Ledger.Description> ofJob =
+                entry.history().ledgers().of(group.key().job()).description();
+        return ofJob.isPresent() && entry.format().keepsSettingsInGroups()
+                ? new Remains(group, Remains.Place.STORED, Optional.empty(), ofJob).pack()
+                : group;
+    }
+
+    /** Puts back all but a stored group. A later refusal stays. */
+    void restored(Remains remains) {
+        HistoryDelta history = entry.history();
+        Group group = remains.group();
+        switch (remains.place()) {
+            case EXPIRED -> history.keepRuns(group.toBuilder().expired().build());
+            case DELETED -> history.keepRuns(group);
+            case STORED, NOWHERE -> {}
+        }
+        remains.refusal()
+                .filter(any -> history.refusals().byKey().get(group.key()) == null)
+                .ifPresent(history::refused);
+        if (remains.settingsOfJob().isPresent()) {
+            history.changeLedger(
+                    group.key().job(),
+                    ledger -> ledger.with(ledger.description().or(remains::settingsOfJob)));
+        }
     }
 }

@@ -251,13 +251,13 @@ final class DeletionExecutor {
 
     private void retire(GroupingKey key) {
         Group stored = delta.group(key);
-        Group group = stored != null ? stored : runs.remainsOf(key, caller.sequence());
-        if (group != null && group.pushSequence() <= result.id()) {
-            moveToTrash(group);
+        Remains remains = runs.remainsOf(key, stored);
+        if (remains != null && remains.group().pushSequence() <= result.id()) {
+            addToTrash(remains.pack());
             if (stored != null) {
                 delta.remove(stored);
             }
-            runs.retired(key);
+            runs.retired(remains);
         }
     }
 
@@ -275,11 +275,15 @@ final class DeletionExecutor {
     }
 
     private void moveToTrash(Group group) {
+        addToTrash(runs.withSettingsOfJob(group));
+    }
+
+    private void addToTrash(Group group) {
         entry.history().deleted(group.key());
         if (group.isRenamed()) {
             entry.history().deleted(Totals.twinOf(group.key())); // an import knows it by that key
         }
-        result = result.plusOne(entry.trash().add(runs.withSettingsOfJob(group), result.id()));
+        result = result.plusOne(entry.trash().add(group, result.id()));
     }
 
     /** Applies the size of the trash, if the command has deleted more than this number of groups. */

@@ -71,11 +71,21 @@ final class RestoreExecutor {
         }
         entry.work().excuseEarlierWork();
         delta.names().limitComparisons(true);
-        Refusal refusal = store(deleted.group().toBuilder().key(target).build(), sequence);
+        Remains remains = Remains.unpack(deleted.group());
+        boolean wasStored = remains.place() == Remains.Place.STORED;
+        Refusal refusal =
+                wasStored ? store(remains.group().toBuilder().key(target).build(), sequence) : null;
         if (refusal != null) {
             return refusal.reason();
         }
         entry.trash().remove(deleted);
+        new DeletedRuns(entry).restored(remains);
+        if (!wasStored && remains.group().families().size() > 0) {
+            // These metrics were in the trash before the group was retired.
+            entry.trash().add(remains.group(), caller.sequence());
+        } else if (!wasStored) {
+            entry.history().removed(key);
+        }
         return null;
     }
 
@@ -86,8 +96,11 @@ final class RestoreExecutor {
     /** Stores a deleted group with its old times, and checks it like a push. Only the record of a failure or an expiry may exist under its key. */
     private @Nullable Refusal store(Group old, long sequence) {
         Group present = delta.group(old.key());
+        // Without a pace, only a push after its creation shows that a group is no one-off.
+        boolean hasRepeated = entry.format().keepsPace() && old.pace().isEmpty() && old.pushSequence() > old.since();
+        long since = hasRepeated ? sequence - 1 : sequence;
         Group restored = old.toBuilder()
-                .since(present == null ? sequence : present.since())
+                .since(present == null ? since : present.since())
                 .pushSequence(entry.format().deletesInSteps() ? sequence : 0)
                 .failure(present == null ? old.failure() : present.failure())
                 .families(GroupFamilies.none())
