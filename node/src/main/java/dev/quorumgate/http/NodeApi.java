@@ -211,7 +211,7 @@ public final class NodeApi {
         MultiPushHandler push = new MultiPushHandler(node.pushes(), limits.bodies(), reads);
         GroupRoutesV2 groups = new GroupRoutesV2(reads, node.deletions(), settings.names());
         SeriesRoutesV2 series = new SeriesRoutesV2(reads, node.deletions(), settings.names());
-        JobRoutesV2 jobs = new JobRoutesV2(reads, node.cluster().survey());
+        JobRoutesV2 jobs = new JobRoutesV2(reads, node.cluster().survey(), node.deletions(), node.reader());
         TrashRoutesV2 trash = new TrashRoutesV2(reads, node.deletions());
         NodeRoutesV2 self = new NodeRoutesV2(
                 node.nodeName(),
@@ -230,6 +230,7 @@ public final class NodeApi {
             routes.delete("/api/v2/series" + key, series::delete, Counted.as("api/v2/series"), SAME_SITE);
         }
         routes.get("/api/v2/jobs", jobs::jobs, Counted.as("api/v2/jobs"));
+        routes.post("/api/v2/jobs/retire", jobs::retire, Counted.as("api/v2/retire"), SAME_SITE);
         routes.get("/api/v2/refused-pushes", jobs::refusedPushes, Counted.as("api/v2/refused-pushes"));
         routes.get("/api/v2/trash", trash::list, Counted.as("api/v2/trash"));
         routes.post("/api/v2/trash/restore", trash::restore, Counted.as("api/v2/restore"), SAME_SITE);

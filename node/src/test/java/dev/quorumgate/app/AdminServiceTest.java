@@ -182,7 +182,8 @@ class AdminServiceTest {
 
         for (String complete : List.of("group list -o json", "group list --limit=0", "job list -o yaml")) {
             assertThat(command(complete))
-                    .filteredOn(line -> line.contains("many"))
+                    .filteredOn(line ->
+                            line.contains("many") && (complete.startsWith("group") || line.startsWith("- job: ")))
                     .hasSize(1001);
         }
         assertThat(command("group list " + all)).hasSize(102).last().asString().contains("more than these 100 groups");

@@ -85,6 +85,11 @@ class BothPortsTest {
         PUSH_TIME(
                 "DELETE /api/v2/series/job/b?match=push_time_seconds",
                 "group delete-series --job b --match push_time_seconds --yes"),
+        RETIRE("POST /api/v2/jobs/retire?job=a", "job retire a --yes"),
+        RETIRE_DRY("POST /api/v2/jobs/retire?job=a&dry_run=true", "job retire a --dry-run"),
+        RETIRE_ONE("POST /api/v2/jobs/retire?job=a&expected_count=1", "job retire a --expect 1"),
+        RETIRE_CHECK("POST /api/v2/jobs/retire?job=b&check=%7B%7D", "job retire --job b --check {}"),
+        RETIRE_NONE("POST /api/v2/jobs/retire?job=x", "job retire x"),
         RESTORE("POST /api/v2/trash/restore?all=true", "group restore --all"),
         RESTORE_NONE("POST /api/v2/trash/restore?deletion=99", "group restore --deletion 99"),
         NO_FILTER("POST /api/v2/trash/restore", "group restore");
@@ -162,6 +167,12 @@ class BothPortsTest {
             SERIES       | NO_LEADER | 503 | UNAVAILABLE         | 5 | 4 | no leader      | ''
             SERIES       | TIMEOUT   | 504 | DEADLINE_EXCEEDED   | 8 | 4 | no answer      | delete-series unknown 0 m in {job="b"}
             SERIES       | REJECTING | 413 | FAILED_PRECONDITION | 1 | 4 | too much work  | ''
+            RETIRE_CHECK | HEALTHY   | 200 | OK                  | 0 | 2 | deletion       | retire done 1 {job="b"}
+            RETIRE_CHECK | TIMEOUT   | 504 | DEADLINE_EXCEEDED   | 8 | 4 | no answer      | retire unknown 0 {job="b"}
+            RETIRE_DRY   | HEALTHY   | 200 | OK                  | 0 | 4 | matching       | ''
+            RETIRE_ONE   | HEALTHY   | 409 | FAILED_PRECONDITION | 6 | 4 | 2 groups match | ''
+            RETIRE_NONE  | HEALTHY   | 404 | NOT_FOUND           | 3 | 4 | is no job      | ''
+            RETIRE       | NO_LEADER | 503 | UNAVAILABLE         | 5 | 4 | no leader      | ''
             RESTORE      | HEALTHY   | 200 | OK                  | 0 | 5 | restored       | restore done 1 {job="gone"}
             RESTORE_NONE | HEALTHY   | 200 | OK                  | 3 | 4 | ''             | ''
             NO_FILTER    | HEALTHY   | 400 | INVALID_ARGUMENT    | 2 | 4 | select groups  | ''

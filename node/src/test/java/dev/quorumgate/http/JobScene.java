@@ -5,12 +5,22 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.parse.otlp.TestExports;
 import dev.quorumgate.state.command.Command;
+import dev.quorumgate.FreePorts;
+import dev.quorumgate.admin.cli.Cli;
+import dev.quorumgate.admin.service.AdminEndpoint;
+import dev.quorumgate.common.grpc.RpcChannels;
+import dev.quorumgate.common.grpc.RpcServer;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -19,6 +29,11 @@ import java.util.stream.StreamSupport;
 public final class JobScene implements AutoCloseable {
     public final TestServer server;
     private final Instant now = Instant.now();
+    private final List<Runnable> closers = new ArrayList<>();
+    private int adminPort;
+
+    /** What a command has printed. */
+    public record Printed(int exitCode, String out, String err) {}
 
     public JobScene(TestServer.Setup setup) throws IOException {
         server = setup.start().live();
@@ -72,6 +87,35 @@ public final class JobScene implements AutoCloseable {
                 .orElseThrow();
     }
 
+    /** Returns a job as {@code job list --job NAME -o json} prints it; a missing node if there is none. */
+    public JsonNode cli(String job) throws IOException {
+        Printed printed = command("job", "list", "--job=" + job, "-o", "json");
+        if (printed.exitCode != 0) {
+            throw new IOException(printed.toString());
+        }
+        return new ObjectMapper().readTree(printed.out).at("/jobs/0");
+    }
+
+    /** Runs the command line in this process. The first command opens the admin port. */
+    public Printed command(String... words) throws IOException {
+        if (adminPort == 0) {
+            RpcChannels channels = new RpcChannels(Optional.empty());
+            AdminEndpoint admin = server.admin(channels);
+            adminPort = FreePorts.take();
+            RpcServer port = RpcServer.start(
+                    new InetSocketAddress(InetAddress.getLoopbackAddress(), adminPort),
+                    Optional.empty(),
+                    1 << 20,
+                    List.of(admin.definition()));
+            closers.addAll(List.of(port::close, admin::close, channels::close));
+        }
+        List<String> line = new ArrayList<>(List.of(words));
+        line.addAll(List.of("--endpoints=localhost:" + adminPort, "--timeout=120s", "--no-color"));
+        StringWriter out = new StringWriter();
+        StringWriter err = new StringWriter();
+        return new Printed(Cli.run(line, new PrintWriter(out), new PrintWriter(err)), out.toString(), err.toString());
+    }
+
     /** Returns the name and the state of each job, with the cause and the reason if it is failing. */
     public List<String> states() throws IOException {
         return elements(get("jobs").get("jobs"))
@@ -108,6 +152,7 @@ public final class JobScene implements AutoCloseable {
 
     @Override
     public void close() {
+        closers.forEach(Runnable::run);
         server.close();
     }
 }

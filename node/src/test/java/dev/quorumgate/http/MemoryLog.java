@@ -8,6 +8,7 @@ import dev.quorumgate.state.apply.LogTap;
 import dev.quorumgate.state.apply.Transition;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.view.Groups;
 import java.time.Duration;
@@ -16,6 +17,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -44,11 +46,17 @@ public final class MemoryLog implements CommandLog, GroupsReader, AutoCloseable 
     private Optional<RuntimeException> readFailure = Optional.empty();
     private Optional<Outcome> fixedOutcome = Optional.empty();
     private boolean confirmed;
+    private int format = LogFormat.NEWEST;
     private Optional<Supplier<Instant>> clock = Optional.empty();
 
     /** Takes the times of further commands from a clock. */
     public synchronized void useClock(Supplier<Instant> other) {
         clock = Optional.of(other);
+    }
+
+    /** Applies further commands by the rules of this format, which must not be lower than before. */
+    public synchronized void useFormat(int other) {
+        format = other;
     }
 
     /** Forgets everything, also what a test has told it to do. */
@@ -63,6 +71,7 @@ public final class MemoryLog implements CommandLog, GroupsReader, AutoCloseable 
         readFailure = Optional.empty();
         fixedOutcome = Optional.empty();
         confirmed = false;
+        format = LogFormat.NEWEST;
         clock = Optional.empty();
     }
 
@@ -203,7 +212,14 @@ public final class MemoryLog implements CommandLog, GroupsReader, AutoCloseable 
             Instant time =
                     clock.map(Supplier::get).orElse(Instant.ofEpochSecond(FIRST_SECONDS + index - refusalCount()));
             Transition step = LogTap.apply(
-                    this, groups, new Batch(index, ChronoUnit.NANOS.between(Instant.EPOCH, time), List.of(command)));
+                    this,
+                    groups,
+                    new Batch(
+                            index,
+                            ChronoUnit.NANOS.between(Instant.EPOCH, time),
+                            List.of(command),
+                            format,
+                            OptionalLong.of(Long.MAX_VALUE)));
             groups = step.next();
             applied = step.outcomes().get(0);
         }

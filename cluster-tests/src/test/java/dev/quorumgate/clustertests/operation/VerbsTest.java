@@ -85,6 +85,7 @@ class VerbsTest {
                         "(?s)METRIC +LABELS.*m +\\{",
                         "metrics/0/matching",
                         "1"),
+                new Verb("job retire etl --dry-run", "(?s)GROUP.*job=\"etl\"", "matching", "1"),
                 new Verb("push - --job etl -g zone=eu", "accepted +yes", "accepted", "true"),
                 new Verb("import NODE --dry-run", "unchanged +1 group", "dry_run", "true"),
                 new Verb("wipe --dry-run", "groups +1", "groups", "1"),

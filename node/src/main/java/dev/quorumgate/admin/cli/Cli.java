@@ -20,6 +20,7 @@ import dev.quorumgate.admin.cli.group.GroupListVerb;
 import dev.quorumgate.admin.cli.group.GroupRestoreVerb;
 import dev.quorumgate.admin.cli.group.JobListVerb;
 import dev.quorumgate.admin.cli.group.JobRefusedVerb;
+import dev.quorumgate.admin.cli.group.JobRetireVerb;
 import dev.quorumgate.admin.cli.group.PushVerb;
 import dev.quorumgate.admin.cli.group.TopVerb;
 import dev.quorumgate.admin.cli.group.WipeVerb;
@@ -166,8 +167,8 @@ public final class Cli {
             case "job" ->
                 VerbGroup.of(
                         name,
-                        "Show which jobs are overdue or failing, and why.",
-                        List.of(new JobListVerb(), new JobRefusedVerb()));
+                        "Show which jobs are overdue or failing and why, and retire them.",
+                        List.of(new JobListVerb(), new JobRefusedVerb(), new JobRetireVerb()));
             case "group" ->
                 VerbGroup.of(
                         name,

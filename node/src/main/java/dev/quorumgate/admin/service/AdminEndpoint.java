@@ -58,6 +58,8 @@ import dev.quorumgate.proto.admin.RemoveMemberRequest;
 import dev.quorumgate.proto.admin.ReplaceMemberRequest;
 import dev.quorumgate.proto.admin.RestoreGroupsReply;
 import dev.quorumgate.proto.admin.RestoreGroupsRequest;
+import dev.quorumgate.proto.admin.RetireJobReply;
+import dev.quorumgate.proto.admin.RetireJobRequest;
 import dev.quorumgate.proto.admin.SaveBackupRequest;
 import dev.quorumgate.proto.admin.SetDrainedReply;
 import dev.quorumgate.proto.admin.SetDrainedRequest;
@@ -144,7 +146,7 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase i
         groups = new GroupCalls(admin, reader, deletions, names);
         series = new SeriesCalls(reader, deletions, names);
         trash = new TrashCalls(reader, deletions);
-        jobs = new JobCalls(admin, reader);
+        jobs = new JobCalls(admin, reader, deletions);
         diagnosis = new DiagnoseCalls(admin, forwarding, reader, surroundings);
         rules = new RulesCalls(reader, appender, diagnosis);
         pushes = new PushCalls(pushService);
@@ -343,6 +345,11 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase i
     @Override
     public void listJobs(ListJobsRequest request, StreamObserver<ListJobsReply> observer) {
         budget.answer(observer, deadline -> jobs.list(request, deadline));
+    }
+
+    @Override
+    public void retireJob(RetireJobRequest request, StreamObserver<RetireJobReply> observer) {
+        budget.answer(observer, deadline -> jobs.retire(request, deadline));
     }
 
     @Override

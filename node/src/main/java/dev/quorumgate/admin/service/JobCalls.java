@@ -1,10 +1,14 @@
 package dev.quorumgate.admin.service;
 
+import com.google.protobuf.ByteString;
 import dev.quorumgate.admin.service.base.CallDeadline;
+import dev.quorumgate.admin.service.base.Operators;
 import dev.quorumgate.cluster.log.GroupsReader;
 import dev.quorumgate.cluster.model.ClusterAdmin;
 import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.common.text.Utf16;
+import dev.quorumgate.gateway.delete.DeletionService;
+import dev.quorumgate.gateway.delete.Retirement;
 import dev.quorumgate.gateway.jobs.Fault;
 import dev.quorumgate.gateway.jobs.Job;
 import dev.quorumgate.gateway.jobs.JobJudge;
@@ -13,38 +17,104 @@ import dev.quorumgate.gateway.jobs.PastRun;
 import dev.quorumgate.gateway.query.JobQuery;
 import dev.quorumgate.gateway.query.Parameters;
 import dev.quorumgate.gateway.rules.RuleKey;
+import dev.quorumgate.http.json.JobsV2;
 import dev.quorumgate.proto.admin.JobSummary;
 import dev.quorumgate.proto.admin.ListJobsReply;
 import dev.quorumgate.proto.admin.ListJobsRequest;
 import dev.quorumgate.proto.admin.ListRefusedPushesReply;
 import dev.quorumgate.proto.admin.ListRefusedPushesRequest;
+import dev.quorumgate.proto.admin.RetireJobReply;
+import dev.quorumgate.proto.admin.RetireJobRequest;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.select.InvalidParameterException;
+import dev.quorumgate.state.view.Groups;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
-/** Lists jobs, and the pushes that the members have refused. */
+/** Lists and retires jobs, and lists the pushes that the members have refused. */
 final class JobCalls {
+    private static final int NAMED_MAX = 20;
+    private static final int PAGE_BYTES = 2 << 20;
+    private static final int JSON_BYTES_MAX = 8 << 20;
+
     private final ClusterAdmin admin;
     private final GroupsReader reader;
+    private final DeletionService deletions;
 
-    JobCalls(ClusterAdmin admin, GroupsReader reader) {
+    JobCalls(ClusterAdmin admin, GroupsReader reader, DeletionService deletions) {
         this.admin = admin;
         this.reader = reader;
+        this.deletions = deletions;
     }
 
     ListJobsReply list(ListJobsRequest request, CallDeadline deadline) throws Exception {
         JobQuery query = query(request);
         ClusterView members = deadline.await(admin.survey());
-        JobList jobs = query.jobs(new JobJudge(deadline.await(reader.linearizable()), Permissions.ALL, Instant.now()));
-        ListJobsReply.Builder reply =
-                ListJobsReply.newBuilder().setTotal(jobs.size()).addAllSilent(members.silentNames());
-        jobs.page(query.offset(), query.limit()).forEach(job -> reply.addJobs(summary(job)));
+        Groups view = deadline.await(reader.linearizable());
+        JobJudge judge = new JobJudge(view, Permissions.ALL, Instant.now());
+        JobList jobs = query.jobs(judge);
+        ListJobsReply.Builder reply = ListJobsReply.newBuilder()
+                .setTotal(jobs.size())
+                .addAllSilent(members.silentNames())
+                .setAppliedIndex(view.position().appliedIndex());
+        long bytes = 0;
+        for (Job job : JobsV2.page(query, judge, jobs)) {
+            ByteString json = request.getWithJson() ? json(job) : ByteString.EMPTY;
+            reply.addJobs(summary(job).toBuilder().setJson(json));
+            bytes += json.size();
+            if (bytes > PAGE_BYTES) {
+                break;
+            }
+        }
         return reply.build();
+    }
+
+    /** Each run repeats the labels of its group, which can be very long. */
+    private static ByteString json(Job job) throws IOException {
+        ByteArrayOutputStream out = new ByteArrayOutputStream() {
+            @Override
+            public synchronized void write(byte[] bytes, int offset, int length) {
+                if (count < JSON_BYTES_MAX) {
+                    super.write(bytes, offset, Math.min(length, JSON_BYTES_MAX - count));
+                }
+            }
+        };
+        JobsV2.job(job).writeTo(out);
+        return out.size() < JSON_BYTES_MAX ? ByteString.copyFrom(out.toByteArray()) : ByteString.EMPTY;
+    }
+
+    RetireJobReply retire(RetireJobRequest request, CallDeadline deadline) throws Exception {
+        Retirement retirement = new Retirement(
+                request.getJob(),
+                request.hasCheck() ? Optional.of(request.getCheck()) : Optional.empty(),
+                request.hasExpectedCount() ? OptionalLong.of(request.getExpectedCount()) : OptionalLong.empty());
+        RetireJobReply.Builder reply = RetireJobReply.newBuilder();
+        if (request.getDryRun()) {
+            Retirement.Preview preview =
+                    deletions.previewRetirement(Operators.client(), deadline.await(reader.linearizable()), retirement);
+            preview.keys().stream()
+                    .limit(NAMED_MAX)
+                    .forEach(key -> reply.addMatchingBuilder().addAllLabels(GroupKeys.messages(key)));
+            return reply.setGroups(preview.keys().size())
+                    .addAllWarnings(preview.warnings())
+                    .build();
+        }
+        Retirement.Done done = deadline.await(deletions.retire(
+                Operators.client(), deadline.await(reader.linearizable()), retirement, reader::linearizable));
+        return reply.setGroups(done.groups())
+                .setNotRestorable(done.notRestorable())
+                .setDeletion(done.deletion().orElse(0))
+                .addAllWarnings(done.warnings())
+                .build();
     }
 
     ListRefusedPushesReply refusedPushes(ListRefusedPushesRequest request, CallDeadline deadline) throws Exception {
@@ -57,17 +127,14 @@ final class JobCalls {
 
     /** With the same checks as over HTTP. */
     private static JobQuery query(ListJobsRequest request) throws InvalidParameterException {
-        return JobQuery.of(Parameters.of(
-                Map.of(
-                        "job",
-                        List.of(request.getJob()),
-                        "state",
-                        request.getState().isEmpty() ? List.of() : List.of(request.getState()),
-                        "offset",
-                        List.of(Integer.toString(request.getOffset())),
-                        "limit",
-                        request.getLimit() == 0 ? List.of() : List.of(Integer.toString(request.getLimit()))),
-                JobQuery.parameters()));
+        Map<String, List<String>> given = new HashMap<>();
+        given.put("job", List.of(request.getJob()));
+        given.put("search", List.of(request.getSearch()));
+        given.put("state", List.of(request.getState()));
+        given.put("offset", List.of(Integer.toString(request.getOffset())));
+        given.put("limit", List.of(request.getLimit() == 0 ? "" : Integer.toString(request.getLimit())));
+        given.values().removeIf(value -> value.contains(""));
+        return JobQuery.of(Parameters.of(given, JobQuery.parameters()));
     }
 
     private static JobSummary summary(Job job) {

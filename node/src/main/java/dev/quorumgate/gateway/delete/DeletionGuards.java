@@ -110,7 +110,7 @@ final class DeletionGuards {
         return !request.hasWords() && request.search().selector().choosesAnyJob();
     }
 
-    private static boolean hidesAny(Permissions rights, Groups view) {
+    static boolean hidesAny(Permissions rights, Groups view) {
         return !rights.mayAll(Right.SCRAPE)
                 && view.byKey().filter(key -> !rights.may(Right.SCRAPE, key)).size() > 0;
     }

@@ -17,6 +17,7 @@ import dev.quorumgate.state.rules.Right;
 import dev.quorumgate.state.select.InvalidParameterException;
 import dev.quorumgate.state.select.SelectorParser;
 import dev.quorumgate.state.select.TooMuchToMatchException;
+import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.Groups;
 import java.time.Instant;
@@ -25,9 +26,11 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
- * Deletes and restores groups and series, for every protocol. It checks the rights and the {@link DeletionGuards}, finds what a request
+ * Deletes and restores groups and series, and retires jobs, for every protocol. It checks the rights and the {@link DeletionGuards}, finds what a request
  * selects, and has the {@link CommandAppender} carry out the command.
  *
  * <p>The caller supplies a current view, so each port keeps its own limits on reads. No future refers to that view. A method refuses a request
@@ -123,6 +126,66 @@ public final class DeletionService {
             }
             return (Outcome.Accepted) outcome;
         });
+    }
+
+    public Retirement.Preview previewRetirement(Client client, Groups view, Retirement request) {
+        Permissions rights = client.permissions(view);
+        Groups deletable = Access.permitted(rights, view, Right.DELETE);
+        Access.refuse(rights.denialForAny(Right.SCRAPE));
+        RetiredKeys found = new RetiredKeys(request, view, rights);
+        List<GroupingKey> keys = found.visible();
+        if (keys.isEmpty()) {
+            Access.refuse(found.denial());
+            throw found.notFound();
+        }
+        DeletionGuards.requireCount(request.expectedCount(), keys.size(), "groups");
+        return new Retirement.Preview(keys, DeletionGuards.hidesAny(rights, deletable), found.warnings());
+    }
+
+    /**
+     * Moves all that is known about a job or a check to the trash. The leader refuses that while a member cannot read the command.
+     *
+     * @param laterView reads the view afterwards, because only the trash knows the id of the deletion
+     */
+    public CompletableFuture<Retirement.Done> retire(
+            Client client, Groups view, Retirement request, Supplier<CompletableFuture<Groups>> laterView) {
+        Permissions rights = client.permissions(view);
+        RetiredKeys found = new RetiredKeys(request, view, rights);
+        List<GroupingKey> keys = found.deletable();
+        if (keys.isEmpty()) {
+            DeletionGuards.refuseAndAudit(
+                    client,
+                    rights.denialForAny(Right.DELETE).or(found::denial),
+                    "retire",
+                    client.request().query());
+        }
+        if (request.expectedCount()
+                .isPresent()) { // a wrong count leaves no trace, so it must reveal no more than a dry run
+            previewRetirement(client, view, request);
+        }
+        if (keys.isEmpty()) {
+            throw found.notFound();
+        }
+        List<String> warnings = found.warnings();
+        long seenSequence = view.position().sequence();
+        return delete(client, Command.DeleteGroups.retiring(keys))
+                .thenCompose(deleted -> laterView
+                        .get()
+                        .handleAsync(
+                                (after, failure) -> new Retirement.Done(
+                                        deleted.deletedGroups(),
+                                        Hint.NotRestorable.in(deleted),
+                                        failure == null ? deletionOf(keys, after, seenSequence) : OptionalLong.empty(),
+                                        warnings),
+                                client.executor()));
+    }
+
+    private static OptionalLong deletionOf(List<GroupingKey> keys, Groups view, long seenSequence) {
+        return keys.stream()
+                .flatMap(key -> Stream.ofNullable(view.history().trash().byKey().get(key)))
+                .mapToLong(DeletedGroup::deletion)
+                .filter(id -> id > seenSequence)
+                .min();
     }
 
     public SeriesQuery.Found previewSeries(Client client, Groups view, SeriesQuery query, OptionalLong expectedCount) {

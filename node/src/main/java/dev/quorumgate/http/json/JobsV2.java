@@ -2,13 +2,16 @@ package dev.quorumgate.http.json;
 
 import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.RefusedPush;
+import dev.quorumgate.gateway.delete.Retirement;
 import dev.quorumgate.gateway.jobs.Fault;
 import dev.quorumgate.gateway.jobs.Job;
+import dev.quorumgate.gateway.jobs.JobJudge;
 import dev.quorumgate.gateway.jobs.JobList;
 import dev.quorumgate.gateway.jobs.PastRun;
 import dev.quorumgate.gateway.query.JobQuery;
 import dev.quorumgate.gateway.rules.RuleKey;
 import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.state.view.Groups;
 import java.time.ZoneOffset;
 import java.util.List;
@@ -16,18 +19,60 @@ import tools.jackson.core.JsonGenerator;
 
 /** Writes jobs and refused pushes for {@code /api/v2}. Times are in UTC. */
 public final class JobsV2 {
+    private static final int NAMED_MAX = 100;
+
     private JobsV2() {}
 
-    public static JsonDocument jobs(Groups view, ClusterView members, JobQuery query, JobList jobs) {
+    public static JsonDocument jobs(Groups view, ClusterView members, JobQuery query, JobJudge judge, JobList jobs) {
         Timestamps times = new Timestamps(ZoneOffset.UTC);
         return JsonDocument.of(json -> {
             json.writeStartObject();
             json.writeName("jobs").writeStartArray();
-            jobs.page(query.offset(), query.limit()).forEach(job -> write(json, job, times));
+            page(query, judge, jobs).forEach(job -> write(json, job, times));
             json.writeEndArray();
             json.writeNumberProperty("total", jobs.size());
             writeUnreachable(json, members);
             json.writeNumberProperty("applied_index", view.position().appliedIndex());
+            json.writeEndObject();
+        });
+    }
+
+    /** Only a job that is asked for by its name has its checks and the outputs of its runs. A list of them would be too large. */
+    public static List<Job> page(JobQuery query, JobJudge judge, JobList jobs) {
+        return jobs.page(query.offset(), query.limit()).stream()
+                .map(job -> query.job().isEmpty() ? job : judge.job(job.name()).orElse(job))
+                .toList();
+    }
+
+    /** Returns one element of the list. The command line prints it too, so that the two cannot differ. */
+    public static JsonDocument job(Job job) {
+        return JsonDocument.of(json -> write(json, job, new Timestamps(ZoneOffset.UTC)));
+    }
+
+    public static JsonDocument wouldRetire(Groups view, Retirement.Preview preview) {
+        return JsonDocument.of(json -> {
+            json.writeStartObject().writeBooleanProperty("dry_run", true);
+            if (preview.isPartial()) {
+                json.writeBooleanProperty("partial", true);
+            }
+            json.writeNumberProperty("matching", preview.keys().size());
+            json.writeName("groups").writeStartArray();
+            preview.keys().stream().limit(NAMED_MAX).forEach(key -> writeGroup(json, key));
+            json.writeEndArray();
+            writeTexts(json, "warnings", preview.warnings());
+            json.writeNumberProperty("applied_index", view.position().appliedIndex());
+            json.writeEndObject();
+        });
+    }
+
+    public static JsonDocument retired(Retirement.Done done) {
+        return JsonDocument.of(json -> {
+            json.writeStartObject().writeNumberProperty("deleted", done.groups());
+            if (done.notRestorable() > 0) {
+                json.writeNumberProperty("not_restorable", done.notRestorable());
+            }
+            done.deletion().ifPresent(id -> json.writeNumberProperty("deletion", id));
+            writeTexts(json, "warnings", done.warnings());
             json.writeEndObject();
         });
     }
@@ -49,6 +94,8 @@ public final class JobsV2 {
         json.writeStartObject();
         json.writeStringProperty("job", job.name());
         json.writeStringProperty("state", job.state().word());
+        json.writeStringProperty("explanation", job.explanation());
+        json.writeNumberProperty("check_count", job.checkCount());
         json.writeNumberProperty("group_count", job.groups());
         json.writeNumberProperty("failing_group_count", job.failingGroups());
         json.writeStringProperty("push_time", job.pushTimeNanos() == 0 ? null : times.format(job.pushTimeNanos()));
@@ -62,7 +109,8 @@ public final class JobsV2 {
                 "running_since", job.runningSince().map(times::format).orElse(null));
         write(json, job.silent(), times);
         json.writeName("runs").writeStartArray();
-        job.runs().forEach(run -> write(json, run, times));
+        job.runs()
+                .forEach(run -> write(json, run, /* withOutput= */ !job.checks().isEmpty(), times));
         json.writeEndArray();
         writeFlakyAndSettings(json, job, times);
         json.writeName("warnings").writeStartArray();
@@ -73,6 +121,42 @@ public final class JobsV2 {
                         .writeEndObject());
         json.writeEndArray();
         json.writeStringProperty("suggested_rule", job.suggestedRule().orElse(null));
+        if (!job.checks().isEmpty()) {
+            json.writeName("checks").writeStartArray();
+            job.checks().forEach(check -> write(json, check, times));
+            json.writeEndArray();
+        }
+        json.writeEndObject();
+    }
+
+    private static void write(JsonGenerator json, Job.CheckState check, Timestamps times) {
+        json.writeStartObject();
+        json.writeStringProperty("id", Label.format(check.address().labels()));
+        MetricJson.writeLabels(json, check.address().labels());
+        json.writeStringProperty("state", check.state().word());
+        json.writeStringProperty("explanation", check.explanation());
+        writeGroup(json.writeName("last_group"), check.lastGroup());
+        json.writeStringProperty("push_time", check.lastRunNanos() == 0 ? null : times.format(check.lastRunNanos()));
+        json.writeName("schedule");
+        check.expectation().ifPresentOrElse(expectation -> write(json, expectation, times), json::writeNull);
+        json.writeName("last_failure");
+        check.failure().ifPresentOrElse(fault -> write(json, fault, times), json::writeNull);
+        json.writeStringProperty("flaky", check.flaky().map(Job.Flaky::reason).orElse(null));
+        json.writeBooleanProperty("silent", check.isSilent());
+        json.writeStringProperty(
+                "running_since", check.runningSince().map(times::format).orElse(null));
+        json.writeName("runs").writeStartArray();
+        check.runs().forEach(run -> write(json, run, /* withOutput= */ true, times));
+        json.writeEndArray().writeName("description");
+        check.description().ifPresentOrElse(known -> write(json, known, times), json::writeNull);
+        json.writeName("advice").writeStartArray();
+        check.advice()
+                .forEach(advice -> json.writeStartObject()
+                        .writeStringProperty("text", advice.sentence())
+                        .writeStringProperty("parameter", advice.parameter())
+                        .writeStringProperty("rule", advice.rule())
+                        .writeEndObject());
+        json.writeEndArray();
         json.writeEndObject();
     }
 
@@ -80,6 +164,10 @@ public final class JobsV2 {
         json.writeStartObject();
         json.writeStringProperty("source", expectation.source());
         json.writeStringProperty("origin", expectation.origin().word());
+        expectation.rule().ifPresent(number -> json.writeNumberProperty("rule", number));
+        expectation.grace().ifPresent(grace -> json.writeNumberProperty("grace_seconds", grace.toSeconds()));
+        json.writeStringProperty(
+                "grace_origin", expectation.graceOrigin().map(Job.Origin::word).orElse("default"));
         expectation.cron().ifPresent(cron -> {
             json.writeStringProperty("cron", cron.cron().toString());
             json.writeStringProperty("timezone", cron.zone().getId());
@@ -98,6 +186,7 @@ public final class JobsV2 {
         json.writeStringProperty("reason", fault.reason());
         json.writeStringProperty("source", fault.source());
         json.writeStringProperty("cause", fault.cause().word());
+        writeUnlessEmpty(json, "host", fault.host());
         MetricJson.writeLabels(json, fault.key().labels());
         json.writeEndObject();
     }
@@ -109,19 +198,15 @@ public final class JobsV2 {
             json.writeStringProperty("reason", group.reason()).writeEndObject();
         }
         json.writeEndArray().writeName("description");
-        job.description()
-                .ifPresentOrElse(
-                        known -> {
-                            MetricJson.writeLabels(
-                                    json.writeStartObject(), known.key().labels());
-                            json.writeStringProperty("time", times.format(known.sinceNanos()))
-                                    .writeStringProperty("source", known.source())
-                                    .writeName("settings")
-                                    .writeStartArray();
-                            RuleKey.describe(known.settings()).forEach(json::writeString);
-                            json.writeEndArray().writeEndObject();
-                        },
-                        json::writeNull);
+        job.description().ifPresentOrElse(known -> write(json, known, times), json::writeNull);
+    }
+
+    private static void write(JsonGenerator json, Job.Description description, Timestamps times) {
+        MetricJson.writeLabels(json.writeStartObject(), description.key().labels());
+        json.writeStringProperty("time", times.format(description.sinceNanos()));
+        json.writeStringProperty("source", description.source());
+        writeTexts(json, "settings", RuleKey.describe(description.settings()));
+        json.writeEndObject();
     }
 
     private static void writeOutput(JsonGenerator json, Fault fault, Timestamps times) {
@@ -145,15 +230,15 @@ public final class JobsV2 {
         json.writeEndArray();
     }
 
-    private static void write(JsonGenerator json, PastRun run, Timestamps times) {
+    private static void write(JsonGenerator json, PastRun run, boolean withOutput, Timestamps times) {
         json.writeStartObject();
         json.writeStringProperty("time", times.format(run.time()));
         json.writeStringProperty("result", run.result().word());
         run.duration().ifPresent(duration -> json.writeNumberProperty("duration_seconds", duration.toMillis() / 1e3));
         run.group().ifPresent(key -> MetricJson.writeLabels(json, key.labels()));
-        if (!run.reason().isEmpty()) {
-            json.writeStringProperty("reason", run.reason());
-        }
+        writeUnlessEmpty(json, "reason", run.reason());
+        writeUnlessEmpty(json, "host", run.host());
+        writeUnlessEmpty(json, "output", withOutput ? run.output() : "");
         json.writeEndObject();
     }
 
@@ -171,8 +256,23 @@ public final class JobsV2 {
     }
 
     private static void writeUnreachable(JsonGenerator json, ClusterView members) {
-        json.writeName("unreachable_members").writeStartArray();
-        members.silentNames().forEach(json::writeString);
+        writeTexts(json, "unreachable_members", members.silentNames());
+    }
+
+    private static void writeGroup(JsonGenerator json, GroupingKey key) {
+        MetricJson.writeLabels(json.writeStartObject(), key.labels());
+        json.writeEndObject();
+    }
+
+    private static void writeTexts(JsonGenerator json, String name, List<String> texts) {
+        json.writeName(name).writeStartArray();
+        texts.forEach(json::writeString);
         json.writeEndArray();
+    }
+
+    private static void writeUnlessEmpty(JsonGenerator json, String name, String text) {
+        if (!text.isEmpty()) {
+            json.writeStringProperty(name, text);
+        }
     }
 }

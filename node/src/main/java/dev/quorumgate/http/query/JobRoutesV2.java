@@ -1,10 +1,16 @@
 package dev.quorumgate.http.query;
 
+import dev.quorumgate.cluster.log.GroupsReader;
 import dev.quorumgate.cluster.model.ClusterView;
+import dev.quorumgate.gateway.delete.DeletionService;
+import dev.quorumgate.gateway.delete.GroupDeletion;
+import dev.quorumgate.gateway.delete.Retirement;
 import dev.quorumgate.gateway.jobs.JobJudge;
 import dev.quorumgate.gateway.jobs.JobList;
 import dev.quorumgate.gateway.query.JobQuery;
+import dev.quorumgate.gateway.query.Parameters;
 import dev.quorumgate.gateway.request.Access;
+import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.http.json.JobsV2;
 import dev.quorumgate.http.server.JsonAnswer;
 import dev.quorumgate.http.server.LinearizableReads;
@@ -18,23 +24,51 @@ import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Lists jobs, and the pushes that the members have refused. */
+/** Lists and retires jobs, and lists the pushes that the members have refused. */
 public final class JobRoutesV2 {
     private final LinearizableReads reads;
     private final Supplier<CompletableFuture<ClusterView>> survey;
+    private final DeletionService deletions;
+    private final GroupsReader reader;
 
-    public JobRoutesV2(LinearizableReads reads, Supplier<CompletableFuture<ClusterView>> survey) {
+    public JobRoutesV2(
+            LinearizableReads reads,
+            Supplier<CompletableFuture<ClusterView>> survey,
+            DeletionService deletions,
+            GroupsReader reader) {
         this.reads = reads;
         this.survey = survey;
+        this.deletions = deletions;
+        this.reader = reader;
     }
 
     public void jobs(Context ctx) throws InvalidParameterException {
         JobQuery query = JobQuery.of(QueryParameters.of(ctx, JobQuery.parameters()));
         ctx.future(() -> survey.get()
                 .thenCompose(members -> reads.answer(ctx, (groups, out) -> {
-                    JobList jobs = query.jobs(new JobJudge(groups, Requests.permissions(ctx, groups), Instant.now()));
-                    JsonAnswer.stream(ctx, JobsV2.jobs(groups, members, query, jobs), out);
+                    JobJudge judge = new JobJudge(groups, Requests.permissions(ctx, groups), Instant.now());
+                    JobList jobs = query.jobs(judge);
+                    JsonAnswer.stream(ctx, JobsV2.jobs(groups, members, query, judge, jobs), out);
                 })));
+    }
+
+    public void retire(Context ctx) throws InvalidParameterException {
+        Parameters parameters =
+                QueryParameters.of(ctx, Retirement.JOB, Retirement.CHECK, "dry_run", GroupDeletion.EXPECTED_COUNT);
+        Retirement request = new Retirement(
+                parameters.one(Retirement.JOB).orElse(""),
+                parameters.one(Retirement.CHECK),
+                parameters.number(GroupDeletion.EXPECTED_COUNT, 0, Long.MAX_VALUE));
+        Client client = Requests.client(ctx);
+        if (parameters.isOn("dry_run")) {
+            ctx.future(() -> reads.answerFromAll(
+                    ctx,
+                    (view, out) -> JsonAnswer.stream(
+                            ctx, JobsV2.wouldRetire(view, deletions.previewRetirement(client, view, request)), out)));
+        } else {
+            ctx.future(() -> reads.change(ctx, view -> deletions.retire(client, view, request, reader::linearizable))
+                    .thenAccept(done -> JsonAnswer.send(ctx, JobsV2.retired(done))));
+        }
     }
 
     /** Needs no majority, because that is when many pushes are refused. */

@@ -80,6 +80,7 @@ class OpenApiTest extends SharedServer {
         askForDeletions();
         askForDeletionsOfSeries();
         askForPushes();
+        askForRetirements();
         askAboutJobs();
         askAboutTheTrash();
         askTheNode();
@@ -220,6 +221,24 @@ class OpenApiTest extends SharedServer {
         ask("POST", "/push", "", good, 507);
         // Takes as long as a connection may stand still; BodiesTest has it for pushes, and this is the same reader.
         asked.add("post /push 408");
+    }
+
+    private void askForRetirements() throws IOException {
+        server.log.clear();
+        String path = "/jobs/retire";
+        server.post("/ping/job/old/1?host=db-1&expected_every=1h&grace=5m", "disk full");
+        ask("GET", "/jobs", "?job=old", "", 200);
+        ask("POST", path, "?job=old&dry_run=true", "", 200);
+        ask("POST", path, "?job=old&expected_count=2", "", 409);
+        ask("POST", path, "?job=old&check=%7B%7D", "", 200);
+        ask("POST", path, "?job=old", "", 404);
+        ask("POST", path, "", "", 400);
+        check("POST", path, server.post(BASE + path + "?job=old", "", "Sec-Fetch-Site: cross-site"), 403);
+        server.get("/ping/job/old");
+        for (Map.Entry<Integer, RuntimeException> failure : appendFailures().entrySet()) {
+            server.log.failAppends(failure.getValue());
+            ask("POST", path, "?job=old", "", failure.getKey());
+        }
     }
 
     private void askAboutJobs() throws IOException {

@@ -1,11 +1,13 @@
 package dev.quorumgate.admin.cli.group;
 
+import dev.quorumgate.admin.cli.base.CliException;
 import dev.quorumgate.admin.cli.base.Endpoints;
 import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.admin.cli.base.OnlineVerb;
 import dev.quorumgate.admin.cli.base.Texts;
 import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.admin.cli.output.Mood;
+import dev.quorumgate.admin.cli.output.OutputFormat;
 import dev.quorumgate.admin.cli.output.Report;
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.proto.admin.GroupSummary;
@@ -19,7 +21,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -28,7 +33,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "list",
         description =
-                "List jobs with their state, their schedule and their last runs: . is ok, X failed, and _ was missed. Failing and overdue jobs come first. With --job, it also shows the output of the last failure.")
+                "List jobs with their state, their schedule and their last runs: . is ok, X failed, and _ was missed. Failing and overdue jobs come first. With --job, it also explains the state, and shows the checks and the output of the last failure.")
 public final class JobListVerb extends OnlineVerb {
     private static final int REASON_LENGTH_MAX = 80;
     private static final int GROUPS_NAMED_MAX = 3;
@@ -36,11 +41,20 @@ public final class JobListVerb extends OnlineVerb {
     /** The jobs of one call. With their runs and outputs, more could exceed the size of a message. */
     private static final int PAGE_MAX = 200;
 
+    /** These fields of the API have a shorter form here, on which scripts rely. */
+    private static final Set<String> TAKEN_NAMES = Set.of("last_output", "overdue_groups");
+
     @Option(names = "--job", paramLabel = "NAME", description = "Only this job.")
     private String name = "";
 
     @Option(names = "--state", paramLabel = "STATE", description = "Only jobs that are failing, overdue, new or ok.")
     private String state = "";
+
+    @Option(
+            names = "--search",
+            paramLabel = "TEXT",
+            description = "Only jobs with these words or labels, as on the jobs page, such as 'team=data'.")
+    private String search = "";
 
     @Mixin
     private LimitOption limit = new LimitOption();
@@ -57,6 +71,11 @@ public final class JobListVerb extends OnlineVerb {
     protected ExitCode run(Endpoints endpoints) {
         ListJobsReply reply = allPages(endpoints);
         Report report = new Report();
+        if (format() != OutputFormat.TABLE) {
+            report.fact("total", Cell.of(reply.getTotal()))
+                    .fact("unreachable_members", Cell.of(List.copyOf(reply.getSilentList())))
+                    .fact("applied_index", reply.hasAppliedIndex() ? Cell.of(reply.getAppliedIndex()) : Cell.nothing());
+        }
         Report.Section jobs = report.section("jobs")
                 .column("job")
                 .column("state")
@@ -76,15 +95,16 @@ public final class JobListVerb extends OnlineVerb {
                         "timezone",
                         "last_output");
         for (JobSummary job : reply.getJobsList()) {
+            ApiObject api = ApiObject.parse(job.getJson());
             jobs.row(
                     Cell.of(job.getJob()),
-                    state(job),
+                    state(job.getState()),
                     Cell.of(job.getGroups()),
                     Texts.time(job.getPushNanos()),
                     interval(job),
                     Texts.time(job.getDueNanos()),
                     failure(job),
-                    runs(job),
+                    runs(job, api),
                     overdueGroups(job),
                     Cell.of(job.getOverdueGroups()),
                     orNothing(job.getFailureCause()),
@@ -93,8 +113,22 @@ public final class JobListVerb extends OnlineVerb {
                     orNothing(job.getCron()),
                     orNothing(job.getTimezone()),
                     orNothing(job.getLastOutput()));
+            Map<String, @Nullable Object> further = new LinkedHashMap<>();
+            api.fields()
+                    .forEach((key, value) -> further.put(TAKEN_NAMES.contains(key) ? key + "_details" : key, value));
+            jobs.further(further);
+            if (format() == OutputFormat.TABLE && !name.isEmpty()) {
+                addChecks(report, api.objects("checks"));
+            }
         }
         show(report);
+        if (needsJson()
+                && reply.getJobsList().stream().anyMatch(job -> job.getJson().isEmpty())) {
+            say("some details are missing, because "
+                    + (reply.hasAppliedIndex()
+                            ? "a job is too large; /api/v2/jobs has them"
+                            : "the node runs an earlier version"));
+        }
         if (!name.isEmpty()) {
             reply.getJobsList().forEach(this::sayDetails);
         }
@@ -117,23 +151,56 @@ public final class JobListVerb extends OnlineVerb {
                     .listJobs(ListJobsRequest.newBuilder()
                             .setJob(name)
                             .setState(state)
+                            .setSearch(search)
+                            .setWithJson(needsJson())
                             .setLimit(Math.min(rows - received, PAGE_MAX))
                             .setOffset(offset + received)
                             .build());
+            if (!search.isEmpty() && !page.hasAppliedIndex()) {
+                throw new CliException(ExitCode.FAILED, "the node runs an earlier version, which cannot search jobs");
+            }
             page.getJobsList().forEach(job -> jobs.put(job.getJob(), job));
             received += page.getJobsCount();
         } while (page.getJobsCount() > 0 && received < rows && (long) offset + received < page.getTotal());
         return page.toBuilder().clearJobs().addAllJobs(jobs.values()).build();
     }
 
+    private boolean needsJson() {
+        return format() != OutputFormat.TABLE || !name.isEmpty();
+    }
+
+    private static void addChecks(Report report, List<ApiObject> checks) {
+        Report.Section section = report.section("checks")
+                .column("check")
+                .column("state")
+                .column("last_run")
+                .column("runs")
+                .column("explanation");
+        for (ApiObject check : checks) {
+            String lastRun = check.text("push_time");
+            section.row(
+                    Cell.of(check.text("id")),
+                    state(check.text("state")),
+                    lastRun.isEmpty() ? Cell.nothing() : Cell.time(Instant.parse(lastRun), Instant.now()),
+                    Cell.of(check.objects("runs").stream()
+                            .map(run -> mark(run.text("result")))
+                            .collect(Collectors.joining())),
+                    Cell.of(check.text("explanation")));
+        }
+    }
+
+    private static String mark(String result) {
+        return result.equals("ok") ? "." : result.equals("failed") ? "X" : "_";
+    }
+
     private static Cell orNothing(String text) {
         return text.isEmpty() ? Cell.nothing() : Cell.of(text);
     }
 
-    private static Cell state(JobSummary job) {
-        return Cell.of(job.getState())
+    private static Cell state(String word) {
+        return Cell.of(word)
                 .in(
-                        switch (job.getState()) {
+                        switch (word) {
                             case "failing" -> Mood.BAD;
                             case "overdue" -> Mood.WARNING;
                             case "ok" -> Mood.GOOD;
@@ -141,7 +208,25 @@ public final class JobListVerb extends OnlineVerb {
                         });
     }
 
+    private void explain(ApiObject job) {
+        job.text("explanation").lines().forEach(this::say);
+        List<ApiObject> checks = job.objects("checks");
+        if (job.fields().get("check_count") instanceof Number count && count.intValue() > checks.size()) {
+            say("these are " + checks.size() + " of " + count + " checks, with problems first");
+        }
+        checks.stream()
+                .flatMap(check -> check.objects("advice").stream())
+                .distinct()
+                .forEach(advice -> {
+                    say(advice.text("text"));
+                    say("  in a ping: ?" + advice.text("parameter"));
+                    say("  or in the rules:");
+                    advice.text("rule").lines().forEach(line -> say("    " + line));
+                });
+    }
+
     private void sayDetails(JobSummary job) {
+        explain(ApiObject.parse(job.getJson()));
         job.getWarningsList().forEach(warning -> say("warning: " + warning));
         if (!job.getDescription().isEmpty()) {
             say(job.getDescription());
@@ -174,7 +259,8 @@ public final class JobListVerb extends OnlineVerb {
                         : job.getRegular() ? Cell.describe(Duration.ofSeconds(seconds)) : "irregular");
     }
 
-    private static Cell runs(JobSummary job) {
+    /** The runs of the API have the same fields, and more. An earlier version does not send them. */
+    private static Cell runs(JobSummary job, ApiObject api) {
         List<Map<String, Object>> data = new ArrayList<>();
         StringBuilder marks = new StringBuilder();
         for (JobSummary.Run run : job.getRunsList()) {
@@ -187,9 +273,10 @@ public final class JobListVerb extends OnlineVerb {
                         Duration.ofNanos(run.getDurationNanos()).toMillis() / 1e3);
             }
             data.add(each);
-            marks.append(run.getResult().equals("ok") ? '.' : run.getResult().equals("failed") ? 'X' : '_');
+            marks.append(mark(run.getResult()));
         }
-        return Cell.of(data, marks.isEmpty() ? "-" : marks.toString());
+        return Cell.of(
+                Objects.requireNonNullElse(api.fields().get("runs"), data), marks.isEmpty() ? "-" : marks.toString());
     }
 
     /** People get the beginning, and the group if the job has several. */

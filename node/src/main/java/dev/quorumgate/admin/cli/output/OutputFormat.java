@@ -40,6 +40,7 @@ public enum OutputFormat {
                 for (int i = 0; i < cells.size(); i++) {
                     row.put(section.columns.get(i).key(), cells.get(i).data());
                 }
+                section.furtherByRow.getOrDefault(rows.size(), Map.of()).forEach(row::putIfAbsent);
                 rows.add(row);
             }
             tree.put(section.key, rows);

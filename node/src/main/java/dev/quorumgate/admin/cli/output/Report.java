@@ -1,8 +1,11 @@
 package dev.quorumgate.admin.cli.output;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The output of a command: single facts, then tables. Programs get the same tree as JSON or YAML. There, a fact is a key at
@@ -25,6 +28,7 @@ public final class Report {
         final String key;
         final List<Column> columns = new ArrayList<>();
         final List<List<Cell>> rows = new ArrayList<>();
+        final Map<Integer, Map<String, @Nullable Object>> furtherByRow = new HashMap<>();
         private int fields;
 
         private Section(String key) {
@@ -76,6 +80,12 @@ public final class Report {
                 throw new IllegalArgumentException(cells.length + " cells for " + columns.size() + " columns");
             }
             rows.add(List.of(cells));
+            return this;
+        }
+
+        /** Gives the last row further fields for JSON and YAML. Its cells win over those with the same keys. */
+        public Section further(Map<String, @Nullable Object> values) {
+            furtherByRow.put(rows.size() - 1, values);
             return this;
         }
 

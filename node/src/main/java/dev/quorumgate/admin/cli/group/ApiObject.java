@@ -1,0 +1,66 @@
+package dev.quorumgate.admin.cli.group;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
+
+/** An object of the JSON API, as a tree of maps, lists and values. */
+record ApiObject(Map<String, @Nullable Object> fields) {
+    private static final JsonFactory FACTORY = new JsonFactory();
+
+    /** An empty text has no fields. */
+    static ApiObject parse(ByteString text) {
+        try (JsonParser json = FACTORY.createParser(ObjectReadContext.empty(), text.newInput())) {
+            return of(json.nextToken() == null ? null : read(json));
+        }
+    }
+
+    String text(String name) {
+        return Objects.toString(fields.get(name), "");
+    }
+
+    List<ApiObject> objects(String name) {
+        return fields.get(name) instanceof List<?> list
+                ? list.stream().map(ApiObject::of).toList()
+                : List.of();
+    }
+
+    private static ApiObject of(@Nullable Object tree) {
+        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+        if (tree instanceof Map<?, ?> map) {
+            map.forEach((name, value) -> fields.put(String.valueOf(name), value));
+        }
+        return new ApiObject(fields);
+    }
+
+    private static @Nullable Object read(JsonParser json) {
+        return switch (json.currentToken()) {
+            case START_OBJECT -> {
+                Map<String, @Nullable Object> map = new LinkedHashMap<>();
+                while (json.nextValue() != JsonToken.END_OBJECT) {
+                    map.put(json.currentName(), read(json));
+                }
+                yield map;
+            }
+            case START_ARRAY -> {
+                List<@Nullable Object> list = new ArrayList<>();
+                while (json.nextToken() != JsonToken.END_ARRAY) {
+                    list.add(read(json));
+                }
+                yield list;
+            }
+            case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> json.getNumberValue();
+            case VALUE_TRUE, VALUE_FALSE -> json.getBooleanValue();
+            case VALUE_NULL -> null;
+            default -> json.getString();
+        };
+    }
+}

@@ -1,0 +1,75 @@
+package dev.quorumgate.gateway.delete;
+
+import dev.quorumgate.gateway.jobs.JobJudge;
+import dev.quorumgate.gateway.request.RequestException;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.rules.Permissions;
+import dev.quorumgate.state.rules.Right;
+import dev.quorumgate.state.view.Groups;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Finds the keys of a retirement in a view. Errors and warnings reveal only what the client may scrape. */
+final class RetiredKeys {
+    private final Retirement request;
+    private final Groups view;
+    private final Permissions rights;
+    private final JobJudge judge;
+    private final Optional<GroupingKey> address;
+    private final List<GroupingKey> seen;
+
+    RetiredKeys(Retirement request, Groups view, Permissions rights) {
+        this.request = request;
+        this.view = view;
+        this.rights = rights;
+        this.judge = judgeFor(view, rights);
+        this.address = request.address(judge);
+        this.seen = judge.keysOf(request.job(), address);
+    }
+
+    private static JobJudge judgeFor(Groups view, Permissions reader) {
+        return new JobJudge(view.permitted(reader, Right.SCRAPE), reader, Instant.now());
+    }
+
+    /** Returns those that the client may delete and scrape. */
+    List<GroupingKey> visible() {
+        return seen.stream().filter(key -> rights.may(Right.DELETE, key)).toList();
+    }
+
+    /** Returns those that the client may delete. */
+    List<GroupingKey> deletable() {
+        Set<GroupingKey> keys = new TreeSet<>(seen);
+        if (!rights.mayAll(Right.SCRAPE)) {
+            keys.addAll(judgeFor(view, Permissions.of(Right.SCRAPE, rights.selectors(Right.DELETE)))
+                    .keysOf(request.job(), address));
+        }
+        return keys.stream().filter(key -> rights.may(Right.DELETE, key)).toList();
+    }
+
+    /** Returns why some of the groups have to stay; empty if none has to. */
+    Optional<String> denial() {
+        return seen.stream()
+                .flatMap(key -> rights.denial(Right.DELETE, key).stream())
+                .findFirst();
+    }
+
+    RequestException notFound() {
+        return request.notFound(judge);
+    }
+
+    List<String> warnings() {
+        List<String> warnings = new ArrayList<>();
+        denial().ifPresent(why -> warnings.add("some groups stay: " + why));
+        List<GroupingKey> retired = visible();
+        List<GroupingKey> remaining = new ArrayList<>(judge.keysOf(request.job(), Optional.empty()));
+        remaining.removeAll(Set.copyOf(retired));
+        if (!retired.isEmpty() && request.staysExpected(view.rules().document(), retired, remaining)) {
+            warnings.add("a rule still expects the job, so it will be overdue; remove its schedule from the rules");
+        }
+        return warnings;
+    }
+}

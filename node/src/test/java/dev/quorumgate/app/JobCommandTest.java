@@ -1,0 +1,130 @@
+package dev.quorumgate.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.quorumgate.http.JobScene;
+import dev.quorumgate.http.TestServer;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Goal: {@code job list} has each fact of {@code /api/v2/jobs}, and the fields that it has always had. */
+@Tag("slow")
+class JobCommandTest {
+    private final JobScene scene;
+    private final TestServer server;
+
+    JobCommandTest() throws IOException {
+        scene = new JobScene(TestServer.with());
+        server = scene.server;
+    }
+
+    @AfterEach
+    void stop() {
+        scene.close();
+    }
+
+    private void backup() throws IOException {
+        for (int run = 0; run < 6; run++) {
+            scene.ago((9 - run) + "H").get("/ping/job/backup/db/silent?expected_every=1h&grace=5m");
+        }
+        for (int run = 0; run < 6; run++) {
+            scene.ago((9 - run) + "M").get("/ping/job/backup/db/flaky/" + (run % 2 == 0 ? 41 : 0));
+        }
+        scene.ago("2M").get("/ping/job/backup/db/flaky/start");
+        server.get("/ping/job/backup/db/broken/start");
+        scene.ago("1M").post("/ping/job/backup/db/broken/3?host=web-1", "disk <full> ä");
+    }
+
+    @Test
+    void onlyASingleJobHasChecksAndOutputs() throws IOException {
+        backup();
+        JsonNode job = scene.get("jobs?job=backup").at("/jobs/0");
+        assertThat(job.get("explanation").asText()).isNotEmpty();
+        assertThat(job.get("check_count").asInt()).isEqualTo(3);
+        assertThat(job.at("/last_failure/host").asText()).isEqualTo("web-1");
+        assertThat(job.get("checks").findValuesAsText("state")).startsWith("failing", "overdue");
+        assertThat(job.at("/checks/0/id").asText()).isEqualTo("{db=\"broken\",job=\"backup\"}");
+        assertThat(job.at("/checks/0/runs/0").toString())
+                .contains("\"host\":\"web-1\"", "\"output\":\"disk <full> ä\"");
+        assertThat(job.at("/checks/1/schedule").toString()).contains("\"grace_seconds\":300,\"grace_origin\":\"ping\"");
+        assertThat(job.at("/checks/2/flaky").asText()).contains("3 of the last 6");
+        assertThat(scene.job("backup").toString()).doesNotContain("\"checks\"", "\"output\"");
+
+        server.rules("rules: [{match: 'job=\"backup\"', expected_every: 1h}]");
+        assertThat(scene.job("backup").get("schedule").toString()).contains("\"rule\":1,\"grace_origin\":\"default\"");
+    }
+
+    /** This fails if the API gets a field whose name the command uses for something else. */
+    @Test
+    void theCommandHasEachFieldOfTheApi() throws IOException {
+        backup();
+        JsonNode list = new ObjectMapper()
+                .readTree(scene.command("job", "list", "-o", "json").out());
+        scene.get("jobs")
+                .fieldNames()
+                .forEachRemaining(name -> assertThat(list.has(name)).as(name).isTrue());
+        assertHasAll(list.at("/jobs/0"), scene.job("backup"));
+        JsonNode job = scene.cli("backup");
+        assertHasAll(job, scene.get("jobs?job=backup").at("/jobs/0"));
+
+        assertThat(job.fieldNames())
+                .toIterable()
+                .contains(
+                        "groups",
+                        "interval_seconds",
+                        "due_time",
+                        "failure",
+                        "failure_cause",
+                        "failure_group",
+                        "next_time",
+                        "cron",
+                        "timezone");
+        assertThat(job.get("last_output").asText()).isEqualTo("disk <full> ä");
+        assertThat(job.at("/overdue_groups/0/db").asText()).isEqualTo("silent");
+        assertThat(job.toString()).contains("running_since", "runs have failed", "exit code 41");
+    }
+
+    private static void assertHasAll(JsonNode printed, JsonNode api) {
+        api.fieldNames().forEachRemaining(name -> {
+            JsonNode value = printed.path(printed.has(name + "_details") ? name + "_details" : name);
+            if (name.equals("push_time")) {
+                assertThat(Instant.parse(value.asText()))
+                        .isEqualTo(Instant.parse(api.get(name).asText()).truncatedTo(ChronoUnit.MILLIS));
+            } else {
+                assertThat(value.toString()).as(name).isEqualTo(api.get(name).toString());
+            }
+        });
+    }
+
+    @Test
+    void oneJobIsShownWithItsChecksAndAdvice() throws IOException {
+        for (int hours = 12; hours > 4; hours--) {
+            scene.ago(hours + "H").put("/metrics/job/etl/zone/eu", "m 1\n");
+        }
+        JsonNode job = scene.cli("etl");
+        JobScene.Printed printed = scene.command("job", "list", "--job=etl");
+        assertThat(printed.out()).containsPattern("CHECK +STATE .*\n.job=\"etl\",zone=\"eu\". +overdue .*[.]_");
+        assertThat(printed.err())
+                .contains(job.get("explanation").asText(), "in a ping: ?expected_every=1h", "- match: ");
+    }
+
+    @Test
+    void aListOfLargeJobsIsComplete() throws IOException {
+        for (int job = 0; job < 5; job++) {
+            server.post(
+                    "/api/v2/push",
+                    "{\"pushes\":[{\"labels\":{\"job\":\"" + job + "x".repeat(400_000)
+                            + "\"},\"method\":\"PUT\",\"body\":\"m 1\\n\"}]}",
+                    "Content-Type: application/json");
+        }
+        JobScene.Printed printed = scene.command("job", "list", "-o", "json", "--limit=5");
+        assertThat(new ObjectMapper().readTree(printed.out()).findValues("check_count"))
+                .hasSize(5);
+    }
+}
