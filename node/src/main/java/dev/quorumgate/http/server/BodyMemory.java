@@ -123,9 +123,12 @@ public final class BodyMemory {
         }
 
         private boolean tryToGrow() {
+            // A body of unknown length only looks small, so it leaves room for those that are.
+            long smallMax = length == UNKNOWN ? bytesMax / 8 * 3 : bytesMax / 2;
+            long usedMax = length == UNKNOWN ? bytesMax / 16 * 15 : bytesMax;
             boolean fits = pool == growing
-                    && growing.bytes - own + wanted <= bytesMax / (isSmall() ? 2 : 4)
-                    && usedBytes() - own + wanted <= bytesMax;
+                    && growing.bytes - own + wanted <= (isSmall() ? smallMax : bytesMax / 4)
+                    && usedBytes() - own + wanted <= usedMax;
             if (fits) {
                 hold(growing, wanted);
             }

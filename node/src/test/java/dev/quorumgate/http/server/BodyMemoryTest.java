@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -57,6 +58,21 @@ class BodyMemoryTest {
         }
     }
 
+    @ParameterizedTest(name = "{0} MiB are reserved")
+    @ValueSource(longs = {0, 12})
+    void chunkedBodiesLeaveRoomForASmallOne(long reserved) {
+        BodyMemory memory = new BodyMemory(16 << 20, RequestBodies.Pace.DEFAULT);
+        List<BodyMemory.Share> shares =
+                Stream.generate(memory::share).limit(1000).toList();
+        assertThat(memory.share().growTo(reserved << 20, reserved << 20)).isDone();
+        assertThat(shares.stream().map(share -> share.growTo(0, BodyMemory.UNKNOWN)))
+                .anyMatch(room -> !room.isDone());
+
+        assertThat(memory.share().growTo(100_000, 100_000)).isDone();
+
+        shares.forEach(BodyMemory.Share::close);
+    }
+
     @Test
     void aNewBodyDoesNotWaitForEachStalledOne() throws IOException {
         try (TestServer server = TestServer.with().arrivingMemory(MEMORY).start()) {
@@ -78,7 +94,7 @@ class BodyMemoryTest {
                 .pace(Duration.ofSeconds(2), 1 << 30)
                 .idleTimeout(Duration.ofSeconds(2))
                 .start()) {
-            BodyMemory.Share other = occupy(server, MEMORY / 8 * 7);
+            BodyMemory.Share other = occupy(server, MEMORY / 16 * 13);
             RawConnection client = send(server, CHUNKED + CHUNK + "0\r\n\r\n");
             await().during(Duration.ofSeconds(3))
                     .until(() -> server.bodies.memory().paused() == 1 && server.queue.waiting() == 0);
