@@ -208,14 +208,17 @@ public final class HttpServer implements Closeable {
     /** Undoes a successful {@link #lendConnection}. */
     public synchronized void returnConnection() {
         leaveRoomFor(guests.decrementAndGet());
+        // Jetty looks at a new limit only when a connection comes or goes, so this reports one that has failed.
+        connectionLimit().onAccepting(null);
+        connectionLimit().onAcceptFailed(null, null);
     }
 
     private void leaveRoomFor(int guestCount) {
-        connectors
-                .get(0)
-                .getServer()
-                .getBean(NetworkConnectionLimit.class)
-                .setMaxNetworkConnectionCount(limits.connections().max() - placesOf(guestCount));
+        connectionLimit().setMaxNetworkConnectionCount(limits.connections().max() - placesOf(guestCount));
+    }
+
+    private NetworkConnectionLimit connectionLimit() {
+        return connectors.get(0).getServer().getBean(NetworkConnectionLimit.class);
     }
 
     /** A connection of gRPC takes as much memory as one with TLS. */
