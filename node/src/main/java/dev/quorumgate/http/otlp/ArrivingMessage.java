@@ -28,7 +28,7 @@ final class ArrivingMessage extends ServerStreamTracer {
     /** Longer than the timeout of any SDK. The time in the queue does not count. */
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    /** A call that has sent only its headers keeps a place in the queue. */
+    /** A call that has sent only its headers keeps a place in the queue, unless another request needs it. */
     private static final Duration PREFIX_TIMEOUT = Duration.ofSeconds(10);
 
     /** A message begins with a flag for compression, and its length. */
@@ -99,6 +99,7 @@ final class ArrivingMessage extends ServerStreamTracer {
 
     /** The future completes when the message has its memory, or with false if the call can only be refused. */
     CompletableFuture<Boolean> makeRoom() {
+        place.offerUntil(announced);
         return announced
                 .orTimeout(PREFIX_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                 .thenCompose(known -> {

@@ -6,10 +6,13 @@ import dev.quorumgate.gateway.request.Reason;
 import dev.quorumgate.gateway.request.RequestException;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -40,6 +43,10 @@ public final class PushQueue {
     private final long bytesMax;
     private final int waitingMax;
     private final Queue<Place> ready = new PriorityQueue<>(Comparator.comparingLong(place -> place.number));
+
+    /** What waiting requests still expect from their clients, with the oldest first. */
+    private final Set<CompletableFuture<?>> silent = new LinkedHashSet<>();
+
     private long arrivals;
     private int waiting;
     private long bufferedBytes;
@@ -103,17 +110,39 @@ public final class PushQueue {
          * @throws RequestException if there are too few of these
          */
         public void buffer(long earlyBytes) {
-            synchronized (PushQueue.this) {
-                long each = ServerLimits.Connections.PLAIN_BYTES;
-                if (earlyBytes > each) {
-                    if (waiting + (bufferedBytes + earlyBytes) / each > waitingMax) {
-                        isRefused = true;
-                        throw full(waiting - 1);
-                    }
-                    buffered = earlyBytes;
-                    bufferedBytes += buffered;
-                }
+            if (earlyBytes > ServerLimits.Connections.PLAIN_BYTES
+                    && !displaceSilentUntil(() -> tryToBuffer(earlyBytes))) {
+                isRefused = true;
+                throw full(waiting() - 1);
             }
+        }
+
+        private boolean tryToBuffer(long earlyBytes) {
+            boolean fits = waiting + (bufferedBytes + earlyBytes) / ServerLimits.Connections.PLAIN_BYTES <= waitingMax;
+            if (fits) {
+                buffered = earlyBytes;
+                bufferedBytes += buffered;
+            }
+            return fits;
+        }
+
+        private boolean tryToEnter() {
+            isRefused = waiting >= waitingMax;
+            waiting += isRefused ? 0 : 1;
+            number = arrivals++;
+            return !isRefused;
+        }
+
+        /** Offers this place to others until the client is heard. If one needs it, the future fails with {@link RequestException}. */
+        public void offerUntil(CompletableFuture<?> heard) {
+            synchronized (PushQueue.this) {
+                silent.add(heard);
+            }
+            Futures.whenDone(heard, (done, failure) -> {
+                synchronized (PushQueue.this) {
+                    silent.remove(heard);
+                }
+            });
         }
 
         private long bytesFor(long bodyBytes) {
@@ -129,12 +158,7 @@ public final class PushQueue {
          */
         public void enter(
                 CompletableFuture<Boolean> isAdmitted, Supplier<CompletableFuture<Boolean>> makeRoom, Runnable handle) {
-            synchronized (PushQueue.this) {
-                isRefused = waiting >= waitingMax;
-                waiting += isRefused ? 0 : 1;
-                number = arrivals++;
-            }
-            if (isRefused) {
+            if (!displaceSilentUntil(this::tryToEnter)) {
                 handle.run();
                 return;
             }
@@ -242,6 +266,22 @@ public final class PushQueue {
                 underWay += counts ? 1 : -1;
                 usedBytes += counts ? bytes : -bytes;
             }
+        }
+    }
+
+    /** Refuses silent requests until an attempt succeeds, and returns whether one did. Attempts hold the lock, and refusals do not. */
+    private boolean displaceSilentUntil(BooleanSupplier attempt) {
+        while (true) {
+            CompletableFuture<?> oldest;
+            synchronized (this) {
+                boolean fits = attempt.getAsBoolean();
+                if (fits || silent.isEmpty()) {
+                    return fits;
+                }
+                oldest = silent.iterator().next();
+                silent.remove(oldest);
+            }
+            oldest.completeExceptionally(full(waiting()));
         }
     }
 

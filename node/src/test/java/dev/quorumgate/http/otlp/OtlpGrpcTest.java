@@ -18,10 +18,13 @@ import dev.quorumgate.http.Bytes;
 import dev.quorumgate.http.RawConnection;
 import dev.quorumgate.http.TestServer;
 import io.grpc.ChannelCredentials;
+import io.grpc.ClientCall;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.stub.MetadataUtils;
@@ -38,6 +41,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -139,6 +143,38 @@ class OtlpGrpcTest {
             assertThat(export).succeedsWithin(Duration.ofMinutes(1));
             await().until(() -> server.queue.usedBytes() == 0);
         }
+    }
+
+    @Test
+    void silentCallsGiveTheirPlacesToOthers() throws IOException {
+        TestServer server = start(TestServer.with().oneAtATime(30));
+        var stub = stub(InsecureChannelCredentials.create());
+        stub.export(ROWS);
+        // The client would hold back the headers of a unary call.
+        var method = MetricsServiceGrpc.getExportMethod().toBuilder()
+                .setType(MethodDescriptor.MethodType.CLIENT_STREAMING)
+                .build();
+        CompletableFuture<Status> firstEnd = new CompletableFuture<>();
+        for (int i = 0; i < 30; i++) {
+            stub.getChannel()
+                    .newCall(method, stub.getCallOptions())
+                    .start(
+                            new ClientCall.Listener<>() {
+                                @Override
+                                public void onClose(Status status, Metadata trailers) {
+                                    firstEnd.complete(status);
+                                }
+                            },
+                            new Metadata());
+        }
+        await().until(() -> server.queue.waiting() == 30);
+        var large = ROWS.toBuilder();
+        large.getResourceMetricsBuilder(0).setSchemaUrl("x".repeat(100_000));
+
+        assertThat(server.put("/metrics/job/a", "m 1\n").status()).isEqualTo(200);
+        assertThat(stub.export(large.build()).hasPartialSuccess()).isFalse();
+
+        assertThat(firstEnd.join().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
     }
 
     @Test
