@@ -28,6 +28,9 @@ public final class HealthWatch implements Closeable {
     private static final Duration WRITE_MAX = Duration.ofSeconds(1);
     private static final Duration APPLY_MAX = Duration.ofSeconds(3);
 
+    /** Load alone makes the apply thread wait for the store. The probe then tests the disk of the store, and finds a bad one sooner. */
+    private static final Duration STORE_WAIT_MAX = Duration.ofSeconds(30);
+
     private final RaftNode node;
     private final AlarmBoard board;
     private final Supplier<Optional<Instant>> certificateEnd;
@@ -68,24 +71,32 @@ public final class HealthWatch implements Closeable {
         Configuration members = node.configuration();
         // A single node has no use for an early warning, so its idle disk may sleep.
         boolean isProbing = members.all().size() > 1 || rule.impairment().isPresent();
-        Duration ofProbe = isProbing ? disk.tick(progress.folder()) : Duration.ZERO;
+        Duration ofProbe = isProbing ? disk.tick(progress.awaitedStore().orElse(progress.folder())) : Duration.ZERO;
         Duration ofLog = writing.tick(progress.written());
         Duration diskWait = Collections.max(List.of(ofProbe, ofLog, writing.lastStep()));
         Optional<Impairment> ofLinks = links.tick(members);
         Duration applyWait = applying.tick(progress.applied());
-        rule.tick(ownFault(diskWait, applyWait).or(this::expiredCertificate).or(() -> ofLinks), members.voters());
+        rule.tick(
+                ownFault(progress, diskWait, applyWait)
+                        .or(this::expiredCertificate)
+                        .or(() -> ofLinks),
+                members.voters());
 
         Participation now = new Participation(rule.impairment(), rule.isAside(), links.unreachable(), diskWait);
         node.setParticipation(now);
         lasting = rule.isLasting() ? now : Participation.FULL;
     }
 
-    private Optional<Impairment> ownFault(Duration diskWait, Duration applyWait) {
+    static boolean isStuck(RaftProgress progress, Duration applyWait) {
+        return applyWait.compareTo(progress.awaitedStore().isPresent() ? STORE_WAIT_MAX : APPLY_MAX) >= 0;
+    }
+
+    private Optional<Impairment> ownFault(RaftProgress progress, Duration diskWait, Duration applyWait) {
         if (diskWait.compareTo(WRITE_MAX) >= 0) {
             return Optional.of(Impairment.forwardingPushes(
                     "its disk takes " + diskWait.toSeconds() + " s or more to confirm a write"));
         }
-        if (applyWait.compareTo(APPLY_MAX) >= 0) {
+        if (isStuck(progress, applyWait)) {
             return Optional.of(
                     Impairment.forwardingPushes("it has applied no log entry for " + applyWait.toSeconds() + " s"));
         }

@@ -161,7 +161,8 @@ final class RunningRaft implements Closeable {
         return new RaftProgress(
                 DataLayout.group(storage, division.groupId().getUuid().toString()),
                 new RaftProgress.Stage(written, division.lastIndex() > written),
-                new RaftProgress.Stage(applied, division.commitIndex() > applied && !stateMachine.isLoading()));
+                new RaftProgress.Stage(applied, division.commitIndex() > applied && !stateMachine.isLoading()),
+                stateMachine.snapshotWriter().awaitedStore());
     }
 
     /** Ratis measures only finished writes, so a disk that hangs would look fast without {@code diskWait}. */

@@ -11,6 +11,7 @@ import dev.quorumgate.storage.rocks.LiveStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -49,6 +50,7 @@ public final class SnapshotWriter {
     private volatile long rulesOfSnapshot;
 
     private volatile boolean hasFailed;
+    private volatile boolean isAwaited;
 
     /** @param isPaused whether Ratis is installing a snapshot from the leader, for which it replaces the folder of all snapshots */
     public SnapshotWriter(
@@ -193,12 +195,22 @@ public final class SnapshotWriter {
     /** For the apply thread: waits for the store if pushes come faster than it is written, so that the heap would fill. */
     public void limitStoreLag() {
         if (storeLag() > WAITING_LAG_BYTES) {
-            locked(() -> {
-                if (storeLag() > WAITING_LAG_BYTES) {
-                    updateStore();
-                }
-            });
+            isAwaited = true;
+            try {
+                locked(() -> {
+                    if (storeLag() > WAITING_LAG_BYTES) {
+                        updateStore();
+                    }
+                });
+            } finally {
+                isAwaited = false;
+            }
         }
+    }
+
+    /** The folder of the store, while the apply thread waits for it. */
+    public Optional<Path> awaitedStore() {
+        return isAwaited ? Optional.of(DataLayout.live(settings.storage())) : Optional.empty();
     }
 
     private long storeLag() {
