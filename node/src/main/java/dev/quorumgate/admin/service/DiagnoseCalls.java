@@ -97,9 +97,11 @@ final class DiagnoseCalls {
         List<CompletableFuture<DiagnoseReply.Reach>> reached = new ArrayList<>();
         for (Member member : admin.configuration().all()) {
             if (!request.getSkipReach() && !member.id().equals(admin.self().id())) {
-                reached.add(PortCheck.problem(member.raftAddress(), time)
+                reached.add(PortCheck.diagnose(member.raftAddress(), time)
                         .thenApply(problem -> reach(member, member.raftAddress())
-                                .setProblem(problem.orElse(""))
+                                .setProblem(problem.map(PortCheck.Problem::text).orElse(""))
+                                .setUnresolved(problem.filter(PortCheck.Problem::isUnresolved)
+                                        .isPresent())
                                 .build()));
                 reached.add(adminPort(member, time));
             }

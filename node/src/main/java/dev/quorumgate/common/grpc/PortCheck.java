@@ -12,6 +12,9 @@ import java.util.concurrent.TimeUnit;
 public final class PortCheck {
     private PortCheck() {}
 
+    /** Why there is no connection, and whether the lookup of the name is the cause. */
+    public record Problem(String text, boolean isUnresolved) {}
+
     /**
      * Why this machine cannot connect to the port; empty if it can.
      *
@@ -19,30 +22,35 @@ public final class PortCheck {
      * @param timeout for the DNS lookup, and as much for the connection
      */
     public static CompletableFuture<Optional<String>> problem(String address, Duration timeout) {
+        return diagnose(address, timeout).thenApply(problem -> problem.map(Problem::text));
+    }
+
+    /** Like {@link #problem}, with the kind of the problem. */
+    public static CompletableFuture<Optional<Problem>> diagnose(String address, Duration timeout) {
         return CompletableFuture.supplyAsync(() -> connect(address, timeout), task -> onThread(address, task))
                 .completeOnTimeout(
-                        Optional.of("the DNS lookup took longer than " + timeout.toMillis() + " ms"),
+                        Optional.of(new Problem("the DNS lookup took longer than " + timeout.toMillis() + " ms", true)),
                         2 * timeout.toMillis(),
                         TimeUnit.MILLISECONDS);
     }
 
-    private static Optional<String> connect(String address, Duration timeout) {
+    private static Optional<Problem> connect(String address, Duration timeout) {
         InetSocketAddress target;
         try {
             int colon = address.lastIndexOf(':');
             String host = address.substring(0, Math.max(0, colon)).replaceAll("[\\[\\]]", "");
             target = new InetSocketAddress(host, Integer.parseInt(address.substring(colon + 1)));
         } catch (IllegalArgumentException e) {
-            return Optional.of("'" + address + "' is not HOST:PORT");
+            return Optional.of(new Problem("'" + address + "' is not HOST:PORT", false));
         }
         if (target.isUnresolved()) {
-            return Optional.of("DNS cannot resolve '" + target.getHostString() + "'");
+            return Optional.of(new Problem("DNS cannot resolve '" + target.getHostString() + "'", true));
         }
         try (Socket socket = new Socket()) {
             socket.connect(target, Math.max(1, (int) timeout.toMillis()));
             return Optional.empty();
         } catch (IOException e) {
-            return Optional.of("no connection: " + e.getMessage());
+            return Optional.of(new Problem("no connection: " + e.getMessage(), false));
         }
     }
 

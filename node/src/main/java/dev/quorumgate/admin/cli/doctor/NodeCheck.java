@@ -72,7 +72,7 @@ final class NodeCheck {
                         "ports",
                         name + " to " + reach.getMember(),
                         reach.getAddress() + ": " + reach.getProblem(),
-                        reach.getProblem().contains("DNS")
+                        reach.getUnresolved()
                                 ? "repair the DNS of " + name
                                         + " before you restart it; until then, it uses the last good address"
                                 : "is " + reach.getMember() + " running, does it listen there, and do all firewalls "

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class NodeCheckTest {
@@ -52,6 +53,18 @@ class NodeCheckTest {
         List<String> found = check(reply);
 
         assertThat(found).filteredOn(each -> !each.startsWith("OK")).containsExactly(finding);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, no such name, repair the DNS", "false, No subject alternative DNS name, is n2 running"})
+    void blamesTheDnsOnlyForAFailedLookup(boolean isUnresolved, String problem, String advice) {
+        DiagnoseReply.Builder reply = healthy();
+        reply.getReachBuilder(0).setProblem(problem).setUnresolved(isUnresolved);
+        Findings findings = new Findings();
+
+        NodeCheck.run(reply.build(), NOW, new SilentMembers(StatusReply.getDefaultInstance()), findings);
+
+        assertThat(findings.all()).anyMatch(each -> each.advice().startsWith(advice));
     }
 
     private static Arguments trouble(String finding, Consumer<DiagnoseReply.Builder> trouble) {
