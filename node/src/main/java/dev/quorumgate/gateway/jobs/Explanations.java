@@ -5,6 +5,7 @@ import dev.quorumgate.gateway.schedule.Schedule;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
+import dev.quorumgate.state.rules.JobSettings;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -124,7 +125,7 @@ record Explanations(Verdict verdict) {
             return Optional.of(runLabels(
                     "Another host has succeeded since. If any host can do the work, say so.",
                     job,
-                    List.of(Failures.HOST)));
+                    List.of(JobSettings.HOST)));
         }
         long since = check.check().latest().latestNanos();
         return verdict.stateOf(check).rank() == Job.State.OK.rank()

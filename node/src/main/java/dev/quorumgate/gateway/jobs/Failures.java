@@ -2,6 +2,7 @@ package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
+import dev.quorumgate.state.rules.JobSettings;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -20,8 +21,6 @@ import java.util.stream.Stream;
 
 /** Decides which failures of a job still count. A check is judged by its own last run. Only a one-off depends on other checks. For one use. */
 final class Failures {
-    /** The name under which {@code run_labels} knows the host of a process. */
-    static final String HOST = "host_name";
 
     private static final int RECENT_RUNS = 10;
     private static final int RELAPSES_MIN = 3;
@@ -222,9 +221,12 @@ final class Failures {
         if (report.source() != Report.Source.PROCESS) {
             return "";
         }
-        return check.policy().runLabels().filter(names -> names.contains(HOST)).isPresent()
+        return check.policy()
+                        .runLabels()
+                        .filter(names -> names.contains(JobSettings.HOST))
+                        .isPresent()
                 ? ""
-                : CheckKey.lastingPart(new Label(HOST, report.host()));
+                : CheckKey.lastingPart(new Label(JobSettings.HOST, report.host()));
     }
 
     private static int failuresInARow(List<Report> runs) {

@@ -6,6 +6,7 @@ import dev.quorumgate.common.tree.Leaf;
 import dev.quorumgate.metrics.format.GoQuote;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricCursor;
+import dev.quorumgate.state.rules.JobSettings;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.LabelMatcher;
 import dev.quorumgate.state.select.Selection;
@@ -23,7 +24,7 @@ import java.util.stream.Collectors;
 /** Looks for the labels that a setting names. Each one that is missing gets the end of a sentence, with the labels that may be meant. */
 final class UnknownLabels {
     /** {@code run_labels} knows the host of an OTLP process under this name, although that is no grouping label. */
-    private static final String HOST = "host_name";
+    private static final String HOST = JobSettings.HOST;
 
     private static final int COMPARED_MAX = 50;
     private static final int NAMED_MAX = 10;

@@ -7,8 +7,12 @@ import dev.quorumgate.state.runs.Ledger;
 import dev.quorumgate.state.runs.RefusedGroups;
 import dev.quorumgate.state.runs.Run;
 import dev.quorumgate.state.runs.Runs;
+import dev.quorumgate.state.view.DeletedGroup;
+import dev.quorumgate.state.view.DeletedGroup.Place;
+import dev.quorumgate.state.view.DeletedGroup.Remains;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.Groups;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -17,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 /** Decides what becomes of the runs and the settings of a group that is deleted, expires or is retired. */
 record DeletedRuns(EntryContext entry) {
     private static final int FAILURES_ENDED_MAX = 500;
+
+    record Retired(Group group, Remains remains) {}
 
     /** Jobs delete their own groups by their paths. That ends a failure, but the next run is still expected. */
     void deletedByPath(GroupingKey key, @Nullable Group stored, Permissions client) {
@@ -64,8 +70,7 @@ record DeletedRuns(EntryContext entry) {
     }
 
     /** Forgets what the trash has taken over. The settings of the whole job end only with a key that can bring them back. */
-    void retired(Remains remains) {
-        GroupingKey key = remains.group().key();
+    void retired(GroupingKey key, Remains remains) {
         entry.history().forgetGone(key);
         entry.history().removed(key);
         if (remains.settingsOfJob().isPresent() && !hasCheck(key.job())) {
@@ -115,7 +120,7 @@ record DeletedRuns(EntryContext entry) {
 
     /** Returns what the trash needs to undo the retirement of a key; null if nothing is known about it. */
     @Nullable
-    Remains remainsOf(GroupingKey key, @Nullable Group stored) {
+    Retired retiring(GroupingKey key, @Nullable Group stored) {
         HistoryDelta history = entry.history();
         Group gone = history.gone(key);
         Optional<RefusedGroups.Entry> refusal =
@@ -126,19 +131,16 @@ record DeletedRuns(EntryContext entry) {
                 .filter(known -> stored != null
                         || (gone != null && isCheck(gone))
                         || known.key().equals(key));
-        if (stored != null) {
-            return new Remains(withTrashedMetrics(withRunsOf(gone, stored)), Remains.Place.STORED, refusal, ofJob);
+        if (stored == null && gone == null) {
+            return refusal.isEmpty() && ofJob.isEmpty()
+                    ? null
+                    : new Retired(
+                            trashed(key).orElseGet(() -> Group.empty(key, 0)),
+                            new Remains(Place.NOWHERE, refusal, ofJob));
         }
-        if (gone != null) {
-            return new Remains(
-                    withTrashedMetrics(gone),
-                    gone.isExpired() ? Remains.Place.EXPIRED : Remains.Place.DELETED,
-                    refusal,
-                    ofJob);
-        }
-        return refusal.isEmpty() && ofJob.isEmpty()
-                ? null
-                : new Remains(trashed(key).orElseGet(() -> Group.empty(key, 0)), Remains.Place.NOWHERE, refusal, ofJob);
+        Group group = stored != null ? withRunsOf(gone, stored) : Objects.requireNonNull(gone);
+        Place place = stored != null ? Place.STORED : group.isExpired() ? Place.EXPIRED : Place.DELETED;
+        return new Retired(withTrashedMetrics(group), new Remains(place, refusal, ofJob));
     }
 
     /** A refused push can create a group without taking over its runs. */
@@ -167,23 +169,23 @@ record DeletedRuns(EntryContext entry) {
 
     private Optional<Group> trashed(GroupingKey key) {
         return Optional.ofNullable(entry.trash().group(key))
-                .map(deleted -> Remains.unpack(deleted.group()).group())
+                .map(DeletedGroup::group)
                 .filter(Group::wasPushed);
     }
 
-    /** Returns a group for the trash. The settings of its whole job may end with it, and an undo has to bring them back. */
-    Group withSettingsOfJob(Group group) {
+    /** The settings of a whole job may end with a stored group, and an undo has to bring them back. */
+    Remains remainsOf(Group group) {
         Optional<Ledger.Description> ofJob =
                 entry.history().ledgers().of(group.key().job()).description();
         return ofJob.isPresent() && entry.format().keepsSettingsInGroups()
-                ? new Remains(group, Remains.Place.STORED, Optional.empty(), ofJob).pack()
-                : group;
+                ? new Remains(Place.STORED, Optional.empty(), ofJob)
+                : Remains.NONE;
     }
 
     /** Puts back all but a stored group. A later refusal stays. */
-    void restored(Remains remains) {
+    void restored(Group group, Remains remains) {
         HistoryDelta history = entry.history();
-        Group group = remains.group();
+
         switch (remains.place()) {
             case EXPIRED -> history.keepRuns(group.toBuilder().expired().build());
             case DELETED -> history.keepRuns(group);

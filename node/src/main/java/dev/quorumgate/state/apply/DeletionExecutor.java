@@ -13,6 +13,7 @@ import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.Selection;
 import dev.quorumgate.state.select.TooMuchToMatchException;
 import dev.quorumgate.state.view.Backlog;
+import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.EntryWork;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.LastSuccess;
@@ -251,13 +252,13 @@ final class DeletionExecutor {
 
     private void retire(GroupingKey key) {
         Group stored = delta.group(key);
-        Remains remains = runs.remainsOf(key, stored);
-        if (remains != null && remains.group().pushSequence() <= result.id()) {
-            addToTrash(remains.pack());
+        DeletedRuns.Retired retired = runs.retiring(key, stored);
+        if (retired != null && retired.group().pushSequence() <= result.id()) {
+            addToTrash(retired.group(), retired.remains());
             if (stored != null) {
                 delta.remove(stored);
             }
-            runs.retired(remains);
+            runs.retired(key, retired.remains());
         }
     }
 
@@ -275,15 +276,15 @@ final class DeletionExecutor {
     }
 
     private void moveToTrash(Group group) {
-        addToTrash(runs.withSettingsOfJob(group));
+        addToTrash(group, runs.remainsOf(group));
     }
 
-    private void addToTrash(Group group) {
+    private void addToTrash(Group group, DeletedGroup.Remains remains) {
         entry.history().deleted(group.key());
         if (group.isRenamed()) {
             entry.history().deleted(Totals.twinOf(group.key())); // an import knows it by that key
         }
-        result = result.plusOne(entry.trash().add(group, result.id()));
+        result = result.plusOne(entry.trash().add(group, remains, result.id()));
     }
 
     /** Applies the size of the trash, if the command has deleted more than this number of groups. */

@@ -71,18 +71,18 @@ final class RestoreExecutor {
         }
         entry.work().excuseEarlierWork();
         delta.names().limitComparisons(true);
-        Remains remains = Remains.unpack(deleted.group());
-        boolean wasStored = remains.place() == Remains.Place.STORED;
+
+        boolean wasStored = deleted.remains().place() == DeletedGroup.Place.STORED;
         Refusal refusal =
-                wasStored ? store(remains.group().toBuilder().key(target).build(), sequence) : null;
+                wasStored ? store(deleted.group().toBuilder().key(target).build(), sequence) : null;
         if (refusal != null) {
             return refusal.reason();
         }
         entry.trash().remove(deleted);
-        new DeletedRuns(entry).restored(remains);
-        if (!wasStored && remains.group().families().size() > 0) {
+        new DeletedRuns(entry).restored(deleted.group(), deleted.remains());
+        if (!wasStored && deleted.group().families().size() > 0) {
             // These metrics were in the trash before the group was retired.
-            entry.trash().add(remains.group(), caller.sequence());
+            entry.trash().add(deleted.group(), DeletedGroup.Remains.NONE, caller.sequence());
         } else if (!wasStored) {
             entry.history().removed(key);
         }

@@ -75,7 +75,7 @@ public final class TrashDelta {
      * @param deletion the sequence number of the command that began the deletion
      * @return false if the deletion has filled the trash, so that the group does not fit
      */
-    public boolean add(Group group, long deletion) {
+    public boolean add(Group group, DeletedGroup.Remains remains, long deletion) {
         DeletedGroup earlier = group(group.key());
         boolean hasLess =
                 !group.wasPushed() && earlier != null && earlier.group().wasPushed();
@@ -86,7 +86,7 @@ public final class TrashDelta {
         Group kept = hasLess ? Objects.requireNonNull(earlier).group() : group;
         Optional.ofNullable(trash.byKey().get(group.key())).ifPresent(this::remove);
         spendOn(kept);
-        DeletedGroup deleted = new DeletedGroup(kept, deletion, timeNanos);
+        DeletedGroup deleted = new DeletedGroup(kept, deletion, timeNanos, remains);
         boolean fits = deleted.bytes() <= roomFor(deletion);
         if (fits) {
             trash = trash.with(deleted);

@@ -20,6 +20,9 @@ public record JobSettings(
     public static final JobSettings NONE = new JobSettings(
             false, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
 
+    /** The run label that stands for the host of an OTLP process. */
+    public static final String HOST = "host_name";
+
     /** Withdraws the run labels. An empty list does not: it says that no label changes. */
     public static final List<String> DEFAULT_RUN_LABELS = List.of("");
 

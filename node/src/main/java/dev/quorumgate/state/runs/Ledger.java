@@ -61,7 +61,11 @@ public record Ledger(
     public record Description(JobSettings settings, GroupingKey key, String source, long sinceNanos) {
         private static final int OWN_BYTES = 400;
 
-        long bytes() {
+        public long hash() {
+            return Hash64.mix(Hash64.mix(settings.hash(), key.hash64()), sinceNanos + Hash64.of(source));
+        }
+
+        public long bytes() {
             return OWN_BYTES
                     + 2L * key.encoded().length
                     + settings.timing().map(timing -> timing.cron().length()).orElse(0);
@@ -173,12 +177,6 @@ public record Ledger(
         for (Open run : open) {
             hash = Hash64.mix(Hash64.mix(hash, run.id), run.dueNanos + run.result.position);
         }
-        return Hash64.mix(
-                hash,
-                description
-                        .map(known -> Hash64.mix(
-                                Hash64.mix(known.settings.hash(), known.key.hash64()),
-                                known.sinceNanos + Hash64.of(known.source)))
-                        .orElse(0L));
+        return Hash64.mix(hash, description.map(Description::hash).orElse(0L));
     }
 }

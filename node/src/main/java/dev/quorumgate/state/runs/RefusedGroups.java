@@ -36,7 +36,7 @@ public final class RefusedGroups {
             return nowNanos - refusal.timeNanos() > RETENTION.toNanos();
         }
 
-        private long hash() {
+        public long hash() {
             return Hash64.mix(Hash64.mix(key.hash64(), refusal.hash()), user);
         }
     }

@@ -3,7 +3,10 @@ package dev.quorumgate.state.view;
 import dev.quorumgate.metrics.model.FamilyMetadata;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
+import dev.quorumgate.state.runs.Ledger;
+import dev.quorumgate.state.runs.RefusedGroups;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A group in the {@link Trash}, or some series of a group.
@@ -11,12 +14,47 @@ import java.util.List;
  * @param deletion sequence number of the command that deleted it
  * @param deletedAtNanos Unix nanoseconds
  */
-public record DeletedGroup(Group group, long deletion, long deletedAtNanos) {
+public record DeletedGroup(Group group, long deletion, long deletedAtNanos, Remains remains) {
     private static final long GROUP_BYTES = 400;
     private static final long FAMILY_BYTES = 100;
 
     /** For each series of a large family, beside its labels and value. */
     public static final long SERIES_BYTES = 60;
+
+    /** Where the runs of a group were. The store has these names. */
+    public enum Place {
+        STORED,
+        EXPIRED,
+        DELETED,
+        NOWHERE
+    }
+
+    /**
+     * What an undo has to know besides the group, from format 9 on.
+     *
+     * @param settingsOfJob those that format 8 has stored for the whole job
+     */
+    public record Remains(
+            Place place, Optional<RefusedGroups.Entry> refusal, Optional<Ledger.Description> settingsOfJob) {
+        public static final Remains NONE = new Remains(Place.STORED, Optional.empty(), Optional.empty());
+
+        private long bytes() {
+            return (refusal.isPresent() ? Group.Failure.REASON_LENGTH_MAX : 0)
+                    + settingsOfJob.map(Ledger.Description::bytes).orElse(0L);
+        }
+
+        private long hash() {
+            return Hash64.mix(
+                    Hash64.mix(
+                            Hash64.of(place.name()),
+                            refusal.map(RefusedGroups.Entry::hash).orElse(0L)),
+                    settingsOfJob.map(Ledger.Description::hash).orElse(0L));
+        }
+    }
+
+    public DeletedGroup(Group group, long deletion, long deletedAtNanos) {
+        this(group, deletion, deletedAtNanos, Remains.NONE);
+    }
 
     /** Returns the families, sorted by name. */
     public List<GroupFamily> families() {
@@ -36,6 +74,7 @@ public record DeletedGroup(Group group, long deletion, long deletedAtNanos) {
     public long bytes() {
         // Not the length of the reason, whose text depends on the version.
         long bytes = GROUP_BYTES
+                + remains.bytes()
                 + group.runs().bytes()
                 + 2L * key().encoded().length
                 + (group.failure().timeNanos() == 0 ? 0 : Group.Failure.REASON_LENGTH_MAX);
@@ -57,6 +96,6 @@ public record DeletedGroup(Group group, long deletion, long deletedAtNanos) {
         for (GroupFamily held : families()) {
             hash = Hash64.mix(hash, held.hash(key()));
         }
-        return hash;
+        return remains.equals(Remains.NONE) ? hash : Hash64.mix(hash, remains.hash());
     }
 }

@@ -18,6 +18,7 @@ import dev.quorumgate.state.runs.RefusedGroups;
 import dev.quorumgate.state.runs.Run;
 import dev.quorumgate.state.runs.Runs;
 import dev.quorumgate.state.runs.StatedSettings;
+import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.storage.codec.PointsCodec;
 import dev.quorumgate.storage.codec.RulesCodec;
 import java.util.ArrayList;
@@ -176,6 +177,24 @@ final class RunRecords {
     static RefusedGroups.Entry refusedOf(GroupingKey key, byte[] value) throws InvalidProtocolBufferException {
         RefusedRecord record = RefusedRecord.parseFrom(value);
         return new RefusedGroups.Entry(key, runOf(record.getRefusal()), record.getUser());
+    }
+
+    static GroupRecord.Remains remains(DeletedGroup.Remains remains) {
+        GroupRecord.Remains.Builder record = GroupRecord.Remains.newBuilder()
+                .setPlace(remains.place().name())
+                .setLedger(ByteString.copyFrom(ledger(Ledger.EMPTY.with(remains.settingsOfJob()))));
+        remains.refusal().ifPresent(entry -> record.setRefusal(ByteString.copyFrom(refused(entry))));
+        return record.build();
+    }
+
+    static DeletedGroup.Remains remainsOf(GroupingKey key, GroupRecord.Remains record)
+            throws InvalidProtocolBufferException {
+        return new DeletedGroup.Remains(
+                DeletedGroup.Place.valueOf(record.getPlace()),
+                record.hasRefusal()
+                        ? Optional.of(refusedOf(key, record.getRefusal().toByteArray()))
+                        : Optional.empty(),
+                ledgerOf(record.getLedger().toByteArray()).description());
     }
 
     private static RunRecord run(Run run) {

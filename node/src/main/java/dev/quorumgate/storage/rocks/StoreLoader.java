@@ -157,9 +157,14 @@ public final class StoreLoader {
         }
     }
 
-    private static DeletedGroup deleted(GroupingKey key, GroupRecord record, FamilyRecords families) {
+    private static DeletedGroup deleted(GroupingKey key, GroupRecord record, FamilyRecords families)
+            throws IOException {
         Group group = StoreRecords.groupOf(key, record, GroupFamilies.of(families.finish()));
-        return new DeletedGroup(group, record.getDeletion(), record.getDeletedAtNanos());
+        return new DeletedGroup(
+                group,
+                record.getDeletion(),
+                record.getDeletedAtNanos(),
+                record.hasRemains() ? RunRecords.remainsOf(key, record.getRemains()) : DeletedGroup.Remains.NONE);
     }
 
     private void restoreOthers(ViewBuilder builder) throws IOException {

@@ -101,8 +101,11 @@ final class StoreRecords {
     }
 
     static byte[] deleted(DeletedGroup deleted) {
-        return groupRecord(deleted.group())
-                .setDeletion(deleted.deletion())
+        GroupRecord.Builder record = groupRecord(deleted.group());
+        if (!deleted.remains().equals(DeletedGroup.Remains.NONE)) {
+            record.setRemains(RunRecords.remains(deleted.remains()));
+        }
+        return record.setDeletion(deleted.deletion())
                 .setDeletedAtNanos(deleted.deletedAtNanos())
                 .build()
                 .toByteArray();

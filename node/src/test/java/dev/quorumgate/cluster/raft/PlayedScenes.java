@@ -45,6 +45,7 @@ final class PlayedScenes implements TestExecutionListener, LogTap.Listener {
             "http.push.JobSettingsTest",
             "http.push.PingTest",
             "http.query.JobRulesApiTest",
+            "http.query.RetireTest",
             "http.query.SeriesApiTest",
             "state.apply.StoreScene");
 

@@ -130,7 +130,12 @@ class CheckPatternsTest {
         assertThat(counts())
                 .containsExactly(
                         source == Source.REFUSAL ? 0 : count(nights, "XR"), count(nights, ".R"), count(nights, "D"));
-        // CLI
+        JsonNode listed = scene.cli("etl");
+        assertThat(listed.get("state").asText()).isEqualTo(state);
+        assertThat(marksOf(listed)).isEqualTo(marksOf(job));
+        assertThat(listed.get("checks").findValuesAsText("state"))
+                .contains(state)
+                .isEqualTo(job.get("checks").findValuesAsText("state"));
     }
 
     /** Returns what has happened in all nights. */
