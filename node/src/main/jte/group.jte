@@ -1,10 +1,11 @@
 @import dev.quorumgate.http.pages.view.Format
 @import dev.quorumgate.http.pages.view.Frame
 @import dev.quorumgate.http.pages.view.GroupView
+@import dev.quorumgate.http.pages.view.Links
 @param Frame frame
 @param GroupView group
 @template.layout(frame = frame, title = group.row().title(), content = @`
-<p class="crumb"><a href="groups">← All groups</a></p>
+<p class="crumb"><a href="groups">← All groups</a> · <a href="${Links.job(group.row().key().job())}">Its job</a></p>
 <div class="title">
 <h1>@template.labels(labels = group.row().labels(), most = 20000, search = "")</h1>
 @if(group.row().address().path().isPresent() && frame.mayDelete(group.row().key()))

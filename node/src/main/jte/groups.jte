@@ -18,10 +18,10 @@
 @template.jobtable(frame = frame, rows = page.jobs())
 @endif
 @if(page.jobs().size() == 1)
-@template.jobruns(frame = frame, row = page.jobs().get(0))
+<p class="note" data-key="job"><a href="${Links.job(page.jobs().get(0).job().name())}">Show the checks, runs and output of this job</a></p>
 @endif
 @if(page.jobCount() > page.jobs().size())
-<p class="note" data-key="more">and ${Format.count(page.jobCount() - page.jobs().size(), "more job")}</p>
+<p class="note" data-key="more"><a href="${Links.to("./", "q", filter.search(), "state", filter.isFailingOnly() ? "failing" : "")}">and ${Format.count(page.jobCount() - page.jobs().size(), "more job")}</a></p>
 @endif
 <div class="found" data-key="found">
 <p>

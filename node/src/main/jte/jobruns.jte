@@ -1,21 +1,35 @@
 @import dev.quorumgate.http.pages.view.Format
 @import dev.quorumgate.http.pages.view.Frame
+@import dev.quorumgate.http.pages.view.JobPage
 @import dev.quorumgate.http.pages.view.JobRow
+@import dev.quorumgate.http.pages.view.Strip
 @param Frame frame
-@param JobRow row
-@if(row.job().description().isPresent())
-!{var description = row.job().description().get();}
-<p class="note" data-key="description">A ping from <span class="mono">${description.source()}</span> stated <span class="mono">${row.settings()}</span> @template.time(frame = frame, time = Format.instant(description.sinceNanos())). A rule wins, and a ping with <span class="mono">schedule=none</span> withdraws this.</p>
-@endif
-@if(row.job().groups() == 0 && !row.job().runs().isEmpty())
-<p class="note" data-key="retire">This job has no groups. If it no longer exists, <a href="docs?page=docs/jobs.md#retire-a-job">retire it</a>.</p>
-@endif
-@if(!row.job().runs().isEmpty())
-<details class="more" data-key="runs" open><summary>Last runs, latest first</summary>
-<ol class="past">
-@for(var run : row.latestFirst())
-<li><span class="mono">${Format.second(run.time())}</span> <strong class="${run.result().word()}">${run.result().word()}</strong>@if(run.duration().isPresent()) after ${JobRow.durationOf(run)}@endif @if(run.group().isPresent())@template.labels(labels = JobRow.ownLabels(run.group().get()), most = 80)@endif ${Format.cut(run.reason(), 200)}</li>
+@param JobPage page
+!{var strip = page.strip();}
+<section data-key="runs">
+<h2>Runs@if(page.chosen().isPresent()) of ${page.chosen().get().title()}@endif <small>${strip.runsText()}@if(!strip.durationText().isEmpty()); ${strip.durationText()}@endif</small></h2>
+@if(strip.runs().isEmpty())
+<p class="empty">No run has been reported yet.</p>
+@else
+<table class="list history">
+<caption class="unseen">Runs, latest first</caption>
+<thead><tr><th scope="col">Time (<span data-zone>UTC</span>)</th><th scope="col">Result</th><th scope="col">Host</th><th scope="col" class="n">Duration</th><th scope="col">Cause and output</th></tr></thead>
+<tbody>
+!{var seen = new java.util.HashMap<String, Integer>();}
+@for(var run : strip.latestFirst())
+<%-- An open output stays with its run by this key, and two runs may have the same time. --%>
+<tr data-key="${Format.time(run.time())} ${seen.merge(Format.time(run.time()), 1, Integer::sum)}">
+<th scope="row">@template.local(time = run.time())</th>
+<td class="result-${run.result().word()}">${run.result().word()}</td>
+<td class="host">${JobRow.where(run.host(), run.group())}</td>
+<td class="n">${Strip.durationOf(run)}</td>
+<td class="cause">${Format.cut(Format.reason(run.reason()), 300)}@if(!run.output().isEmpty())<details class="more" data-key="output"><summary>Output</summary><pre class="reason">${run.output()}</pre></details>@endif</td>
+</tr>
 @endfor
-</ol>
-</details>
+</tbody>
+</table>
 @endif
+@if(page.olderOutput().isPresent())
+<details class="more" data-key="output"><summary>Output of the last failure, @template.time(frame = frame, time = Format.instant(page.olderOutput().get().timeNanos()))</summary><pre class="reason">${page.olderOutput().get().output()}</pre></details>
+@endif
+</section>

@@ -31,7 +31,8 @@
 <button type="button" id="theme" class="quiet" data-script hidden aria-label="Switch between light and dark">◐</button>
 </div>
 </div>
-<p id="health" class="${frame.health().mood()}" data-leader="${frame.health().hasLeader() ? "yes" : "no"}"><span class="dot ${frame.health().mood()}"></span><a href="${frame.clusterLink()}">${frame.health().sentence()}</a>
+<%-- Above jobs, a healthy cluster would be taken for healthy jobs. --%>
+<p id="health" class="${frame.health().mood()}" data-leader="${frame.health().hasLeader() ? "yes" : "no"}" hidden="${frame.tab() == Frame.Tab.JOBS && frame.health().mood().equals("fine")}"><span class="dot ${frame.health().mood()}"></span><a href="${frame.clusterLink()}">${frame.health().sentence()}</a>
 @if(!frame.health().nodes().isEmpty())
 <span class="online">Online:@for(var node : frame.health().nodes()) <a href="${node.href().orElse(null)}">${node.name()}</a>@endfor</span>
 @endif

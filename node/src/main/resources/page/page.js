@@ -1,4 +1,4 @@
-// Refreshes pages, opens groups in place, deletes, restores, copies, and changes the colours.
+// Refreshes pages, opens groups in place, deletes, retires, restores, copies, and changes the colours.
 // The server creates all content. This script only requests a page again and applies what has changed.
 
 import { morph } from "./morph.js";
@@ -35,6 +35,7 @@ async function fetched(address, known) {
   }
   const page = new DOMParser().parseFromString(await answer.text(), "text/html");
   if (!page.body.dataset.now) throw new Error(`A proxy answers in place of the node (${answer.status}).`);
+  localize(page);
   return { page, tag: answer.headers.get("ETag") };
 }
 
@@ -160,6 +161,32 @@ setInterval(() => {
   }
 }, 1000);
 
+// ---- Local time, which only the browser knows
+
+const LOCAL = new Intl.DateTimeFormat("en-GB", {
+  weekday: "short", day: "2-digit", month: "short", hour: "2-digit", minute: "2-digit", second: "2-digit",
+});
+
+function local(text) {
+  const time = new Date(text);
+  const part = Object.fromEntries(LOCAL.formatToParts(time).map(({ type, value }) => [type, value]));
+  const year = time.getFullYear() === new Date().getFullYear() ? "" : ` ${time.getFullYear()}`;
+  return `${part.weekday} ${part.day} ${part.month}${year}, ${part.hour}:${part.minute}:${part.second}`;
+}
+
+/** Runs before a page is applied, so that equal times are not touched. */
+function localize(page) {
+  for (const time of page.querySelectorAll("time.local")) time.textContent = local(time.dateTime);
+  for (const title of page.querySelectorAll(".strip title")) title.textContent = title.textContent.replace(/^\S+Z/, local);
+  for (const zone of page.querySelectorAll("[data-zone]")) zone.textContent = LOCAL.resolvedOptions().timeZone;
+}
+
+// A cell that is cut shows its whole text under the pointer.
+document.addEventListener("pointerover", (event) => {
+  const cell = event.target.closest(".lines > tbody > tr > *");
+  if (cell && cell.scrollWidth > cell.clientWidth) cell.title = shownText(cell);
+});
+
 // ---- Searching while it is typed
 
 const heard = document.getElementById("heard"); // what was found, for screen readers
@@ -280,7 +307,7 @@ const refreshOpened = (hasChanged) =>
 
 // ---- Deleting and restoring
 
-/** Sends a change, shows its effect, and returns the answer. `done` is "deleted" or "restored". */
+/** Sends a change, shows its effect, and returns the answer. `done` is "deleted", "retired" or "restored". */
 async function change(method, address, done) {
   // Without a leader, the node would hold the request until it times out. Any page shows that at once, and this one needs no admin right.
   const { page } = await fetched("docs").catch((failure) => {
@@ -339,6 +366,26 @@ function deleteAll(button) {
       throw failure;
     }
   });
+}
+
+function retire(button) {
+  const address = button.dataset.retire;
+  const parameters = new URL(at(address)).searchParams;
+  const what = parameters.has("check") ? "check" : "job";
+  const subject = parameters.get("check") ?? parameters.get("job");
+  const text = "Its groups, runs and settings move to the trash, and its alerts end. It returns if it reports again, and stays if a rule expects it.";
+  confirmed(() => ({ action: `Retire this ${what}`, subject, text }), async () => {
+    const result = await change("POST", address, "retired");
+    const warnings = (result.warnings ?? []).map((warning) => ` Warning: ${warning.replace(/\.?$/, ".")}`);
+    const [lost, toTrash] = undo(result);
+    return [`The ${what} was retired.`, ...warnings, lost, result.deletion ? undoButton(result.deletion) : toTrash];
+  });
+}
+
+function undoButton(deletion) {
+  const button = Object.assign(document.createElement("button"), { type: "button", textContent: "Undo" });
+  button.dataset.restore = `api/v2/trash/restore?deletion=${deletion}`;
+  return button;
 }
 
 const SERIES_RETURN = "The rest of the group stays. A series returns if it is pushed again, and a total then starts from zero.";
@@ -445,6 +492,7 @@ document.addEventListener("click", (event) => {
   else if (button.hasAttribute("data-delete-all")) deleteAll(button);
   else if (button.hasAttribute("data-delete-metric")) deleteMetric(button);
   else if (button.hasAttribute("data-delete-series")) deleteOneSeries(button);
+  else if (button.hasAttribute("data-retire")) retire(button);
   else if (button.hasAttribute("data-restore")) restoreOne(button);
   else if (button.hasAttribute("data-restore-all")) restoreAll(button);
   else if (button.hasAttribute("data-copy")) copy(button);
@@ -474,6 +522,7 @@ function prepare(part) {
   }
 }
 
+localize(document);
 prepare(document);
 for (const [key, parts] of JSON.parse(sessionStorage.getItem(OPENED_KEY) || "[]")) open(key, parts);
 document.documentElement.dataset.ready = "";

@@ -279,6 +279,7 @@ public final class NodeApi {
         PageRoutes pages = new PageRoutes(views, reads, node.info(), node.cluster(), web, settings.names());
 
         routes.get("/", pages::first, Counted.as("status"));
+        routes.get("/job", pages::job, Counted.as("job"));
         routes.get("/groups", pages::groups, Counted.as("groups"));
         routes.get("/group", pages::group, Counted.as("group"));
         routes.get("/group.txt", pages::text, Counted.as("group"));

@@ -73,7 +73,7 @@ class BrowserTest {
         TestCluster cluster = run.cluster().start();
         SampleGroups.pushTo(cluster.leader().gateway());
         Browser browser = Browser.open(run);
-        browser.go(cluster.followers().get(0).gateway().url() + "/?q=etl-orders+batch-01");
+        browser.go(cluster.followers().get(0).gateway().url() + "/groups?q=etl-orders+batch-01");
         browser.awaitScript();
 
         browser.click("tr.group:first-of-type [data-open]");
@@ -108,7 +108,7 @@ class BrowserTest {
             pusher.push("/job/report/i/" + i, "m 1\n");
         }
         Browser browser = Browser.open(run);
-        browser.go(cluster.followers().get(0).gateway().url() + "/?q=" + encoded("job=\"etl\""));
+        browser.go(cluster.followers().get(0).gateway().url() + "/groups?q=" + encoded("job=\"etl\""));
         browser.awaitScript();
 
         browser.click("tr.group:first-of-type [data-delete]");
@@ -274,12 +274,12 @@ class BrowserTest {
         gateway.push("/job/a", "m 1\n");
         gateway.push("/job/b", "n 1\n");
         Browser browser = Browser.open(run);
-        browser.go(gateway.url() + "/?q=job=a");
+        browser.go(gateway.url() + "/groups?q=job=a");
         browser.awaitScript();
         browser.click("[data-open]");
         browser.awaitCount(".opening details[data-key=m]", 1);
 
-        browser.go(gateway.url() + "/?q=job=b");
+        browser.go(gateway.url() + "/groups?q=job=b");
         browser.awaitScript();
         browser.click("[data-open]");
         browser.awaitCount(".opening details[data-key=n]", 1);
@@ -329,6 +329,8 @@ class BrowserTest {
                     "/",
                     "/groups",
                     "/?q=backup",
+                    "/job?name=backup",
+                    "/job?name=nobody",
                     "/?q=x%3D",
                     "/group?job=backup-files&zone=eu",
                     "/group?job=etl-orders&instance=batch-01",

@@ -10,6 +10,8 @@ import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.programs.Browser;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.ZoneId;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,19 +34,21 @@ class JobPagesTest {
         assertThat(browser.text(".jobs"))
                 .containsSubsequence(
                         "typo",
-                        "rows many",
                         "failing",
+                        "rows many",
                         "backup",
                         "failing",
                         "invoices",
-                        "Did not run.",
                         "overdue",
+                        "learned",
+                        "Did not run.",
                         "every 24 h",
                         "cleanup",
                         "ok");
         browser.click(".states .failing");
         browser.awaitCount("tr.job", 2);
         browser.click("tr.job:nth-child(2) .job-name");
+        browser.click(".actions a");
         browser.await("#rows", "backup_bytes 85.5 GiB");
         browser.click(".found a.bad");
         browser.awaitCount("tr.group", 1);
@@ -71,21 +75,27 @@ class JobPagesTest {
 
         assertThat(browser.text(".jobs"))
                 .containsSubsequence(
-                        "sync-prices",
-                        "sync_success is 0",
-                        "borg",
-                        "exit code 2",
-                        "13 ok, 2 failed",
-                        "db-dump",
-                        "Did not run.",
-                        "14 ok, 1 missed")
+                        "sync-prices", "sync_success is 0", "borg", "exit code 2", "db-dump", "Did not run.")
                 .containsSubsequence("updates", "1 of 6 overdue", "web-4")
                 .containsSubsequence("report", "took 48 min, up from")
                 .doesNotContain("Insufficient free space");
+        browser.timeZone("Asia/Tokyo");
+        browser.click(".job-name[href$=borg]");
+        browser.await(".verdict", "Insufficient free space");
+        browser.await(".history", "Asia/Tokyo");
+        browser.await("[data-key=runs]", "13 ok, 2 failed");
+        assertThat(browser.text(".history time"))
+                .contains(Instant.parse(browser.attribute(".history time", "datetime"))
+                        .atZone(ZoneId.of("Asia/Tokyo"))
+                        .toLocalTime()
+                        .toString());
         browser.click("[data-key=output] summary");
-        browser.await(".jobs", "Insufficient free space");
+        browser.point(".brand");
+        gateway.get("/ping/job/borg/0");
+        browser.await("h1", "ok");
+        browser.await(".history", "Insufficient free space");
 
-        for (String page : List.of("/", "/rules", "/group?job=db-dump")) {
+        for (String page : List.of("/", "/job?name=sync-prices", "/job?name=updates", "/rules", "/group?job=db-dump")) {
             browser.asPhone(700);
             browser.go(gateway.url() + page);
             assertThat(browser.run("return document.documentElement.scrollWidth <= innerWidth"))
@@ -101,6 +111,43 @@ class JobPagesTest {
     }
 
     @Test
+    void fifteenFailingJobsFitAScreen(TestRun run) throws Exception {
+        Gateway gateway = run.cluster().nodes(1).start().leader().gateway();
+        for (int i = 1; i <= 15; i++) {
+            gateway.send("POST", "/ping/job/" + "long-name-".repeat(i) + "/instance/web-" + i + "/1", "disk full");
+        }
+        Browser browser = open(run, gateway, "/");
+        String rows = "const rows = [...document.querySelectorAll('tr.job')].map(row => row.getBoundingClientRect());";
+
+        assertThat(browser.run(rows + "return rows[14].bottom < 650")).isEqualTo(true);
+        assertThat(browser.run(rows + "return new Set(rows.map(row => row.height)).size"))
+                .isEqualTo(1L);
+        assertThat(browser.text()).doesNotContain("Healthy");
+    }
+
+    @Test
+    void retiresACheckAndAJobAndUndoesThat(TestRun run) throws Exception {
+        Gateway gateway = run.cluster().nodes(1).start().leader().gateway();
+        gateway.get("/ping/job/backup/instance/new/0?expected_every=1d");
+        gateway.get("/ping/job/backup/instance/old/1");
+        Browser browser = open(run, gateway, "/job?name=backup");
+
+        browser.click("tr.check [data-retire]");
+        browser.await("dialog .subject", "instance=\"old\"");
+        browser.click("dialog .sure");
+        browser.await("#toast", "The check was retired.");
+        browser.await("h1", "ok");
+        browser.click(".actions [data-retire]");
+        browser.click("dialog .sure");
+        browser.await("#toast", "The job was retired.");
+        browser.await("h1", "No such job");
+        browser.click("#toast button");
+        browser.await("#toast", "1 group restored.");
+
+        assertThat(browser.text(".checks")).contains("instance=new", "every 1d").doesNotContain("instance=old");
+    }
+
+    @Test
     void findsDeletesAndRestoresThreeHundredGroups(TestRun run) throws Exception {
         TestCluster cluster = SampleJobs.start(run, run.cluster().nodes(1), 600);
         cluster.cli().applyRules("access: [{user: '*', may: [scrape, delete]}]");
@@ -109,6 +156,8 @@ class JobPagesTest {
         Browser browser = open(run, gateway, "/");
 
         browser.retype("#q", "instance=web-17");
+        browser.await(".found", "3 jobs found");
+        browser.click("#to-groups");
         browser.await(".found", "3 of 604");
         browser.click("#rows a.label[href$=cleanup]");
         browser.await(".found", "1 of 604");

@@ -43,7 +43,8 @@ final class Screenshots {
             SampleGroups.pushTo(cluster.leader().gateway());
             shown.gateway().send("DELETE", "/api/v2/groups?search=job=~etl-(customers%7Cinvoices)", "");
             screenshots.take("jobs", url + "/", "tr.job");
-            screenshots.take("job", url + "/groups?q=job=backup", "tr.group");
+            screenshots.take("job", url + "/job?name=borg", "tr.check");
+            screenshots.take("checks", url + "/job?name=updates", "tr.check");
             screenshots.take("groups", url + "/groups", "tr.group");
             screenshots.take("refused", url + "/refused", ".refused");
             screenshots.take("trash", url + "/trash", ".trash");
@@ -68,7 +69,7 @@ final class Screenshots {
                     .gateway();
             Screenshots screenshots = new Screenshots(Browser.open(run), folder);
             screenshots.take("large", gateway.url() + "/", "tr.job");
-            screenshots.take("large-search", gateway.url() + "/?q=instance=web-17", "tr.group");
+            screenshots.take("large-search", gateway.url() + "/groups?q=instance=web-17", "tr.group");
             gateway.send("PUT", "/api/v1/admin/wipe", "");
             screenshots.take("first", gateway.url() + "/", ".first");
         }
@@ -98,13 +99,13 @@ final class Screenshots {
         for (String theme : List.of("light", "dark")) {
             browser.asDesktop(1100);
             browser.theme(theme);
-            browser.go(url + "/?q=etl");
+            browser.go(url + "/groups?q=etl");
             browser.awaitScript();
             browser.click("tr.group:nth-of-type(2) [data-open]");
             browser.await(".opening", "job_rows_total");
             browser.picture(folder.resolve("opened-desktop-" + theme + ".png"));
             browser.click("tr.group:nth-of-type(2) [data-open]");
-            browser.go(url + "/?q=job%3D~%22etl.*%22");
+            browser.go(url + "/groups?q=job%3D~%22etl.*%22");
             browser.awaitScript();
             browser.click("[data-delete-all]");
             browser.awaitCount("dialog[open]", 1);

@@ -12,11 +12,13 @@ import java.util.Set;
 
 /** Judges the jobs and groups of a view at one moment. The result depends on nothing else, so all nodes agree. For one thread. */
 public final class JobJudge {
+    private final Groups view;
     private final JobReader reader;
     private final Instant now;
 
     /** @param view has only the groups that the client may scrape */
     public JobJudge(Groups view, Permissions client, Instant now) {
+        this.view = view;
         this.reader = new JobReader(view, client, now);
         this.now = now;
     }
@@ -69,6 +71,14 @@ public final class JobJudge {
 
     Verdict verdict(String job) {
         return new Verdict(reader.read(job), now);
+    }
+
+    public Groups view() {
+        return view;
+    }
+
+    public boolean maySee(GroupingKey key) {
+        return reader.maySee(key);
     }
 
     JobReader reader() {

@@ -6,6 +6,7 @@ import dev.quorumgate.metrics.model.Label;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** The path of a group in the push API, after {@code /metrics}, and in {@code /api/v2/groups}. */
 public final class GroupPath {
@@ -28,6 +29,11 @@ public final class GroupPath {
      * @return empty if no path leads to the group by these rules: it was pushed with UTF-8 names, which are turned off now
      */
     public static Optional<String> of(GroupingKey key, NameRules rules) {
+        return of(key, rules, any -> Optional.empty());
+    }
+
+    /** The same, with placeholders for some values. They are not encoded. */
+    public static Optional<String> of(GroupingKey key, NameRules rules, Function<Label, Optional<String>> placeholder) {
         GroupPath path = new GroupPath();
         path.append(GroupingKey.JOB, key.job());
         for (Label label : key.labels()) {
@@ -35,7 +41,16 @@ public final class GroupPath {
                 return Optional.empty();
             }
             if (!label.name().equals(GroupingKey.JOB)) {
-                path.append(written(label.name(), rules), label.value());
+                String name = written(label.name(), rules);
+                placeholder
+                        .apply(label)
+                        .ifPresentOrElse(
+                                text -> path.path
+                                        .append('/')
+                                        .append(name)
+                                        .append('/')
+                                        .append(text),
+                                () -> path.append(name, label.value()));
             }
         }
         return Optional.of(path.path.toString());

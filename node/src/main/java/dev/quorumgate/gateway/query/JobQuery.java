@@ -3,7 +3,9 @@ package dev.quorumgate.gateway.query;
 import dev.quorumgate.gateway.jobs.Job;
 import dev.quorumgate.gateway.jobs.JobJudge;
 import dev.quorumgate.gateway.jobs.JobList;
+import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.state.select.InvalidParameterException;
+import dev.quorumgate.state.select.TooMuchToMatchException;
 import java.util.Optional;
 
 /**
@@ -11,17 +13,18 @@ import java.util.Optional;
  *
  * @param job name of the only job; empty for all
  */
-public record JobQuery(String job, Optional<Job.State> state, long offset, long limit) {
+public record JobQuery(String job, Search search, Optional<Job.State> state, long offset, long limit) {
     private static final int LIMIT_DEFAULT = 100;
     private static final int LIMIT_MAX = 1000;
 
     public static String[] parameters() {
-        return new String[] {"job", "state", "offset", "limit"};
+        return new String[] {"job", Search.PARAMETER, "state", "offset", "limit"};
     }
 
     public static JobQuery of(Parameters parameters) throws InvalidParameterException {
         return new JobQuery(
                 parameters.one("job").orElse(""),
+                Search.of(parameters),
                 parameters.word("state", Job.State.class),
                 parameters.number("offset", 0, Integer.MAX_VALUE).orElse(0),
                 parameters.number("limit", 1, LIMIT_MAX).orElse(LIMIT_DEFAULT));
@@ -29,6 +32,11 @@ public record JobQuery(String job, Optional<Job.State> state, long offset, long 
 
     /** Returns the selected jobs of all pages. */
     public JobList jobs(JobJudge judge) {
-        return JobList.of(judge, name -> job.isEmpty() || job.equals(name)).in(state);
+        try {
+            return JobList.of(judge, JobSearch.names(search, judge).and(name -> job.isEmpty() || job.equals(name)))
+                    .in(state);
+        } catch (TooMuchToMatchException | InvalidParameterException e) {
+            throw RequestException.invalid(Search.PARAMETER, String.valueOf(e.getMessage()));
+        }
     }
 }

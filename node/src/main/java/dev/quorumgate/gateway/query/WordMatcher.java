@@ -19,8 +19,13 @@ final class WordMatcher {
 
     /** Returns whether the group has all words. */
     boolean matches(Group group) {
+        return matches(group, group.key().labels());
+    }
+
+    /** The same with other grouping labels. */
+    boolean matches(Group group, List<Label> labels) {
         for (String word : words) {
-            if (!isIn(word, group.key()) && !isInFamilies(word, group)) {
+            if (!isIn(word, labels) && !isInFamilies(word, group)) {
                 return false;
             }
         }
@@ -28,11 +33,11 @@ final class WordMatcher {
     }
 
     boolean matches(GroupingKey key) {
-        return words.stream().allMatch(word -> isIn(word, key));
+        return words.stream().allMatch(word -> isIn(word, key.labels()));
     }
 
-    private static boolean isIn(String word, GroupingKey key) {
-        for (Label label : key.labels()) {
+    private static boolean isIn(String word, List<Label> labels) {
+        for (Label label : labels) {
             if (isIn(word, label.value())) {
                 return true;
             }

@@ -4,6 +4,7 @@ import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.gateway.jobs.JobList;
 import dev.quorumgate.gateway.query.GroupQuery;
 import dev.quorumgate.gateway.query.JobQuery;
+import dev.quorumgate.gateway.query.JobSearch;
 import dev.quorumgate.gateway.query.Parameters;
 import dev.quorumgate.gateway.query.Search;
 import dev.quorumgate.gateway.query.TrashQuery;
@@ -53,14 +54,16 @@ final class ListPages {
         }
     }
 
-    /** Whether a request for the first page searches or sorts, which shows groups. */
+    /** Whether a request for the first page has a parameter that only the list of groups knows. */
     static boolean asksForGroups(Context ctx) {
-        return !search(ctx).isEmpty() || !given(ctx, "sort", "order", "cursor").isEmpty();
+        return !given(ctx, "failing", "sort", "order", "cursor").isEmpty();
     }
 
-    void jobs(Context ctx, Frame frame, PageData data) throws IOException, InvalidParameterException {
+    void jobs(Context ctx, Frame frame, PageData data)
+            throws IOException, InvalidParameterException, TooMuchToMatchException {
         JobQuery query = JobQuery.of(parameters(ctx, "state", "offset"));
-        JobsPage page = JobsPage.of(JobList.of(data.judge(), any -> true), query, data.groups());
+        JobList found = JobList.of(data.judge(), JobSearch.names(Search.of(search(ctx)), data.judge()));
+        JobsPage page = JobsPage.of(found, search(ctx), query, data);
         if (!PageAnswer.isKnown(ctx, frame, data, List.of(page))) {
             PageAnswer.send(ctx, 200, Pages.jobs(frame, page, web.telemetryPath()));
         }

@@ -13,6 +13,7 @@ import dev.quorumgate.gateway.telemetry.NodeInfo;
 import dev.quorumgate.http.json.GroupsV2;
 import dev.quorumgate.http.pages.view.ClusterPage;
 import dev.quorumgate.http.pages.view.Frame;
+import dev.quorumgate.http.pages.view.JobPage;
 import dev.quorumgate.http.pages.view.ManualPage;
 import dev.quorumgate.http.pages.view.Pages;
 import dev.quorumgate.http.pages.view.StatusPage;
@@ -61,7 +62,7 @@ public final class PageRoutes {
         this.names = names;
     }
 
-    /** The first page lists jobs, unless the request searches or sorts groups. */
+    /** The first page lists jobs, unless the request sorts groups. */
     public void first(Context ctx) {
         if (ListPages.asksForGroups(ctx)) {
             groups(ctx);
@@ -106,6 +107,25 @@ public final class PageRoutes {
 
     private void list(Context ctx, Frame.Tab tab, ListPages.Page page) {
         render(ctx, seen -> ListPages.send(page, ctx, views.frame(ctx, tab, seen), seen.data()));
+    }
+
+    public void job(Context ctx) {
+        String name = parameter(ctx, "name", "");
+        String check = parameter(ctx, "check", "");
+        render(ctx, seen -> {
+            Frame frame = views.frame(ctx, Frame.Tab.JOBS, seen);
+            Optional<JobPage> page =
+                    seen.data().judge().job(name).map(job -> JobPage.of(job, check, seen.data(), frame, names));
+            if (page.isEmpty()) {
+                PageAnswer.send(ctx, 404, Pages.noJob(frame, name));
+            } else if (!PageAnswer.isKnown(ctx, frame, seen.data(), List.of(page.get()))) {
+                PageAnswer.send(ctx, 200, Pages.job(frame, page.get()));
+            }
+        });
+    }
+
+    private static String parameter(Context ctx, String name, String fallback) {
+        return QueryParameters.all(ctx).getOrDefault(name, List.of(fallback)).get(0);
     }
 
     public void group(Context ctx) {
@@ -179,9 +199,7 @@ public final class PageRoutes {
     }
 
     public void manual(Context ctx) {
-        String name = QueryParameters.all(ctx)
-                .getOrDefault("page", List.of(ManualPage.FIRST))
-                .get(0);
+        String name = parameter(ctx, "page", ManualPage.FIRST);
         render(ctx, seen -> {
             Frame frame = views.frame(ctx, Frame.Tab.DOCS, seen);
             Optional<ManualPage> page = ManualPage.of(name);

@@ -72,6 +72,7 @@ class AccessTest {
                 "/",
                 "/groups",
                 "/groups?q=shared",
+                "/?q=shared",
                 "/refused",
                 "/trash",
                 "/api/v1/metrics",
@@ -259,10 +260,11 @@ class AccessTest {
 
     @Test
     void pagesOfferOnlyPermittedActions() throws IOException {
-        for (String path : List.of("/groups", "/group?job=etl-1&zone=eu", "/trash")) {
-            assertThat(server.get(path, as("etl")).text()).containsPattern("data-(delete|restore)");
+        for (String path : List.of("/groups", "/group?job=etl-1&zone=eu", "/job?name=etl-1", "/trash")) {
+            assertThat(server.get(path, as("etl")).text()).containsPattern("data-(delete|restore|retire)");
             assertThat(server.get(path, as("prometheus")).text())
-                    .doesNotContain("data-delete", "data-restore", "href=\"status\"", "href=\"cluster\"");
+                    .doesNotContain(
+                            "data-delete", "data-restore", "data-retire", "href=\"status\"", "href=\"cluster\"");
         }
     }
 

@@ -93,7 +93,7 @@ class PagesTest extends SharedServer {
         server.put("/metrics/job/etl-b", "m 1\n");
         server.put("/metrics/job/report/zone/us", "m 1\n");
 
-        Reply reply = server.get("/?q=" + encoded(search));
+        Reply reply = server.get("/groups?q=" + encoded(search));
 
         assertThat(reply.status()).isEqualTo(200);
         assertThat(reply.text()).contains("<strong id=\"total\">" + count + "</strong> of 3 groups match");
@@ -142,10 +142,10 @@ class PagesTest extends SharedServer {
     void offersToDeleteWhatASearchFinds() throws IOException {
         server.put("/metrics/job/etl-a/zone/etl", "m 1\n");
 
-        assertThat(server.get("/?q=etl").text())
+        assertThat(server.get("/groups?q=etl").text())
                 .contains(
                         "data-delete-all=\"api/v2/groups?search=etl&amp;all=true\" data-count=\"1\">Delete this group…");
-        assertThat(server.get("/?q=" + encoded("job!=\"\"")).text())
+        assertThat(server.get("/groups?q=" + encoded("job!=\"\"")).text())
                 .doesNotContain("data-delete-all")
                 .contains("--web.enable-admin-api");
         assertThat(server.get("/groups").text()).doesNotContain("data-delete-all");
@@ -180,7 +180,8 @@ class PagesTest extends SharedServer {
         String query =
                 list.replaceFirst("(?s).*href=\"(group\\?[^\"]*)\".*", "$1").replace("&amp;", "&");
         String group = server.get("/" + query).text();
-        String searched = server.get("/?q=" + encoded(Search.quoted(hostile))).text();
+        String searched =
+                server.get("/groups?q=" + encoded(Search.quoted(hostile))).text();
 
         for (String page : List.of(list, group, searched)) {
             assertThat(page)
@@ -530,7 +531,18 @@ class PagesTest extends SharedServer {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"/", "/groups", "/refused", "/trash", "/docs", "/cluster", "/status", "/group?job=a"})
+    @ValueSource(
+            strings = {
+                "/",
+                "/groups",
+                "/refused",
+                "/trash",
+                "/docs",
+                "/cluster",
+                "/status",
+                "/group?job=a",
+                "/job?name=a"
+            })
     void hasRelativeLinksAlone(String target) throws IOException {
         try (TestServer prefixed = TestServer.with().routePrefix("/pg").start()) {
             prefixed.put("/pg/metrics/job/a", "m 1\n");

@@ -181,8 +181,8 @@ class HardJobsTest {
         }
 
         assertThat(scene.strip("hosts")).isEqualTo("ok missed ok missed missed");
-        assertThat(server.get("/groups?q=job%3D%22hosts%22").text())
-                .containsPattern("<li>.*missed(?s:.*)1 of 2 groups did not run</li>");
+        assertThat(server.get("/job?name=hosts").text())
+                .containsPattern(">missed<(?s:.*)1 of 2 groups did not run</td>");
     }
 
     @Test

@@ -201,7 +201,9 @@ class PingTest {
         assertThat(scene.job("backup").at("/last_output/text").asText())
                 .hasSize(Pings.OUTPUT_LENGTH_MAX)
                 .endsWith("x\n<script>disk full");
-        assertThat(server.get("/").text()).contains("&lt;script&gt;disk full").doesNotContain("all is well");
+        assertThat(server.get("/job?name=backup").text())
+                .contains("&lt;script&gt;disk full")
+                .doesNotContain("all is well");
     }
 
     @Test

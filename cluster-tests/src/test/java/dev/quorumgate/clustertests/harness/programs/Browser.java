@@ -88,6 +88,10 @@ public final class Browser {
                 Map.of("width", 375, "height", height, "deviceScaleFactor", 1, "mobile", false));
     }
 
+    public void timeZone(String zone) {
+        driver.executeCdpCommand("Emulation.setTimezoneOverride", Map.of("timezoneId", zone));
+    }
+
     public void asDesktop(int height) {
         driver.executeCdpCommand("Emulation.clearDeviceMetricsOverride", Map.of());
         resize(1280, height);

@@ -39,7 +39,7 @@ public record GroupRow(
      * @param title the kind of the cause
      */
     public record Failure(String title, Instant time, String reason, String source, String output) {
-        static Failure of(Fault fault) {
+        public static Failure of(Fault fault) {
             String title = switch (fault.cause()) {
                 case REFUSED -> "Push refused";
                 case CONDITION, EXIT_CODE -> "Run failed";

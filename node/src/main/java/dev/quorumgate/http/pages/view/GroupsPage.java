@@ -1,8 +1,10 @@
 package dev.quorumgate.http.pages.view;
 
+import dev.quorumgate.gateway.jobs.Job;
 import dev.quorumgate.gateway.jobs.JobList;
 import dev.quorumgate.gateway.query.GroupPage;
 import dev.quorumgate.gateway.query.GroupQuery;
+import dev.quorumgate.gateway.query.JobSearch;
 import dev.quorumgate.gateway.query.Search;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
@@ -12,8 +14,6 @@ import dev.quorumgate.state.select.InvalidParameterException;
 import dev.quorumgate.state.select.TooMuchToMatchException;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.Groups;
-import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -66,15 +66,17 @@ public record GroupsPage(
                 .toList();
         List<Group> listed = filter.isFailingOnly() ? failing : matching;
         GroupPage page = page(listed, query);
-        Optional<JobList> jobs =
-                query.search().isEmpty() ? Optional.empty() : Optional.of(jobs(listed, query.search(), data));
+        Optional<JobList> jobs = query.search().isEmpty()
+                ? Optional.empty()
+                : Optional.of(JobList.of(data.judge(), JobSearch.names(query.search(), data.judge()))
+                        .in(Optional.of(Job.State.FAILING).filter(any -> filter.isFailingOnly())));
         int values = Math.min(
                 VALUES_PER_ROW_MAX, VALUES_MAX / Math.max(1, page.groups().size()));
         return new GroupsPage(
                 filter,
                 jobs.stream()
                         .flatMap(all -> all.page(0, JOBS_MAX).stream())
-                        .map(JobRow::new)
+                        .map(job -> JobRow.of(job, data.now()))
                         .toList(),
                 jobs.map(JobList::size).orElse(0),
                 page.groups().stream()
@@ -94,26 +96,6 @@ public record GroupsPage(
         return page.groups().isEmpty() && !listed.isEmpty()
                 ? GroupPage.of(listed, query.after(page.previousCursor()))
                 : page;
-    }
-
-    /** Includes jobs that have no group because all their pushes were refused, or because they have never run. */
-    private static JobList jobs(List<Group> groups, Search search, PageData data) throws TooMuchToMatchException {
-        Set<String> refused = new HashSet<>();
-        search.refusedPushes(data.refused()).forEach(push -> refused.add(push.job()));
-        List<GroupingKey> keys = groups.stream().map(Group::key).toList();
-        return JobList.of(data.judge(), job -> refused.contains(job) || hasJob(keys, job) || namesJob(search, job));
-    }
-
-    private static boolean namesJob(Search search, String job) {
-        return search.words().isEmpty()
-                && search.selector().matchers().size() == 1
-                && search.selector().onlyJob().equals(Optional.of(job));
-    }
-
-    private static boolean hasJob(List<GroupingKey> sorted, String job) {
-        int found = Collections.binarySearch(sorted, GroupingKey.ofJob(job));
-        int first = found >= 0 ? found : -1 - found;
-        return first < sorted.size() && sorted.get(first).job().equals(job);
     }
 
     /** The request that deletes all groups found, without their expected number. */

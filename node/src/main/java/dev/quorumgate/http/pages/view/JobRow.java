@@ -1,39 +1,113 @@
 package dev.quorumgate.http.pages.view;
 
+import dev.quorumgate.common.text.Quantities;
 import dev.quorumgate.gateway.jobs.Job;
 import dev.quorumgate.gateway.jobs.PastRun;
-import dev.quorumgate.gateway.rules.RuleKey;
 import dev.quorumgate.gateway.schedule.Due;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
-import dev.quorumgate.metrics.model.Label;
-import dev.quorumgate.state.runs.Runs;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** A job in a list. */
-public record JobRow(Job job) {
+public record JobRow(Job job, NextRun next) {
     private static final long MINUTE = 60;
     private static final long HOUR = 3600;
     private static final long DAY = 86_400;
 
-    /** The height of a bar in the strip, in its own units. */
-    private static final int BAR_MAX = 20;
-
-    private static final int BAR_MIN = 5;
-    private static final int BAR_WITHOUT_DURATION = 12;
-
-    /** A run in the strip. */
-    public record Bar(String result, int x, int height, String title) {
-        public int y() {
-            return BAR_MAX - height;
+    /**
+     * The next run of a job or a check, as of now.
+     *
+     * @param isPast whether it should have come already
+     * @param isLate whether it is missing, but within its grace
+     * @param isMissed whether it is overdue, and no failure says why
+     */
+    public record NextRun(
+            Optional<Job.Expectation> expectation,
+            Job.State state,
+            boolean isPast,
+            boolean isLate,
+            boolean isMissed,
+            boolean isRunning) {
+        static NextRun of(
+                Optional<Job.Expectation> expectation, Job.State state, Optional<Instant> runningSince, Instant now) {
+            boolean isPast = expectation
+                    .filter(known -> known.schedule().isRegular()
+                            && now.isAfter(known.due().expectedAt()))
+                    .isPresent();
+            Optional<Due> awaited =
+                    expectation.filter(known -> !known.isExplained()).map(Job.Expectation::due);
+            boolean isMissed = awaited.filter(due -> due.isOverdue(now)).isPresent();
+            boolean isLate = isPast && awaited.isPresent() && !isMissed && runningSince.isEmpty();
+            return new NextRun(expectation, state, isPast, isLate, isMissed, runningSince.isPresent());
         }
+
+        public Due due() {
+            return expectation.orElseThrow().due();
+        }
+
+        public boolean isRegular() {
+            return expectation.filter(known -> known.schedule().isRegular()).isPresent();
+        }
+
+        /** Whether the state rests on a learned interval, which may be wrong. */
+        public boolean isGuess() {
+            return state == Job.State.OVERDUE
+                    && expectation
+                            .filter(known -> known.origin() == Job.Origin.HISTORY)
+                            .isPresent();
+        }
+
+        public String schedule() {
+            return expectation
+                    .map(known -> known.cron()
+                            .map(cron -> cron.cron() + " " + cron.zone().getId())
+                            .orElseGet(() -> isRegular() ? "every " + interval(known) : "irregular"))
+                    .orElse(
+                            state == Job.State.NEW
+                                    ? "too few runs"
+                                    : state == Job.State.FAILING ? "not known" : "never expected");
+        }
+
+        private static String interval(Job.Expectation known) {
+            Duration interval = known.schedule().interval();
+            return known.origin() == Job.Origin.HISTORY
+                    ? rounded(interval.toSeconds())
+                    : Quantities.shortText(interval);
+        }
+
+        public String origin() {
+            return expectation
+                    .map(known -> known.rule()
+                            .map(number -> "set by rule " + number)
+                            .orElse(known.isOfPing() ? "set by a ping" : "learned from its runs"))
+                    .orElse("");
+        }
+
+        /** The default follows from the due times, which an open run may postpone. */
+        public String grace() {
+            long seconds = due().overdue() - due().latest();
+            Duration usual = seconds < 2 * MINUTE
+                    ? Duration.ofSeconds(seconds)
+                    : Duration.ofMinutes((seconds + MINUTE / 2) / MINUTE);
+            return expectation
+                    .flatMap(Job.Expectation::grace)
+                    .map(Quantities::shortText)
+                    .orElse(Quantities.shortText(usual) + (isRunning ? " while it runs" : ""));
+        }
+
+        public String graceOrigin() {
+            return expectation
+                    .flatMap(Job.Expectation::graceOrigin)
+                    .map(origin -> "set by a " + origin.word())
+                    .orElse("by default");
+        }
+    }
+
+    static JobRow of(Job job, Instant now) {
+        return new JobRow(job, NextRun.of(job.expectation(), job.state(), job.runningSince(), now));
     }
 
     /** Stable for the same job, and valid as an HTML attribute. */
@@ -45,143 +119,41 @@ public record JobRow(Job job) {
         return Format.label(job.name(), GroupsPage.VALUE_LENGTH_MAX);
     }
 
-    public Optional<Instant> pushed() {
-        return Format.instantOrNever(job.pushTimeNanos());
+    public Strip strip() {
+        return new Strip(job.runs());
     }
 
-    public Optional<GroupRow.Failure> failure() {
-        return job.failure().map(GroupRow.Failure::of);
+    public boolean hasNeverRun() {
+        return job.groups() == 0
+                && job.pushTimeNanos() == 0
+                && job.runs().stream().allMatch(run -> run.result() == PastRun.Result.MISSED);
     }
 
-    /** The labels that distinguish a group from the others of its job. */
-    public static List<Label> ownLabels(GroupingKey key) {
-        return GroupRow.firstLabels(key).stream().skip(1).toList();
+    /** The labels that distinguish a group or a check from the others of its job. */
+    public static String ownLabels(GroupingKey key) {
+        return Format.label(
+                GroupRow.firstLabels(key).stream()
+                        .skip(1)
+                        .map(label -> label.name() + "=" + label.value())
+                        .collect(Collectors.joining(" ")),
+                GroupsPage.VALUE_LENGTH_MAX);
     }
 
-    /** When the run was expected that is overdue, unless a failure says why. */
-    public Optional<Instant> missed(Instant now) {
-        return awaited().filter(due -> due.isOverdue(now)).map(Due::expectedAt);
+    /** The host that the client has named, with the labels of its group. */
+    public static String where(String host, Optional<GroupingKey> group) {
+        String labels = group.map(JobRow::ownLabels).orElse("");
+        return host.isEmpty() || labels.isEmpty() ? host + labels : host + " (" + labels + ")";
     }
 
-    /** The run that should have come, and is within its grace. */
-    public Optional<Due> late(Instant now) {
-        return awaited()
-                .filter(due -> isPast(due, now)
-                        && !due.isOverdue(now)
-                        && job.runningSince().isEmpty());
-    }
-
-    /** Whether the next run should have come already. */
-    public boolean isPast(Due due, Instant now) {
-        return now.isAfter(due.expectedAt())
-                && job.expectation().orElseThrow().schedule().isRegular();
-    }
-
-    private Optional<Due> awaited() {
-        return job.expectation().filter(known -> !known.isExplained()).map(Job.Expectation::due);
-    }
-
-    public List<PastRun> latestFirst() {
-        List<PastRun> runs = new ArrayList<>(job.runs());
-        Collections.reverse(runs);
-        return runs;
-    }
-
-    public static String durationOf(PastRun run) {
-        return run.duration().map(Units::duration).orElse("");
-    }
-
-    public String settings() {
-        return String.join(
-                ", ", RuleKey.describe(job.description().orElseThrow().settings()));
-    }
-
-    public String schedule() {
-        return job.expectation()
-                .map(known -> known.cron()
-                        .map(cron -> cron.cron() + " " + cron.zone().getId())
-                        .orElseGet(() -> known.schedule().isRegular()
-                                ? "every " + rounded(known.schedule().interval().toSeconds())
-                                : "irregular"))
-                .orElse(
-                        job.suggestedRule().isPresent()
-                                ? "too few runs"
-                                : job.state() == Job.State.FAILING ? "not known" : "never expected");
-    }
-
-    public String dueText() {
-        return job.expectation()
-                .map(known -> (known.source().equals("learned")
-                                ? "Learned from its runs"
-                                : "Set by a " + known.origin().word())
-                        + ". Overdue after " + Format.second(known.due().overdueAt()))
-                .orElse("It takes five runs to learn the interval");
+    public String silentChecks() {
+        return job.silent().first().stream()
+                .map(silent -> ownLabels(silent.key()))
+                .collect(Collectors.joining(", "));
     }
 
     /** A nightly job pauses for 24 h, even if that was a second less. */
     private static String rounded(long seconds) {
         long unit = seconds >= 2 * DAY ? DAY : seconds >= 2 * HOUR ? HOUR : seconds >= 2 * MINUTE ? MINUTE : 1;
         return Format.span((seconds + unit / 2) / unit * unit);
-    }
-
-    /** The runs, with the latest at the right end. The height of a bar is its duration. */
-    public List<Bar> bars() {
-        double longest =
-                durations().stream().mapToDouble(Duration::toMillis).max().orElse(0);
-        List<Bar> bars = new ArrayList<>();
-        for (PastRun run : job.runs()) {
-            int height = run.duration()
-                    .filter(any -> longest > 0)
-                    .map(duration ->
-                            (int) Math.max(BAR_MIN, Math.round(BAR_MAX * (double) duration.toMillis() / longest)))
-                    .orElse(BAR_WITHOUT_DURATION);
-            String title = Format.second(run.time()) + ": " + run.result().word()
-                    + run.duration()
-                            .map(duration -> " after " + Units.duration(duration))
-                            .orElse("")
-                    + (run.reason().isEmpty() ? "" : ", " + Format.cut(run.reason(), 100));
-            bars.add(new Bar(run.result().word(), 10 * (Runs.KEPT - job.runs().size() + bars.size()), height, title));
-        }
-        return bars;
-    }
-
-    /** The strip in words. */
-    public String runsText() {
-        String counts = Stream.of(PastRun.Result.values())
-                .map(result -> job.runs().stream()
-                                .filter(run -> run.result() == result)
-                                .count() + " " + result.word())
-                .filter(count -> !count.startsWith("0 "))
-                .collect(Collectors.joining(", "));
-        return counts.isEmpty() ? "no runs" : counts;
-    }
-
-    /** How long the last successful run took, and the earlier ones if that differs much; empty if no duration is known. */
-    public String durationText() {
-        List<Duration> known = job.runs().stream()
-                .filter(run -> run.result() == PastRun.Result.OK)
-                .flatMap(run -> run.duration().stream())
-                .toList();
-        if (known.isEmpty()) {
-            return "";
-        }
-        Duration last = known.get(known.size() - 1);
-        Duration earlier =
-                known.stream().limit((known.size() + 1) / 2).sorted().toList().get((known.size() - 1) / 4);
-        boolean differs = known.size() > 2
-                && last.minus(earlier)
-                                .abs()
-                                .compareTo(Collections.max(List.of(earlier.dividedBy(3), Duration.ofSeconds(1))))
-                        > 0;
-        boolean isLatest = job.runs().get(job.runs().size() - 1).result() == PastRun.Result.OK;
-        return (isLatest ? "took " : "last success took ")
-                + Units.duration(last)
-                + (differs
-                        ? (last.compareTo(earlier) > 0 ? ", up from " : ", down from ") + Units.duration(earlier)
-                        : "");
-    }
-
-    private List<Duration> durations() {
-        return job.runs().stream().flatMap(run -> run.duration().stream()).toList();
     }
 }

@@ -14,6 +14,9 @@ public final class Links {
     /** Each label of a page repeats the search, so a longer one is replaced instead. */
     private static final int KEPT_SEARCH_LENGTH_MAX = 120;
 
+    /** A longer name would make each row long, and proxies refuse such addresses. */
+    private static final int JOB_LENGTH_MAX = 2000;
+
     private Links() {}
 
     /** Returns an address with parameters: a name, a value, and so on. Those with an empty value are left out. */
@@ -40,7 +43,7 @@ public final class Links {
     }
 
     public static @Nullable String job(String job) {
-        return narrowed("groups", "", new Label(GroupingKey.JOB, job));
+        return job.length() > JOB_LENGTH_MAX ? null : to("job", "name", job);
     }
 
     /** Returns the graph of a metric of a group. Prometheus 2 and 3 both understand this address. */

@@ -5,8 +5,10 @@ import dev.quorumgate.http.pages.templates.JtefailureGenerated;
 import dev.quorumgate.http.pages.templates.JtegroupGenerated;
 import dev.quorumgate.http.pages.templates.JtegroupsGenerated;
 import dev.quorumgate.http.pages.templates.JteinvalidGenerated;
+import dev.quorumgate.http.pages.templates.JtejobGenerated;
 import dev.quorumgate.http.pages.templates.JtejobsGenerated;
 import dev.quorumgate.http.pages.templates.JtemanualGenerated;
+import dev.quorumgate.http.pages.templates.JtenojobGenerated;
 import dev.quorumgate.http.pages.templates.JterefusedGenerated;
 import dev.quorumgate.http.pages.templates.JterulesGenerated;
 import dev.quorumgate.http.pages.templates.JtestatusGenerated;
@@ -33,6 +35,15 @@ public final class Pages {
      */
     public static byte[] jobs(Frame frame, JobsPage page, String telemetryPath) {
         return rendered(out -> JtejobsGenerated.render(out, null, frame, page, telemetryPath));
+    }
+
+    public static byte[] job(Frame frame, JobPage page) {
+        return rendered(out -> JtejobGenerated.render(out, null, frame, page));
+    }
+
+    /** Says where a job may have gone. */
+    public static byte[] noJob(Frame frame, String name) {
+        return rendered(out -> JtenojobGenerated.render(out, null, frame, name));
     }
 
     /** Like {@link #jobs}, for groups. */

@@ -6,8 +6,8 @@ import org.junit.jupiter.api.Test;
 
 class LinksTest {
     @Test
-    void aLabelLeadsToItsExactValueOrHasNoLink() {
-        assertThat(Links.job("etl")).isEqualTo("groups?q=job%3Detl");
-        assertThat(Links.job("x".repeat(GroupsPage.VALUE_LENGTH_MAX + 1))).isNull();
+    void aJobLeadsToItsPageOrHasNoLink() {
+        assertThat(Links.job("etl")).isEqualTo("job?name=etl");
+        assertThat(Links.job("x".repeat(2001))).isNull();
     }
 }

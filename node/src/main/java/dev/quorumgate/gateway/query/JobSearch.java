@@ -1,0 +1,109 @@
+package dev.quorumgate.gateway.query;
+
+import dev.quorumgate.common.tree.Leaf;
+import dev.quorumgate.common.tree.SortedTree;
+import dev.quorumgate.gateway.jobs.JobJudge;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Label;
+import dev.quorumgate.state.rules.Rule;
+import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.select.GroupSelector;
+import dev.quorumgate.state.select.InvalidParameterException;
+import dev.quorumgate.state.select.Matching;
+import dev.quorumgate.state.select.Selection;
+import dev.quorumgate.state.select.TooMuchToMatchException;
+import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.Groups;
+import dev.quorumgate.state.view.Placeholders;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** Finds the jobs that have a matching group, be it stored, gone, refused or only expected. A group also has the labels of its rule, as in an alert. */
+public final class JobSearch {
+    private final Rules rules;
+    private final Selection selection;
+    private final WordMatcher words;
+
+    /** A list needs less memory than a set, and there may be as many jobs as groups. */
+    private final List<String> found = new ArrayList<>();
+
+    private JobSearch(Search search, Rules rules) {
+        this.rules = rules;
+        this.selection = new Selection(search.selector(), Selection.STEPS_MAX);
+        this.words = new WordMatcher(search.words());
+    }
+
+    /** Returns a test for the name of a job. */
+    public static Predicate<String> names(Search search, JobJudge judge)
+            throws TooMuchToMatchException, InvalidParameterException {
+        if (search.isEmpty()) {
+            return any -> true;
+        }
+        JobSearch jobs = new JobSearch(search, judge.view().rules().document());
+        List<String> sorted =
+                search.selector().programSize() > 0 ? Selections.alone(() -> jobs.find(judge)) : jobs.find(judge);
+        return name -> Collections.binarySearch(sorted, name) >= 0;
+    }
+
+    private List<String> find(JobJudge judge) throws TooMuchToMatchException {
+        Groups view = judge.view();
+        offerAll(view.byKey());
+        offerAll(view.history().gone().byKey());
+        for (GroupingKey key : keysWithoutGroup(view)) {
+            if (judge.maySee(key)) {
+                offer(Placeholders.awaited(key, 0));
+            }
+        }
+        Collections.sort(found);
+        return found;
+    }
+
+    private List<GroupingKey> keysWithoutGroup(Groups view) {
+        List<GroupingKey> keys = new ArrayList<>();
+        view.history().refused().byKey().forEachEntry((key, entry) -> keys.add(key));
+        view.history()
+                .ledgers()
+                .byJob()
+                .forEachEntry((job, ledger) -> ledger.description().ifPresent(stated -> keys.add(stated.key())));
+        for (Rule rule : rules.list()) {
+            // A selector lacks the other labels of its groups, so team!=a would find each job of that team.
+            if (rule.expectedJob().isPresent()
+                    && !hasMatch(view.byKey(), rule.selector(), any -> true)
+                    && !hasMatch(view.history().gone().byKey(), rule.selector(), Group::isExpired)) {
+                keys.add(rule.selector().commonKey());
+            }
+        }
+        return keys;
+    }
+
+    private static boolean hasMatch(
+            SortedTree<GroupingKey, Group> groups, GroupSelector selector, Predicate<Group> counts) {
+        String job = selector.onlyJob().orElseThrow();
+        return groups.valuesFrom(GroupingKey.ofJob(job), key -> key.job().equals(job)).stream()
+                .anyMatch(group -> counts.test(group) && selector.matches(group.key()));
+    }
+
+    private void offerAll(SortedTree<GroupingKey, Group> groups) throws TooMuchToMatchException {
+        for (Leaf<GroupingKey, Group> leaf : groups) {
+            for (int i = 0; i < leaf.size(); i++) {
+                offer(leaf.value(i));
+            }
+        }
+    }
+
+    private void offer(Group group) throws TooMuchToMatchException {
+        String job = group.key().job();
+        if (!found.isEmpty() && found.get(found.size() - 1).equals(job)) {
+            return;
+        }
+        // A matcher takes the first label of its name, so those of the rule win.
+        List<Label> labels = new ArrayList<>(
+                rules.first(group.key(), Rule::labels, Matching.DIRECT).orElse(List.of()));
+        labels.addAll(group.key().labels());
+        if (selection.chooses(labels) && words.matches(group, labels)) {
+            found.add(job);
+        }
+    }
+}

@@ -1,0 +1,41 @@
+@import dev.quorumgate.http.pages.view.Format
+@import dev.quorumgate.http.pages.view.Frame
+@import dev.quorumgate.http.pages.view.JobPage
+@param Frame frame
+@param JobPage page
+!{var job = page.row().job();}
+!{var hasSeveral = page.checks().size() > 1;}
+<section data-key="checks">
+<h2>@if(job.checkCount() > page.checks().size())${page.checks().size()} of @endif${Format.count(job.checkCount(), "check")}@if(hasSeveral) <small>Problems come first. Choose a check to see its own runs.</small>@endif</h2>
+<div class="capped">
+<table class="list lines checks">
+<caption class="unseen">Checks</caption>
+<thead><tr><th scope="col" class="who">Address</th>@template.runheads()@if(hasSeveral)<th class="end"><span class="unseen">Actions</span></th>@endif</tr></thead>
+<tbody>
+@for(var row : page.checks())
+!{var check = row.check();}
+<tr class="check" data-key="${row.key()}">
+<th scope="row" class="who mono"><a href="${hasSeveral ? row.link() : null}" aria-current="${page.chosen().filter(row::equals).isPresent() ? "true" : null}">${row.title()}</a></th>
+<td class="mood">@template.state(next = row.next())</td>
+<td class="why">
+@if(row.next().isGuess())<span class="tag">learned</span> @endif
+@if(check.isSilent())<span class="tag warning">silent</span> <span class="warn">${check.explanation()}</span> @endif
+@if(check.flaky().isPresent())<span class="tag warning">flaky</span> <span class="warn">${check.flaky().get().reason()}.</span> @endif
+@if(check.failure().isPresent())
+@template.cause(frame = frame, fault = check.failure().get())
+@endif
+@template.missing(frame = frame, next = row.next(), hasNeverRun = page.row().hasNeverRun())
+@if(check.runningSince().isPresent())
+<span>Running; it started @template.time(frame = frame, time = check.runningSince().get()).</span>
+@endif
+</td>
+@template.runcells(frame = frame, strip = row.strip(), lastRunNanos = check.lastRunNanos(), next = row.next())
+@if(hasSeveral)
+<td class="end">@if(frame.mayDelete(check.lastGroup()))<button type="button" class="quiet danger" data-script hidden data-retire="${row.retiring()}" aria-label="Retire ${row.title()}">Retire…</button>@endif</td>
+@endif
+</tr>
+@endfor
+</tbody>
+</table>
+</div>
+</section>

@@ -1,0 +1,41 @@
+@import dev.quorumgate.http.pages.view.Format
+@import dev.quorumgate.http.pages.view.Frame
+@import dev.quorumgate.http.pages.view.JobPage
+@import dev.quorumgate.http.pages.view.Links
+@param Frame frame
+@param JobPage page
+!{var job = page.row().job();}
+@template.layout(frame = frame, title = page.row().name() + ": " + job.state().word(), content = @`
+<p class="crumb"><a href="./">← All jobs</a>@if(page.chosen().isPresent()) · <a href="${Links.job(job.name())}">The whole job</a>@endif</p>
+<div class="title" data-key="title">
+<h1>${page.row().name()} @template.state(next = page.row().next())</h1>
+<p class="actions"><a href="${Links.to("groups", "q", Links.jobTerm(job.name()))}">${Format.count(job.groups(), "group")}</a>
+<a href="${Links.to("refused", "q", Links.jobTerm(job.name()))}">Refused pushes</a>
+@if(page.mayRetire())
+<button type="button" class="danger" data-script hidden data-retire="${page.retiring()}">Retire this job…</button>
+@endif
+</p>
+</div>
+@if(page.subject().isPresent())
+!{var check = page.subject().get().check();}
+<div class="notice verdict ${check.state().word()}" data-key="verdict">
+<p>@if(page.checks().size() > 1 && (page.chosen().isPresent() || page.subject().get().hasProblem()))<strong>${page.subject().get().title()}:</strong> @endif${check.explanation()} <a href="docs?page=docs/jobs.md#states">About states</a></p>
+@if(check.failure().isPresent())
+<p>@template.cause(frame = frame, fault = check.failure().get())</p>
+@if(!check.failure().get().output().isEmpty())
+<pre class="reason" tabindex="0">${check.failure().get().output()}</pre>
+@endif
+@endif
+</div>
+@endif
+@for(var warned : job.warnings())
+<p class="notice warning" data-key="${warned.warning().kind()}"><strong>Warning,</strong> @template.time(frame = frame, time = Format.instant(warned.timeNanos())): ${warned.warning().text()}.</p>
+@endfor
+@template.checks(frame = frame, page = page)
+<div class="beside" data-key="details">
+@template.jobruns(frame = frame, page = page)
+@if(page.subject().isPresent())
+@template.jobsettings(frame = frame, page = page, subject = page.subject().get())
+@endif
+</div>
+`)

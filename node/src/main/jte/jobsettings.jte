@@ -1,0 +1,53 @@
+@import dev.quorumgate.gateway.rules.RuleKey
+@import dev.quorumgate.http.pages.view.Format
+@import dev.quorumgate.http.pages.view.Frame
+@import dev.quorumgate.http.pages.view.JobPage
+@param Frame frame
+@param JobPage page
+@param JobPage.CheckRow subject
+!{var next = subject.next();}
+!{var ping = subject.pingLine(frame.base(), "");}
+<section class="settings" data-key="settings">
+<h2>Schedule@if(page.checks().size() > 1) <small>of ${subject.title()}</small>@endif</h2>
+<dl class="pairs">
+<div><dt>Expected</dt><dd>${next.schedule()}@if(next.expectation().isPresent()), <a href="${next.expectation().get().rule().map(number -> "rules#rule-" + number).orElse(null)}">${next.origin()}</a>@endif</dd></div>
+@if(next.expectation().isPresent())
+<div><dt>Grace</dt><dd>${next.grace()}, ${next.graceOrigin()}</dd></div>
+@if(next.isRegular())
+<div><dt>Due</dt><dd>@template.local(time = next.due().expectedAt())</dd></div>
+@endif
+<div><dt>Overdue after</dt><dd>@template.local(time = next.due().overdueAt())</dd></div>
+@endif
+</dl>
+@if(subject.check().description().isPresent())
+!{var stated = subject.check().description().get();}
+<p class="note" data-key="description">A ping from <code>${stated.source()}</code> stated <code>${String.join(", ", RuleKey.describe(stated.settings()))}</code> @template.time(frame = frame, time = Format.instant(stated.sinceNanos())). A rule wins, and a ping with <code>schedule=none</code> withdraws this.</p>
+@endif
+<h2>Report a run</h2>
+@if(ping.isPresent())
+@template.copyable(base = frame.base(), text = ping.get(), what = "the line that reports a run")
+<p class="note">Put this line right after the command of the job.@if(ping.get().contains("{RUN_ID")) Set <code>RUN_ID</code> to the id that the star stands for.@endif@if(ping.get().contains("%")) In a crontab, each <code>%</code> is special, so call it from a script.@endif <a href="docs?page=docs/jobs.md#report-a-run-with-curl">Report the duration and the output too</a></p>
+@else
+<p class="note">This check cannot be addressed by URL: its label names need --push.enable-utf8-names.</p>
+@endif
+@if(!page.advice().isEmpty() || page.row().job().suggestedRule().isPresent())
+<h2>Settings that may help</h2>
+@endif
+@for(var advice : page.advice())
+!{var first = advice.checks().get(0);}
+!{var line = first.pingLine(frame.base(), advice.parameter());}
+<details class="extra advice" data-key="${advice.sentence()} ${advice.parameter()}" open="${first.hasProblem()}"><summary>${advice.sentence()}</summary>
+@if(line.isPresent())
+<p>Add <code>${advice.parameter()}</code> to the ping@if(page.checks().size() > 1) of ${first.title()}@endif@if(advice.checks().size() > 1) and ${Format.count(advice.checks().size() - 1, "more check")}@endif:</p>
+@template.copyable(base = frame.base(), text = line.get(), what = "the ping with this setting")
+@endif
+<p>${line.isPresent() ? "Or add" : "Add"} this to the <a href="docs?page=docs/rules.md">rules</a>:</p>
+@template.copyable(base = "", text = advice.rules(), what = "the rule")
+</details>
+@endfor
+@if(page.row().job().suggestedRule().isPresent())
+<details class="extra" data-key="rule"><summary>${page.row().job().expectation().isPresent() ? "Too irregular to notice a missed run soon" : "Too few runs to notice a missed one"}: show the rule to write</summary>
+@template.copyable(base = "", text = page.row().job().suggestedRule().get(), what = "the rule with a schedule")
+</details>
+@endif
+</section>

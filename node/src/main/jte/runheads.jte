@@ -1,0 +1,1 @@
+<th scope="col" class="mood">State</th><th scope="col">Details</th><th scope="col" class="runs">Last 20 runs</th><th scope="col" class="last">Last run</th><th scope="col" class="next">Next due</th><th scope="col" class="plan">Schedule</th>
