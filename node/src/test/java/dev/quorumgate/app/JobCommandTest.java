@@ -115,6 +115,14 @@ class JobCommandTest {
     }
 
     @Test
+    void aSearchFiltersTheList() throws IOException {
+        server.get("/ping/job/etl/team/data");
+        server.get("/ping/job/mailer/team/web");
+        JobScene.Printed printed = scene.command("job", "list", "--search=team=data");
+        assertThat(printed.out()).contains("etl").doesNotContain("mailer");
+    }
+
+    @Test
     void aListOfLargeJobsIsComplete() throws IOException {
         for (int job = 0; job < 5; job++) {
             server.post(
