@@ -63,7 +63,7 @@ class JobPagesTest {
         assertThat(browser.text(".refused")).containsSubsequence("127.0.0.1:", "n3", "backup_bytes 1,5", "n2");
         browser.click("nav a[href=docs]");
         browser.click(".manual a[href$='jobs.md']");
-        browser.await(".manual", "It has missed a run");
+        browser.await(".manual", "it has missed a run");
         assertThat(browser.complaints()).isEmpty();
     }
 

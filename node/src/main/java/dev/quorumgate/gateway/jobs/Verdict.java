@@ -118,10 +118,13 @@ final class Verdict {
                 .toList();
     }
 
-    /** Returns the run that is overdue first. */
+    /** Returns the run that is overdue first. A missed schedule comes before a learned interval. */
     Optional<Expectation> next() {
         return expectations.stream()
-                .min(Comparator.comparingLong(each -> each.due().overdue()));
+                .min(Comparator.<Expectation, Boolean>comparing(
+                                each -> each.latest().policy().isLearned()
+                                        || !each.due().isOverdue(now))
+                        .thenComparingLong(each -> each.due().overdue()));
     }
 
     Optional<Fault> latestFailure() {
