@@ -368,13 +368,18 @@ function deleteAll(button) {
   });
 }
 
-function retire(button) {
+async function retire(button) {
   const address = button.dataset.retire;
   const parameters = new URL(at(address)).searchParams;
   const what = parameters.has("check") ? "check" : "job";
   const subject = parameters.get("check") ?? parameters.get("job");
   const text = "Its groups, runs and settings move to the trash, and its alerts end. It returns if it reports again, and stays if a rule expects it.";
-  confirmed(() => ({ action: `Retire this ${what}`, subject, text }), async () => {
+  // One check can stand for many groups. If the dry run fails, the real request shows why.
+  const { matching = 0, warnings: foreseen = [] } = await fetch(at(`${address}&dry_run=true`), { method: "POST", signal: AbortSignal.timeout(CHANGE_PATIENCE_MS) })
+    .then((answer) => answer.json())
+    .catch(() => ({}));
+  const question = { action: `Retire this ${what}`, subject, text: [matching ? `It has ${groups(matching)}.` : "", text, ...foreseen].join(" ") };
+  confirmed(() => question, async () => {
     const result = await change("POST", address, "retired");
     const warnings = (result.warnings ?? []).map((warning) => ` Warning: ${warning.replace(/\.?$/, ".")}`);
     const [lost, toTrash] = undo(result);

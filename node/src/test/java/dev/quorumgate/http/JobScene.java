@@ -2,14 +2,14 @@ package dev.quorumgate.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.quorumgate.metrics.model.GroupingKey;
-import dev.quorumgate.metrics.parse.otlp.TestExports;
-import dev.quorumgate.state.command.Command;
 import dev.quorumgate.FreePorts;
 import dev.quorumgate.admin.cli.Cli;
 import dev.quorumgate.admin.service.AdminEndpoint;
 import dev.quorumgate.common.grpc.RpcChannels;
 import dev.quorumgate.common.grpc.RpcServer;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.parse.otlp.TestExports;
+import dev.quorumgate.state.command.Command;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -134,6 +134,7 @@ class JobPagesTest {
 
         browser.click("tr.check [data-retire]");
         browser.await("dialog .subject", "instance=\"old\"");
+        browser.await("dialog .text", "It has 1 group.");
         browser.click("dialog .sure");
         browser.await("#toast", "The check was retired.");
         browser.await("h1", "ok");

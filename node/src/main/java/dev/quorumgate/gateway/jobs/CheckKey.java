@@ -31,7 +31,7 @@ record CheckKey(GroupingKey labels) {
 
     private static final Pattern NAME_OF_A_RUN =
             Pattern.compile("(ci_)?(run|build|(run|build|pipeline|job)_?(id|number))");
-    private static final Pattern NUMBER_OF_A_RUN = Pattern.compile("(ci|run|build|pipeline)[-_]?\\d+|\\d{3,11}");
+    private static final Pattern NUMBER_OF_A_RUN = Pattern.compile("(run|build|pipeline)[-_]?\\d+|(ci-)?\\d{4,11}");
     private static final Set<String> NODES = Set.of("node", "node_name", "k8s_node_name");
     private static final int ID_LENGTH_MIN = 12;
     private static final int LENGTH_MAX = 253;

@@ -6,6 +6,7 @@ import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.state.rules.JobSettings;
+import dev.quorumgate.state.select.GroupSelector;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -13,11 +14,15 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Says why a check has its state, what will end it, and which setting it may need. The sentences have no times, which a page shows in local time. */
 record Explanations(Verdict verdict) {
+    private static final int COMPARED_MAX = 20;
+    private static final Pattern WITH_STAR = Pattern.compile("([\\w.-]+-)?\\*(-\\d+)?");
+
     String of(CheckRuns check) {
         Optional<Expectation> expectation = verdict.expectationOf(check);
         return switch (verdict.stateOf(check)) {
@@ -91,19 +96,31 @@ record Explanations(Verdict verdict) {
                 .filter(any -> check.policy().isLearned())
                 .flatMap(known -> known.schedule().get())
                 .filter(Schedule::isRegular)
-                .ifPresent(learned -> {
-                    String interval = Quantities.shortText(rounded(learned.interval()));
-                    advice.add(new Job.Advice(
-                            "A learned interval raises only an alert of the severity info. This makes it a schedule.",
-                            "expected_every=" + interval,
-                            rule(
-                                    check.isOneOff()
-                                            ? GroupingKey.ofJob(verdict.facts().name())
-                                                    .labels()
-                                            : check.check().lastingLabels(),
-                                    "expected_every: " + interval)));
-                });
+                .ifPresent(learned -> advice.add(scheduleFor(check, learned.interval())));
         return advice;
+    }
+
+    /** The rule must match no other check, or that would meet its schedule. */
+    private Job.Advice scheduleFor(CheckRuns check, Duration ofJob) {
+        Duration pause = Duration.ofSeconds(check.longestPauseSeconds());
+        boolean isOneOfSeveral = verdict.checks().size() > 1 && !check.isOneOff();
+        String interval = Quantities.shortText(
+                rounded(isOneOfSeveral && pause.compareTo(ofJob.multipliedBy(2)) > 0 ? pause : ofJob));
+        List<Label> match = new ArrayList<>((isOneOfSeveral
+                        ? check.check().key().labels()
+                        : GroupingKey.ofJob(verdict.facts().name()))
+                .labels());
+        verdict.checks().stream()
+                .limit(isOneOfSeveral ? COMPARED_MAX : 0)
+                .flatMap(other -> other.check().key().labels().names().stream())
+                .distinct()
+                .filter(name -> !check.check().latest().key().has(name))
+                .limit(GroupSelector.MATCHERS_MAX / 2)
+                .forEach(name -> match.add(new Label(name, "")));
+        return new Job.Advice(
+                "A learned interval raises only an alert of the severity info. This makes it a schedule.",
+                "expected_every=" + interval,
+                rule(match, "expected_every: " + interval));
     }
 
     private Optional<Job.Advice> runLabelsFor(CheckRuns check) {
@@ -135,9 +152,9 @@ record Explanations(Verdict verdict) {
                                 && verdict.failureOf(other).isEmpty()
                                 && other.lastRunNanos() > since
                                 && (other.lastRunNanos() - since >= check.gapNanos() || other.isOneOff()))
-                        .min(Comparator.comparingInt(
-                                other -> differingLabels(check, other).size()))
+                        .limit(COMPARED_MAX)
                         .map(other -> differingLabels(check, other))
+                        .min(Comparator.comparingInt(List::size))
                         .filter(names -> !names.isEmpty())
                         .map(names -> runLabels(
                                 "A check with another " + String.join(" and ", names)
@@ -185,7 +202,15 @@ record Explanations(Verdict verdict) {
     static String rule(List<Label> match, String settings) {
         return match.stream()
                 .filter(label -> NameRules.LEGACY.allowsLabel(label.name()))
-                .map(label -> label.name() + "=\"" + escaped(label.value()) + "\"")
+                .map(label -> label.name()
+                        + (WITH_STAR.matcher(label.value()).matches()
+                                        && !label.name().equals(GroupingKey.JOB)
+                                ? "=~\""
+                                        + label.value()
+                                                .replaceFirst("\\d$", "$0(-.+)?")
+                                                .replace("*", ".+")
+                                : "=\"" + escaped(label.value()))
+                        + "\"")
                 .collect(Collectors.joining(",", "- match: '{", "}'\n  " + settings + "\n"));
     }
 

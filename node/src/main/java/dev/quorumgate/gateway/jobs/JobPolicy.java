@@ -33,6 +33,10 @@ record JobPolicy(
         static final Plan LEARNED = new Plan(Optional.empty(), Optional.empty(), 0);
     }
 
+    JobPolicy withScheduleOf(JobPolicy other) {
+        return new JobPolicy(other.plan, ofRules, ofPings, eachGroup, other.schedule, other.interval);
+    }
+
     Job.Origin origin() {
         return plan.rule.isPresent() ? Job.Origin.RULE : plan.timing.isPresent() ? Job.Origin.PING : Job.Origin.HISTORY;
     }

@@ -184,7 +184,7 @@ final class JobReader {
         List<Check> checks = new ArrayList<>();
         byAddress.forEach((address, its) -> checks.add(Check.of(address, its, settingsOfJob(job), rules)));
         checks.addAll(awaited(job, checks));
-        return facts(job, checks, counts);
+        return facts(job, checks, runLabels.joinsGroups() ? new GroupSample.Counts(counts.stored(), 0, 0) : counts);
     }
 
     /** Returns a job as if it had only this group, and the refusal from before a ping or a restore created it. */

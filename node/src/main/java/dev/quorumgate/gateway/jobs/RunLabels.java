@@ -35,6 +35,11 @@ final class RunLabels {
         }
     }
 
+    /** Returns whether groups outside the sample may be parts of known checks. */
+    boolean joinsGroups() {
+        return addresses.keySet().stream().anyMatch(names -> !names.isEmpty());
+    }
+
     CheckKey addressOf(GroupingKey key, GroupFacts facts) {
         JobPolicy policy = facts.policy();
         if (!policy.eachGroup() && policy.ofRules().runLabels().isEmpty()) {

@@ -57,7 +57,7 @@ final class Verdict {
                 .map(last -> new CheckRuns(
                         new Check(
                                 each.check().key(),
-                                last.policy(),
+                                each.policy().withScheduleOf(last.policy()),
                                 last.stated(),
                                 each.check().groups()),
                         facts,

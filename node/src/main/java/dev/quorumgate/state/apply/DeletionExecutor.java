@@ -246,7 +246,7 @@ final class DeletionExecutor {
         Group group = delta.group(key);
         if (group != null && group.pushSequence() <= result.id()) {
             remove(group);
-            runs.deleted(key, any -> false, caller.rights());
+            runs.deleted(key, any -> true, caller.rights());
         }
     }
 

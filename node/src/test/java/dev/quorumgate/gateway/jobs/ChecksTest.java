@@ -279,4 +279,18 @@ class ChecksTest {
         }
         assertThat(alerts()).hasSize(2);
     }
+
+    @Test
+    void theOfferedRuleForOneCronJobIsNotMetByAnother() throws IOException {
+        for (int hours = 12; hours >= 0; hours--) {
+            for (String name : hours > 3 ? List.of("x", "y") : List.of("y")) {
+                ping(hours + "H", "/pod/" + name + "-" + (29_000_900 - 60 * hours) + "-x7k2p");
+            }
+        }
+        List<Job.Advice> advice = job().checks().get(0).advice();
+
+        server.rules("rules:\n" + advice.get(advice.size() - 1).rule());
+
+        assertThat(alerts()).singleElement().asString().contains("x-*").doesNotContain("learned");
+    }
 }

@@ -259,6 +259,7 @@ class OtlpHttpTest {
         export(rows("a", 5));
         assertThat(scene.states().get(0)).startsWith("etl failing, condition");
 
+        scene.ago("-1H");
         export(rows("b", 1));
         assertThat(scene.states()).containsExactly("etl new");
     }

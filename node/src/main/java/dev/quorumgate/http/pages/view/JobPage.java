@@ -4,6 +4,7 @@ import dev.quorumgate.gateway.jobs.Fault;
 import dev.quorumgate.gateway.jobs.Job;
 import dev.quorumgate.gateway.query.GroupPath;
 import dev.quorumgate.metrics.format.NameRules;
+import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.state.rules.Right;
 import java.util.LinkedHashMap;
@@ -63,9 +64,13 @@ public record JobPage(JobRow row, List<CheckRow> checks, Optional<CheckRow> chos
          * @param parameter encoded for a query; it may be empty
          */
         public Optional<String> pingLine(String base, String parameter) {
-            return GroupPath.of(check.address(), names, this::generated).map(path -> {
-                boolean lacksHost =
-                        check.lastGroup().has("instance") && !check.address().has("instance");
+            // A rule may match the labels that it leaves out of the address.
+            boolean isOfPing = check.description()
+                    .flatMap(known -> known.settings().runLabels())
+                    .isPresent();
+            GroupingKey key = isOfPing ? check.address() : check.lastGroup();
+            return GroupPath.of(key, names, this::generated).map(path -> {
+                boolean lacksHost = check.lastGroup().has("instance") && !key.has("instance");
                 String query = Stream.of(parameter, lacksHost ? "host=$(hostname)" : "")
                         .filter(part -> !part.isEmpty())
                         .collect(Collectors.joining("&"));
@@ -79,11 +84,13 @@ public record JobPage(JobRow row, List<CheckRow> checks, Optional<CheckRow> chos
 
         /** Returns how a shell gets the value that a star stands for. */
         private Optional<String> generated(Label label) {
-            String last = check.lastGroup().asMap().getOrDefault(label.name(), label.value());
-            if (last.equals(label.value())) {
+            String lasting = check.address()
+                    .asMap()
+                    .getOrDefault(label.name(), label.name().equals("instance") ? "" : label.value());
+            if (lasting.equals(label.value())) {
                 return Optional.empty();
             }
-            boolean isHost = !label.value().equals("*") || last.length() == SHORT_ID_LENGTH;
+            boolean isHost = !lasting.equals("*") || label.value().length() == SHORT_ID_LENGTH;
             return Optional.of(isHost ? "$(hostname)" : "${RUN_ID:?}");
         }
     }
