@@ -52,8 +52,7 @@ public final class HostDiagnosticsCollector implements Supplier<HostDiagnostics>
         Path storage = config.storage().toAbsolutePath().normalize();
         return new HostDiagnostics(
                 system.map(UnixOperatingSystemMXBean::getMaxFileDescriptorCount).orElse(0L),
-                system.map(UnixOperatingSystemMXBean::getOpenFileDescriptorCount)
-                        .orElse(0L),
+                system.map(HostDiagnosticsCollector::openFiles).orElse(0L),
                 System.getProperty("java.version", ""),
                 storage,
                 kind(storage),
@@ -120,5 +119,14 @@ public final class HostDiagnosticsCollector implements Supplier<HostDiagnostics>
                 first.getSubjectX500Principal().getName(),
                 first.getNotAfter().toInstant(),
                 missingHost);
+    }
+
+    /** The JVM needs a descriptor to count the descriptors, so it fails when all are in use. */
+    private static long openFiles(UnixOperatingSystemMXBean system) {
+        try {
+            return system.getOpenFileDescriptorCount();
+        } catch (InternalError e) {
+            return system.getMaxFileDescriptorCount();
+        }
     }
 }
