@@ -21,7 +21,7 @@
 </dl>
 @if(subject.check().description().isPresent())
 !{var stated = subject.check().description().get();}
-<p class="note" data-key="description">A ping from <code>${stated.source()}</code> stated <code>${String.join(", ", RuleKey.describe(stated.settings()))}</code> @template.time(frame = frame, time = Format.instant(stated.sinceNanos())). A rule wins, and a ping with <code>schedule=none</code> withdraws this.</p>
+<p class="note" data-key="description">A ping from <code>${stated.source()}</code> stated <code>${String.join(", ", RuleKey.describe(stated.settings()))}</code> @template.time(frame = frame, time = Format.instant(stated.sinceNanos())). A rule wins, and a ping with <code>schedule=none${stated.settings().runLabels().isPresent() ? "&run_labels=none" : ""}</code> withdraws this.</p>
 @endif
 <h2>Report a run</h2>
 @if(ping.isPresent())

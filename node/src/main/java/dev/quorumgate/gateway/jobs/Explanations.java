@@ -34,7 +34,7 @@ record Explanations(Verdict verdict) {
                                 : "it runs, or is retired.");
             case NEW ->
                 check.policy().isLearned()
-                        ? "It has no schedule, and is new until you set one, or five runs show its interval."
+                        ? "It has no schedule, and is new until you set one, or its runs show an interval, which takes at least five."
                         : "It has never run, and is new until its first run comes or is overdue.";
             case OK -> {
                 if (Failures.last(check).isPresent()) {
@@ -128,9 +128,15 @@ record Explanations(Verdict verdict) {
         if (hasReplicas(check.check())
                 || (isSilent(check) && check.check().groups().size() == 1)) {
             return Optional.of(runLabels(
-                    "If each group has to succeed by itself, say that no label changes from run to run.",
+                    "If each group has to succeed by itself, say for all of them that no label changes from run to run.",
                     job,
                     List.of()));
+        }
+        if (isSilent(check) && check.check().lastingLabels().size() > 1) {
+            return Optional.of(runLabels(
+                    "If each check has to meet the schedule, name the labels of its pods.",
+                    job,
+                    differingLabels(check, check)));
         }
         Optional<Failures.Failure> failure = verdict.failureOf(check);
         if (failure.filter(known -> known.source() == Report.Source.PROCESS
@@ -149,6 +155,8 @@ record Explanations(Verdict verdict) {
                 ? Optional.empty()
                 : verdict.checks().stream()
                         .filter(other -> !other.equals(check)
+                                && !(check.check().hasContainers()
+                                        && other.check().hasContainers()) // two CronJobs
                                 && verdict.failureOf(other).isEmpty()
                                 && other.lastRunNanos() > since
                                 && (other.lastRunNanos() - since >= check.gapNanos() || other.isOneOff()))

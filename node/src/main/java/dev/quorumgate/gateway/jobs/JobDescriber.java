@@ -100,7 +100,7 @@ record JobDescriber(Verdict verdict, List<GroupRuns> trashed, boolean seesAll, P
                 verdict.stateOf(check),
                 words.of(check),
                 seesAll || !check.check().has(GroupRuns.Presence.AWAITED) ? check.lastRunNanos() : 0,
-                verdict.expectationOf(check).flatMap(this::shown),
+                verdict.expectationOf(check).or(() -> ofItsPlan(check)).flatMap(this::shown),
                 verdict.failureOf(check).map(Failures.Failure::fault),
                 verdict.flakinessOf(check),
                 words.isSilent(check),
@@ -108,6 +108,15 @@ record JobDescriber(Verdict verdict, List<GroupRuns> trashed, boolean seesAll, P
                 runs,
                 stated(check),
                 words.adviceFor(check));
+    }
+
+    /** Returns the next run for a check whose schedule others meet. */
+    private Optional<Expectation> ofItsPlan(CheckRuns check) {
+        return verdict.expectations().stream()
+                .limit(CHECKS_MAX)
+                .filter(each -> !check.policy().isLearned()
+                        && each.latest().policy().plan().equals(check.policy().plan()))
+                .max(Comparator.comparingLong(each -> each.due().overdue()));
     }
 
     private Optional<Job.Description> stated(CheckRuns check) {

@@ -55,7 +55,7 @@ final class PingParser {
     private static final Pattern PLAIN_FAILURE = Pattern.compile("(?i)fail=.*|.*=fail.*");
     private static final Pattern MISPLACED_SUFFIX = Pattern.compile("(start|fail)=.*|.*=(start|log|KILL|TERM)");
 
-    /** A ping, and a sentence if it counts as a success that its sender may not have meant. */
+    /** A ping, and a sentence if it has an effect that its sender may not have meant. */
     record Parsed(Ping ping, Optional<String> warning) {}
 
     private final Map<String, List<String>> parameters = new HashMap<>();
@@ -180,12 +180,19 @@ final class PingParser {
                         .strip()
                         .replaceAll("\\s+", " ")),
                 HOST_LENGTH_MAX);
+        Optional<String> unknownLabels = settings.runLabels()
+                .filter(names -> !names.isEmpty()
+                        && key.labels().size() > 1
+                        && names.stream()
+                                .noneMatch(name -> key.has(name) || name.isEmpty() || name.equals(JobSettings.HOST)))
+                .map(names -> "run_labels names no label of this ping; check its spelling");
         return new Parsed(
                 new Ping(key, result.signal(), result.exitCode(), runId, host, settings, mistake),
                 doubtfulPart
                         .filter(any -> result.equals(PingResult.SUCCESS))
                         .map(part -> "this ping counts as a success, because " + part
-                                + " is not read as a result; append /0, /fail, /start or the exit code to the path"));
+                                + " is not read as a result; append /0, /fail, /start or the exit code to the path")
+                        .or(() -> unknownLabels));
     }
 
     private static GroupingKey key(List<String> parts, NameRules names) {

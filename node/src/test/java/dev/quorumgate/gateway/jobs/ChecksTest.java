@@ -112,6 +112,24 @@ class ChecksTest {
     }
 
     @Test
+    void aMisspelledRunLabelGetsAWarning() throws IOException {
+        assertThat(server.get("/ping/job/a/instance/x?run_labels=instnace").text())
+                .contains("warning: run_labels names no label");
+    }
+
+    @Test
+    void aOneOffShowsTheScheduleThatOthersMeet() throws IOException {
+        ping("3H", "/instance/laptop?expected_every=1h");
+        ping("1H", "/instance/x?expected_every=1h");
+        ping("1M", "/instance/x");
+
+        assertThat(job().checks())
+                .hasSize(2)
+                .allMatch(check ->
+                        check.state() == Job.State.OK && check.expectation().isPresent());
+    }
+
+    @Test
     void aHostIsOnlyShown() throws IOException {
         ping("2M", "/1?host=x");
         assertThat(alerts()).singleElement().asString().contains("host=\\\"x\\\"");
