@@ -28,7 +28,10 @@ enum Correction {
     VALUE_THAT_IS_NO_RESULT(PromisesTest.FORMAT_8),
 
     /** A tool had appended its exit code to an address that ends in {@code ?host=web1}, and the run was stored as a success. */
-    EXIT_CODE_AFTER_A_HOST(PromisesTest.FORMAT_8);
+    EXIT_CODE_AFTER_A_HOST(PromisesTest.FORMAT_8),
+
+    /** A good run of several groups has the labels of the last one. It had those of an earlier one, if the last one only pushed. */
+    LAST_GROUP_OF_A_RUN(PromisesTest.FORMAT_8);
 
     private final String revision;
 
@@ -68,6 +71,12 @@ enum Correction {
                 PingWords.haveUnclearValue(ping)
                         && changesOnly(step, "(push|quorumgate)_.*")
                         && showsSuccess(step.currentSeries()) != PingWords.sayFailedOrStarted(ping);
+            case LAST_GROUP_OF_A_RUN ->
+                step.older().endsLike(step.current())
+                        && step.changedSeries().findAny().isEmpty()
+                        && !step.missingFields().isEmpty()
+                        && step.missingFields().stream()
+                                .allMatch(field -> field.matches("\\.jobs\\[]\\.runs\\[]\\.labels\\.(?!job\\b).*"));
             case EXIT_CODE_AFTER_A_HOST ->
                 PingWords.haveCodeAfterHost(ping)
                         && changesOnly(step, "(push|quorumgate)_.*")

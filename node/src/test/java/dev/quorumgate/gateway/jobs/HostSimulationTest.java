@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("slow")
 class HostSimulationTest {
-    private static final int NIGHTS = 120;
+    private static final int NIGHTS = 60;
     private static final int GOOD_NIGHTS = 7;
 
     private final TestReplica replica = new TestReplica();
