@@ -6,10 +6,11 @@ import dev.quorumgate.gateway.request.Reason;
 import dev.quorumgate.gateway.request.RequestException;
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
@@ -45,7 +46,7 @@ public final class PushQueue {
     private final Queue<Place> ready = new PriorityQueue<>(Comparator.comparingLong(place -> place.number));
 
     /** What waiting requests still expect from their clients, with the oldest first. */
-    private final Set<CompletableFuture<?>> silent = new LinkedHashSet<>();
+    private final Map<Place, CompletableFuture<?>> silent = new LinkedHashMap<>();
 
     private long arrivals;
     private int waiting;
@@ -136,11 +137,11 @@ public final class PushQueue {
         /** Offers this place to others until the client is heard. If one needs it, the future fails with {@link RequestException}. */
         public void offerUntil(CompletableFuture<?> heard) {
             synchronized (PushQueue.this) {
-                silent.add(heard);
+                silent.put(this, heard);
             }
             Futures.whenDone(heard, (done, failure) -> {
                 synchronized (PushQueue.this) {
-                    silent.remove(heard);
+                    silent.remove(this, heard);
                 }
             });
         }
@@ -278,8 +279,9 @@ public final class PushQueue {
                 if (fits || silent.isEmpty()) {
                     return fits;
                 }
-                oldest = silent.iterator().next();
-                silent.remove(oldest);
+                Iterator<CompletableFuture<?>> all = silent.values().iterator();
+                oldest = all.next();
+                all.remove();
             }
             oldest.completeExceptionally(full(waiting()));
         }

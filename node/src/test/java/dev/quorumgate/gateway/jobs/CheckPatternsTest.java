@@ -138,7 +138,7 @@ class CheckPatternsTest {
                 .isEqualTo(job.get("checks").findValuesAsText("state"));
     }
 
-    /** Returns what has happened in all nights. */
+    /** Returns the marks of all nights. */
     private String play(Source source, boolean expires, String senders) throws IOException {
         scene.server.log.clear();
         scene.at(lastNight.minus(Duration.ofDays(NIGHTS)))
