@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -230,8 +231,7 @@ final class RunStrip {
             Burst burst = burstOf(report);
             // A container from an earlier run is a replica, and no retry.
             long firstRun = seconds(firstRuns.getOrDefault(report.key(), 0L));
-            boolean isReplica =
-                    firstRun != 0 && firstRun < burst.first && !report.key().equals(previousKey);
+            boolean isReplica = firstRun != 0 && firstRun < burst.first && !Objects.equals(report.key(), previousKey);
             boolean isNewRun = !isReplica && (report.source() == Report.Source.PING || report.isFailure() != hasFailed);
             position = burst.first != previous ? 0 : position + (isNewRun ? 1 : 0);
             previousKey = report.key();

@@ -17,7 +17,7 @@ public final class Placeholders {
                 .build();
     }
 
-    /** @param lastRunNanos 0 for never */
+    /** Returns a group that only a schedule names. A time of 0 means that it has never run. */
     public static Group awaited(GroupingKey key, long lastRunNanos) {
         return Group.empty(key, 0).toBuilder().pushed(0, lastRunNanos).build();
     }
