@@ -141,7 +141,7 @@ class ArchitectureTest {
     void onlyTheExecutorsUseADelta() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages(ours("state.apply", "state.delta", "state.exports"))
+                .resideOutsideOfPackages(ours("state.apply", "state.delta", "state.entry", "state.exports"))
                 .should()
                 .dependOnClassesThat(resideInAnyPackage(ours("state.delta")))
                 .check(CLASSES);

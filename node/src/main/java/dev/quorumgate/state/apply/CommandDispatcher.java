@@ -2,6 +2,9 @@ package dev.quorumgate.state.apply;
 
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.entry.Caller;
+import dev.quorumgate.state.entry.EntryContext;
+import dev.quorumgate.state.exports.ExportExecutor;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.runs.Run;
 import dev.quorumgate.state.view.Backlog;

@@ -5,6 +5,8 @@ import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.delta.GroupsDelta;
+import dev.quorumgate.state.entry.Caller;
+import dev.quorumgate.state.entry.EntryContext;
 import dev.quorumgate.state.view.EntryWork;
 import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.state.view.History;

@@ -2,6 +2,7 @@ package dev.quorumgate.state.apply;
 
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.delta.HistoryDelta;
+import dev.quorumgate.state.entry.EntryContext;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.runs.Ledger;
 import dev.quorumgate.state.runs.RefusedGroups;

@@ -2,6 +2,8 @@ package dev.quorumgate.state.apply;
 
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.entry.Caller;
+import dev.quorumgate.state.entry.EntryContext;
 import dev.quorumgate.state.rules.JobSettings;
 import dev.quorumgate.state.rules.Right;
 import dev.quorumgate.state.runs.Ledger;

@@ -9,6 +9,8 @@ import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.TimeFamilies;
 import dev.quorumgate.state.delta.GroupsDelta;
+import dev.quorumgate.state.entry.Caller;
+import dev.quorumgate.state.entry.EntryContext;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.ImportedKeys;

@@ -7,6 +7,8 @@ import dev.quorumgate.metrics.sum.NotAddableException;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.delta.EntryFormat;
 import dev.quorumgate.state.delta.GroupsDelta;
+import dev.quorumgate.state.entry.EntryContext;
+import dev.quorumgate.state.entry.Totals;
 import dev.quorumgate.state.series.SeriesTree;
 import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.Group;

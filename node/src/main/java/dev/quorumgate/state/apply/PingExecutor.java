@@ -8,6 +8,8 @@ import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.TimeFamilies;
 import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.delta.PushCheck;
+import dev.quorumgate.state.entry.Caller;
+import dev.quorumgate.state.entry.EntryContext;
 import dev.quorumgate.state.rules.JobSettings;
 import dev.quorumgate.state.rules.Right;
 import dev.quorumgate.state.runs.Pings;

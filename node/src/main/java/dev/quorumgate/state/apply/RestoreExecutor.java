@@ -5,6 +5,8 @@ import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.delta.PushCheck;
+import dev.quorumgate.state.entry.Caller;
+import dev.quorumgate.state.entry.EntryContext;
 import dev.quorumgate.state.rules.Right;
 import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.EntryWork;

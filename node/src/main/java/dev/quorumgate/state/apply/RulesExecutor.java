@@ -5,6 +5,7 @@ import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.delta.GroupScan;
 import dev.quorumgate.state.delta.GroupsDelta;
+import dev.quorumgate.state.entry.EntryContext;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.select.GroupSelector;

@@ -1,5 +1,5 @@
 /**
- * Applies a batch of commands to a view, with bounded work. Only this package changes the state. Start at
+ * Applies a batch of commands to a view, with bounded work. Only this package and the executors that it calls change the state. Start at
  * {@link dev.quorumgate.state.apply.CommandExecutor}.
  */
 @NullMarked

@@ -280,6 +280,16 @@ public sealed interface Command {
             long senderBytesMax,
             String source)
             implements Command {
+
+        public List<MetricFamily> families() {
+            return metrics.stream().map(Points::family).toList();
+        }
+
+        /** Returns a POST of these totals, with the checks and the source of this export. */
+        public Push asPush(GroupingKey keyOfTotals, List<MetricFamily> totals) {
+            return new Push(keyOfTotals, totals, Scope.NAMED_FAMILIES, checked, limits, source, Optional.empty());
+        }
+
         @Override
         public <R> R match(Cases<R> cases) {
             return cases.export(this);

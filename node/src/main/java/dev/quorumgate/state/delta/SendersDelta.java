@@ -2,7 +2,6 @@ package dev.quorumgate.state.delta;
 
 import dev.quorumgate.metrics.model.PointStream;
 import dev.quorumgate.metrics.sum.Gains;
-import dev.quorumgate.metrics.sum.NotAddableException;
 import dev.quorumgate.proto.client.Metric;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.senders.Sender;
@@ -75,17 +74,6 @@ public final class SendersDelta {
     /** Returns the number of stored points that have added nothing, because their sender may have been forgotten. */
     public long forgotten() {
         return forgotten;
-    }
-
-    /** Returns what a cumulative value adds to its total in format 7. For a repeated or a late one, that is a value of zero. */
-    public byte[] gain(PointStream stream, byte[] fields) throws NotAddableException {
-        Metric earlier = latest(stream, fields.length);
-        Metric value = Gains.decode(fields);
-        if (earlier == null ? isLost(stream, value, 0) : !Gains.isAhead(value, earlier)) {
-            return Gains.between(value, value).toByteArray();
-        }
-        remember(stream, value);
-        return earlier == null ? fields : Gains.between(earlier, value).toByteArray();
     }
 
     /** Returns the remembered value of a stream, and counts the work to compare it with one of this size. */

@@ -1,7 +1,6 @@
 package dev.quorumgate.state.exports;
 
 import dev.quorumgate.metrics.model.ExportingProcess.Trait;
-import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.model.PointPlace;
@@ -12,42 +11,38 @@ import dev.quorumgate.metrics.sum.NotAddableException;
 import dev.quorumgate.proto.client.Metric;
 import dev.quorumgate.state.delta.SendersDelta;
 import dev.quorumgate.state.senders.KnownProcess;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Compares the points of an export with the earlier ones of their process. Each method takes one place for each point. For one use. */
-public final class ProcessPoints {
-    /** Distinguishes the levels of a process from its other notes. */
-    private static final long LEVELS = 1;
+final class ProcessPoints {
 
     /** A point from a clock that is further ahead does not hold later ones back. */
     private static final long AHEAD_NANOS_MAX = Duration.ofMinutes(5).toNanos();
 
     private final SendersDelta senders;
-    private final ProcessSearch search;
+    private final ProcessTables tables;
+    private final Match match;
     private final KnownProcess process;
     private final long nowNanos;
     private final Consumer<Warning> warnings;
 
-    /** Some points of a metric, with one place for each. */
-    public record Placed(MetricFamily family, List<PointPlace> places) {}
-
-    public ProcessPoints(SendersDelta senders, ProcessSearch search, long nowNanos, Consumer<Warning> warnings) {
+    ProcessPoints(SendersDelta senders, ProcessTables tables, Match match, long nowNanos, Consumer<Warning> warnings) {
         this.senders = senders;
-        this.search = search;
-        this.process = search.process();
+        this.tables = tables;
+        this.match = match;
+        this.process = match.process();
         this.nowNanos = nowNanos;
         this.warnings = warnings;
     }
 
     /** Returns deltas as they are added. */
-    public static MetricFamily deltas(MetricFamily family) {
+    static MetricFamily deltas(MetricFamily family) {
         if (!family.type().hasSumAndCount()) {
             return family;
         }
@@ -62,14 +57,15 @@ public final class ProcessPoints {
     }
 
     /** Returns what cumulative values add. For a repeated or a late one, that is zero. */
-    public MetricFamily gains(Placed points) throws NotAddableException {
+    MetricFamily gains(PlacedPoints points) throws NotAddableException {
         MetricFamily.Builder gains = new MetricFamily.Builder();
-        MetricCursor point = points.family.cursor();
-        Consumer<Warning.Kind> warn = kind -> warnings.accept(new Warning(kind, points.family.name()));
+        MetricCursor point = points.family().cursor();
+        Consumer<Warning.Kind> warn =
+                kind -> warnings.accept(new Warning(kind, points.family().name()));
         for (int i = 0; point.nextMetric(); i++) {
-            gains.add(point, gain(points.places.get(i), point.value(), warn).toByteArray());
+            gains.add(point, gain(points.places().get(i), point.value(), warn).toByteArray());
         }
-        return gains.build(points.family.metadata());
+        return gains.build(points.family().metadata());
     }
 
     private Metric gain(PointPlace place, byte[] fields, Consumer<Warning.Kind> warn) throws NotAddableException {
@@ -87,7 +83,7 @@ public final class ProcessPoints {
         }
         if (Gains.isAhead(value, earlier)) {
             senders.remember(stream, value);
-        } else if (Gains.isAhead(earlier, value) && search.follows(place)) {
+        } else if (Gains.isAhead(earlier, value) && match.follows(place)) {
             if (place.startNanos() == 0) { // then only a fall shows a restart
                 senders.remember(stream, value);
                 return value;
@@ -99,36 +95,28 @@ public final class ProcessPoints {
 
     /** A stream may be remembered from before its process was, as in format 7. */
     private PointStream streamOf(PointPlace place) {
-        PointStream sent = search.sent().streamOf(place);
+        PointStream sent = match.sent().streamOf(place);
         PointStream own = PointStream.of(process.resource(), process.isNamed(), place);
-        return own.equals(sent)
-                        || senders.peek(own.sender(), own.id()) != null
-                        || senders.peek(sent.sender(), sent.id()) == null
-                ? own
-                : sent;
+        return own.equals(sent) || tables.hasValue(own) || !tables.hasValue(sent) ? own : sent;
     }
 
     /** Returns the part of a first value that this process has not counted itself; null if there is none. */
     private @Nullable Metric inherited(PointPlace place, Metric value, Consumer<Warning.Kind> warn) {
         if (place.startNanos() == place.timeNanos()
-                && search.sent().has(Trait.MARKS_UNKNOWN_STARTS)
+                && match.sent().has(Trait.MARKS_UNKNOWN_STARTS)
                 && Gains.isAhead(value, Metric.getDefaultInstance())) {
             warn.accept(Warning.Kind.UNKNOWN_START);
             return value;
         }
-        if (!search.beginsRun() && senders.peek(Hash64.mix(process.id(), LEVELS), place.series()) != null) {
+        if (!match.beginsRun() && tables.wasLevel(process, place)) {
             return value; // it was a level until the rules changed
         }
         if (process.parent() == 0) {
             return null;
         }
-        PointStream ofParent = PointStream.of(process.parent(), process.isNamed(), place);
-        byte[] known = senders.peek(ofParent.sender(), ofParent.id());
-        if (known == null) {
-            return null;
-        }
-        warn.accept(Warning.Kind.FORKED);
-        return Gains.decode(known);
+        Optional<Metric> ofParent = tables.valueOf(PointStream.of(process.parent(), process.isNamed(), place));
+        ofParent.ifPresent(any -> warn.accept(Warning.Kind.FORKED));
+        return ofParent.orElse(null);
     }
 
     private static Metric difference(Metric earlier, Metric value, Consumer<Warning.Kind> warn)
@@ -149,31 +137,29 @@ public final class ProcessPoints {
      *
      * @param keepsRepeated whether a point counts again if it equals the latest one
      */
-    public Placed latestLevels(Placed points, boolean keepsRepeated) {
-        SendersDelta.Open levels = senders.notes(Hash64.mix(process.id(), LEVELS), 0);
+    PlacedPoints latestLevels(PlacedPoints points, boolean keepsRepeated) {
+        ProcessTables.Table<PointPlace, LastLevel> levels = tables.lastLevels(process);
         MetricFamily.Builder latest = new MetricFamily.Builder();
         List<PointPlace> places = new ArrayList<>();
-        MetricCursor point = points.family.cursor();
-        boolean isShared = search.sent().keys().byTime() == 0 && search.sent().name() == 0;
+        MetricCursor point = points.family().cursor();
+        boolean isShared = match.sent().keys().byTime() == 0 && match.sent().name() == 0;
         for (int i = 0; point.nextMetric(); i++) {
-            PointPlace place = points.places.get(i);
-            byte[] known = levels.get(place.series());
-            byte[] next = ByteBuffer.allocate(Long.BYTES + Integer.BYTES)
-                    .putLong(place.timeNanos())
-                    .putInt((int) Hash64.of(point.value()))
-                    .array();
-            long knownNanos = known == null ? 0 : ByteBuffer.wrap(known).getLong();
+            PointPlace place = points.places().get(i);
+            Optional<LastLevel> known = levels.get(place);
+            LastLevel next = LastLevel.of(place, point.value());
+            long knownNanos = known.map(LastLevel::timeNanos).orElse(0L);
             boolean isLate =
-                    place.timeNanos() < knownNanos && !(search.beginsRun() && knownNanos > nowNanos + AHEAD_NANOS_MAX);
+                    place.timeNanos() < knownNanos && !(match.beginsRun() && knownNanos > nowNanos + AHEAD_NANOS_MAX);
             if (isLate && isShared) {
-                warnings.accept(new Warning(Warning.Kind.AMBIGUOUS, points.family.name()));
+                warnings.accept(
+                        new Warning(Warning.Kind.AMBIGUOUS, points.family().name()));
             }
-            if (!isLate && (keepsRepeated || search.beginsRun() || !Arrays.equals(known, next))) {
-                levels.put(place.series(), next);
+            if (!isLate && (keepsRepeated || match.beginsRun() || !known.equals(Optional.of(next)))) {
+                levels.put(place, next);
                 latest.add(point);
                 places.add(place);
             }
         }
-        return new Placed(latest.build(points.family.metadata()), places);
+        return new PlacedPoints(latest.build(points.family().metadata()), places);
     }
 }

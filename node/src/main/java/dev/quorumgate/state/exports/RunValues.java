@@ -2,16 +2,12 @@ package dev.quorumgate.state.exports;
 
 import dev.quorumgate.metrics.model.ExportedFamily;
 import dev.quorumgate.metrics.model.ExportedFamily.Temporality;
-import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.model.MetricType;
-import dev.quorumgate.state.delta.SendersDelta;
 import dev.quorumgate.state.rules.FailureCondition;
 import dev.quorumgate.state.runs.Run;
 import dev.quorumgate.state.senders.KnownProcess;
-import dev.quorumgate.state.senders.StreamValues;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalDouble;
@@ -20,49 +16,43 @@ import java.util.TreeMap;
 import java.util.function.LongConsumer;
 
 /** The values that {@code failed_when} names, as one process has counted them in all its exports. */
-public record RunValues(
-        SendersDelta senders, KnownProcess process, List<FailureCondition> conditions, LongConsumer work) {
+record RunValues(ProcessTables tables, KnownProcess process, List<FailureCondition> conditions, LongConsumer work) {
     /** Adds points as they were sent. */
-    public void add(ProcessPoints.Placed points, Temporality temporality) {
+    void add(PlacedPoints points, Temporality temporality) {
         MetricFamily family = points.family();
-        byte grows = (byte) (family.type() == MetricType.GAUGE ? 0 : 1);
+        boolean grows = family.type() != MetricType.GAUGE;
         for (FailureCondition condition : conditions) {
             if (!condition.isAbout(family.metadata())) {
                 continue;
             }
-            StreamValues before = valuesOf(condition);
+            ConditionValues before = valuesOf(condition);
             work.accept(condition.stepsToMatch(family));
-            SortedMap<Long, byte[]> changed = new TreeMap<>();
+            SortedMap<Long, ConditionValues.Value> changed = new TreeMap<>();
             MetricCursor point = family.cursor();
             for (int i = 0; point.nextMetric(); i++) {
                 long series = points.places().get(i).series();
                 OptionalDouble sent = condition.valueAt(point);
                 if (sent.isPresent() && !Arrays.equals(point.value(), ExportedFamily.noValue())) {
-                    byte[] known = changed.getOrDefault(series, before.get(series));
-                    double old = known == null ? 0 : ByteBuffer.wrap(known).getDouble();
+                    ConditionValues.Value known = changed.get(series);
+                    double old = known == null ? before.of(series) : known.value();
                     double value = switch (temporality) {
                         case CURRENT -> sent.getAsDouble();
                         case DELTA -> old + sent.getAsDouble();
                         case CUMULATIVE -> Math.max(old, sent.getAsDouble());
                     };
-                    changed.put(
-                            series,
-                            ByteBuffer.allocate(Double.BYTES + 1)
-                                    .putLong(Double.doubleToLongBits(value))
-                                    .put(grows)
-                                    .array());
+                    changed.put(series, new ConditionValues.Value(value, grows));
                 }
             }
-            notes().put(Hash64.of(condition.text()), before.with(changed).packed());
+            tables.conditionValues(process).put(condition, before.with(changed));
         }
     }
 
     /** Returns the run so far. A count that is too low is no failure yet, because it may still grow. */
-    public Run run(long nowNanos, String source, boolean judgesUnsentCounters) {
+    Run run(long nowNanos, String source, boolean judgesUnsentCounters) {
         long start = process.runStartNanos() == nowNanos ? 0 : process.runStartNanos();
         Run run = new Run(Run.Kind.EXPORTED, nowNanos, start, process.run(), 0, "", source);
         for (FailureCondition condition : conditions) {
-            StreamValues values = valuesOf(condition);
+            ConditionValues values = valuesOf(condition);
             // An SDK sends no point for a counter that was never increased.
             if (judgesUnsentCounters
                     && values.size() == 0
@@ -73,11 +63,10 @@ public record RunValues(
                         Run.Kind.EXPORTED_TOO_LITTLE, nowNanos, start, process.run(), 0, condition.text(), source);
             }
             for (int i = 0; i < values.size() && run.kind() != Run.Kind.EXPORTED_FAILURE; i++) {
-                ByteBuffer each = ByteBuffer.wrap(values.value(i));
-                double value = each.getDouble();
+                double value = values.at(i).value();
                 if (condition.isMetBy(value)) {
                     run = new Run(
-                            each.get() != 0 && condition.mayEndAbove(value)
+                            values.at(i).grows() && condition.mayEndAbove(value)
                                     ? Run.Kind.EXPORTED_TOO_LITTLE
                                     : Run.Kind.EXPORTED_FAILURE,
                             nowNanos,
@@ -92,12 +81,7 @@ public record RunValues(
         return run;
     }
 
-    private StreamValues valuesOf(FailureCondition condition) {
-        byte[] packed = notes().get(Hash64.of(condition.text()));
-        return packed == null ? StreamValues.NONE : new StreamValues(packed);
-    }
-
-    private SendersDelta.Open notes() {
-        return senders.notes(Hash64.mix(process.id(), ~process.run()), 0);
+    private ConditionValues valuesOf(FailureCondition condition) {
+        return tables.conditionValues(process).get(condition).orElse(ConditionValues.NONE);
     }
 }

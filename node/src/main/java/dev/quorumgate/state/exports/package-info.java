@@ -1,4 +1,4 @@
-/** Decides what the points of an OTLP export add to their totals, from what is remembered about their process. Start with {@link dev.quorumgate.state.exports.ProcessPoints}. */
+/** Adds the points of an OTLP export to their totals, by what is remembered about their process. Start with {@link dev.quorumgate.state.exports.ExportExecutor}. */
 @NullMarked
 package dev.quorumgate.state.exports;
 

@@ -1,4 +1,4 @@
-package dev.quorumgate.state.apply;
+package dev.quorumgate.state.entry;
 
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
@@ -15,12 +15,12 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Counts each run once, in the ledger of its job. Once a job pings, only its pings count. Other jobs count their processes, or their judged pushes. */
-record RunCounter(GroupsDelta delta, HistoryDelta history, long timeNanos) {
+public record RunCounter(GroupsDelta delta, HistoryDelta history, long timeNanos) {
     /** The first ping of a job ends the run that has pushed within this time. */
     private static final long FIRST_END_NANOS = Duration.ofMinutes(10).toNanos();
 
     /** Counts a push that a condition has judged. */
-    void pushed(GroupingKey key, Runs runs, boolean hasFailed) {
+    public void pushed(GroupingKey key, Runs runs, boolean hasFailed) {
         // Format 8 counts a failed push in addition to its ping.
         if (delta.format().countsRunsOnce()
                 ? !countsOnlyPings(key, runs)
@@ -30,7 +30,7 @@ record RunCounter(GroupsDelta delta, HistoryDelta history, long timeNanos) {
     }
 
     /** Under conditions, the result of a process is known only when it is silent. */
-    void exported(GroupingKey key, Runs runs, Run run, boolean begins) {
+    public void exported(GroupingKey key, Runs runs, Run run, boolean begins) {
         if (begins
                 ? countsOnlyPings(key, runs)
                 : !history.ledgers().of(key.job()).at(timeNanos).isOpen(run.id())) {
@@ -52,7 +52,7 @@ record RunCounter(GroupsDelta delta, HistoryDelta history, long timeNanos) {
     }
 
     /** Counts a ping that these runs have already. */
-    void pinged(GroupingKey key, Runs runs, Command.Ping ping) {
+    public void pinged(GroupingKey key, Runs runs, Command.Ping ping) {
         history.changeLedger(key.job(), ledger -> switch (ping.signal()) {
             case LOG -> ledger;
             case START -> started(ledger, key, runs, ping.runId());

@@ -1,4 +1,4 @@
-package dev.quorumgate.state.apply;
+package dev.quorumgate.state.entry;
 
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Computes families from single series. It reads only the series that change, so its work does not grow with the family. */
-final class Totals {
+public final class Totals {
     /** The work to decode one byte of labels. */
     private static final long DECODED_LABEL_BYTES = 4;
 
@@ -33,7 +33,7 @@ final class Totals {
     private final EntryWork work;
     private final long timeNanos;
 
-    Totals(GroupsDelta delta, long timeNanos) {
+    public Totals(GroupsDelta delta, long timeNanos) {
         this.delta = delta;
         this.work = delta.work();
         this.timeNanos = timeNanos;
@@ -43,7 +43,7 @@ final class Totals {
      * Returns the key of the group that has the totals for pushes with this key. A group with {@code instance=""} and its twin without that
      * label would have the same series, so the one that exists is taken.
      */
-    GroupingKey keyFor(GroupingKey pushed, Aggregation aggregation) {
+    public GroupingKey keyFor(GroupingKey pushed, Aggregation aggregation) {
         GroupingKey key = aggregation.keyOfTotals(pushed);
         if (key.has("instance") || delta.group(key) != null) {
             return key;
@@ -53,7 +53,7 @@ final class Totals {
     }
 
     /** Returns the same key by the present rules; empty if pushes with this key are not added up, or in a format that drops no labels. */
-    Optional<GroupingKey> keyFor(GroupingKey pushed) {
+    public Optional<GroupingKey> keyFor(GroupingKey pushed) {
         return !delta.format().addsBySeries() || delta.tooLong(pushed).isPresent()
                 ? Optional.empty()
                 : delta.aggregationOfTotals(pushed).map(rule -> keyFor(pushed, rule));
@@ -63,7 +63,7 @@ final class Totals {
      * Returns the key under which these series can be stored, if they are meant for the group with this key. That is the key without the labels
      * that a series lacks, because the search for duplicates relies on the grouping labels. If the twin of that key exists, it is renamed.
      */
-    GroupingKey fitKey(GroupingKey key, List<MetricFamily> families) {
+    public GroupingKey fitKey(GroupingKey key, List<MetricFamily> families) {
         if (!delta.format().fitsKeysToSeries()) {
             return key;
         }
@@ -82,12 +82,12 @@ final class Totals {
     }
 
     /** Returns the key with an empty instance, unless it has an instance. */
-    static GroupingKey twinOf(GroupingKey key) {
+    public static GroupingKey twinOf(GroupingKey key) {
         return GroupingKey.of(TimeFamilies.labels(key));
     }
 
     /** Returns whether a total can lack this grouping label: it is that of a twin, or format 7 has made it the bound of a bucket. */
-    static boolean mayBeLacking(Label label) {
+    public static boolean mayBeLacking(Label label) {
         return label.equals(GroupingKey.NO_INSTANCE) || label.name().equals(BOUND);
     }
 
@@ -102,11 +102,11 @@ final class Totals {
     }
 
     /** Returns the key of the group that a push with this key changes. */
-    GroupingKey targetOf(GroupingKey pushed) {
+    public GroupingKey targetOf(GroupingKey pushed) {
         return keyFor(pushed).orElseGet(() -> delta.presentKey(pushed));
     }
 
-    Increments incrementsOf(GroupingKey key, List<MetricFamily> pushed, Aggregation aggregation)
+    public Increments incrementsOf(GroupingKey key, List<MetricFamily> pushed, Aggregation aggregation)
             throws NotAddableException {
         return Increments.of(
                 pushed,
@@ -117,7 +117,7 @@ final class Totals {
     }
 
     /** Returns a family after an increment was added to it. Its changed series count as pushed now. */
-    GroupFamily add(
+    public GroupFamily add(
             @Nullable GroupFamily stored, Increment increment, Increment.Origin origin, Consumer<Warning> warnings)
             throws NotAddableException {
         MetricFamily pushed = increment.family();
@@ -139,18 +139,18 @@ final class Totals {
                 stored == null || stored.tree() == null ? 0 : stored.renewedNanos()));
     }
 
-    Optional<Leniency> leniency() {
+    public Optional<Leniency> leniency() {
         return Optional.of(new Leniency(false, kind -> {}, this::spend))
                 .filter(any -> delta.format().mixesBuckets());
     }
 
     /** Returns series that count as pushed now. */
-    SeriesTree renewed(MetricFamily family) {
+    public SeriesTree renewed(MetricFamily family) {
         return SeriesTree.of(family, delta.renewal(), this::spend);
     }
 
     /** Returns the series of a family. An array is converted, which the limit on the size of a push bounds. */
-    SeriesTree seriesOf(@Nullable GroupFamily family) {
+    public SeriesTree seriesOf(@Nullable GroupFamily family) {
         if (family == null) {
             return SeriesTree.EMPTY;
         }
@@ -161,11 +161,11 @@ final class Totals {
                 : SeriesTree.of(family.family(), reading, steps -> work.spendExcused(EntryWork.Kind.TOTALS, steps, 0));
     }
 
-    GroupFamily compact(GroupFamily family) {
+    public GroupFamily compact(GroupFamily family) {
         return family.compact(delta.rules().document().expiresSeries());
     }
 
-    void spend(long steps) {
+    public void spend(long steps) {
         work.spend(EntryWork.Kind.TOTALS, steps, 0);
     }
 }

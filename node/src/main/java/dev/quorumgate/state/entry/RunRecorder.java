@@ -1,4 +1,4 @@
-package dev.quorumgate.state.apply;
+package dev.quorumgate.state.entry;
 
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
@@ -7,7 +7,6 @@ import dev.quorumgate.metrics.model.Warning;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.delta.HistoryDelta;
-import dev.quorumgate.state.exports.ProcessSearch;
 import dev.quorumgate.state.rules.FailureCondition;
 import dev.quorumgate.state.runs.Processes;
 import dev.quorumgate.state.runs.RefusedGroups;
@@ -21,7 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** Records what pushes say about the runs of their groups: when they came, and whether they were refused or have met a condition for a failure. */
-final class RunRecorder {
+public final class RunRecorder {
     private static final long SERIES_STEPS = 3;
     private static final long EVICTION_STEPS = 4 * RefusedGroups.ENTRIES_MAX;
 
@@ -29,13 +28,13 @@ final class RunRecorder {
     private final HistoryDelta history;
     private final long timeNanos;
 
-    RunRecorder(GroupsDelta delta, HistoryDelta history, long timeNanos) {
+    public RunRecorder(GroupsDelta delta, HistoryDelta history, long timeNanos) {
         this.delta = delta;
         this.history = history;
         this.timeNanos = timeNanos;
     }
 
-    RunCounter counter() {
+    public RunCounter counter() {
         return new RunCounter(delta, history, timeNanos);
     }
 
@@ -44,7 +43,7 @@ final class RunRecorder {
      *
      * @param key of the group that the push has changed
      */
-    void pushed(Command.Push push, GroupingKey key) {
+    public void pushed(Command.Push push, GroupingKey key) {
         Group group = Objects.requireNonNull(delta.group(key));
         Runs before = history.runsOf(group);
         history.forgetGone(key);
@@ -66,17 +65,19 @@ final class RunRecorder {
     /**
      * Records an export of a process.
      *
+     * @param begins whether it is the first one of its run
+     * @param isLatest whether it is newer than all others of its run
      * @param push whether it was partly refused, or ends such a problem; empty if it does neither
      */
-    void exported(GroupingKey key, Run run, ProcessSearch process, Optional<Run.Kind> push) {
+    public void exported(GroupingKey key, Run run, boolean begins, boolean isLatest, Optional<Run.Kind> push) {
         history.forgetRefusal(key);
         Group group = Objects.requireNonNull(delta.group(key));
         Runs runs = history.runsOf(group);
         history.forgetGone(key);
-        counter().exported(key, runs, run, process.beginsRun());
+        counter().exported(key, runs, run, begins);
         // A function that stays warm flushes once for each call.
-        if (process.beginsRun()
-                || (process.isLatest()
+        if (begins
+                || (isLatest
                         && runs.processes()
                                 .find(run.id())
                                 .filter(known -> timeNanos > Processes.silentAt(known))
@@ -85,7 +86,7 @@ final class RunRecorder {
             runs = counted(key, runs);
         }
         // A late export of an old run must not speak for the group.
-        if (process.isLatest()
+        if (isLatest
                 || runs.processes()
                         .find(run.id())
                         .filter(known -> known.kind() != run.kind())
@@ -104,23 +105,15 @@ final class RunRecorder {
                 || (delta.format().judgesSumsAndCounts() && condition.isAbout(family.metadata()));
     }
 
-    void warned(GroupingKey key, List<Warning> warnings) {
+    public void warned(GroupingKey key, List<Warning> warnings) {
         if (!warnings.isEmpty()) {
             Group group = Objects.requireNonNull(delta.group(key));
             delta.setRuns(group, runsOf(group).warned(warnings, timeNanos));
         }
     }
 
-    /** Records an export of format 7 of which only a part was stored. The failure of the group has the reason, whose text must stay out of the state hash. */
-    void partlyRefused(GroupingKey key, String source) {
-        history.ran(key);
-        history.forgetRefusal(key);
-        Group group = Objects.requireNonNull(delta.group(key));
-        delta.setRuns(group, counted(key, group.runs()).with(Run.ofPush(Run.Kind.REFUSED, timeNanos, 0, "", source)));
-    }
-
     /** Adds the present time to the runs of a group that is judged by itself. */
-    Runs counted(GroupingKey key, Runs runs) {
+    public Runs counted(GroupingKey key, Runs runs) {
         return delta.rules().document().isJudgedAlone(key, delta.matching())
                 ? runs.counting(TimeUnit.NANOSECONDS.toSeconds(timeNanos))
                 : runs.withoutTimes();
@@ -172,7 +165,7 @@ final class RunRecorder {
         return isOver && isNews ? Optional.of(Run.ofPush(Run.Kind.RECOVERED, timeNanos, 0, "", "")) : Optional.empty();
     }
 
-    void refused(GroupingKey key, Run refusal, List<String> userNames) {
+    public void refused(GroupingKey key, Run refusal, List<String> userNames) {
         Group group = delta.group(key);
         if (group != null) {
             history.forgetRefusal(key);

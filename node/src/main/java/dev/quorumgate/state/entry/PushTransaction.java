@@ -1,4 +1,4 @@
-package dev.quorumgate.state.apply;
+package dev.quorumgate.state.entry;
 
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.state.command.Command;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Applies one push to a {@link GroupsDelta} and then checks the result, as the Pushgateway checks the scrape that would follow. An inconsistent
  * push is taken back.
  */
-final class PushTransaction {
+public final class PushTransaction {
 
     private final EntryContext entry;
     private final GroupsDelta delta;
@@ -27,7 +27,7 @@ final class PushTransaction {
     private final long sequence;
 
     /** @param sequence sequence number of the push */
-    PushTransaction(EntryContext entry, Command.Push push, long sequence) {
+    public PushTransaction(EntryContext entry, Command.Push push, long sequence) {
         this.entry = entry;
         this.delta = entry.groups();
         this.push = push;
@@ -35,8 +35,7 @@ final class PushTransaction {
     }
 
     /** Applies the push. If it is refused, the delta is the same as before. */
-    @Nullable
-    Refusal apply() {
+    public @Nullable Refusal apply() {
         List<GroupFamily> written = new ArrayList<>(push.families().size());
         for (MetricFamily family : push.families()) {
             if (family.metricCount() > 0) {
@@ -48,8 +47,7 @@ final class PushTransaction {
     }
 
     /** Like {@link #apply()}, if the families of the push are already in the form in which they are stored. */
-    @Nullable
-    Refusal apply(List<GroupFamily> written) {
+    public @Nullable Refusal apply(List<GroupFamily> written) {
         Group old = delta.groupOrEmpty(delta.presentKey(push.key()), sequence);
         int stored = old.families().size();
         int limit = entry.format().metricNamesMax(push.families().size());

@@ -1,4 +1,4 @@
-package dev.quorumgate.state.apply;
+package dev.quorumgate.state.entry;
 
 import dev.quorumgate.state.rules.Permissions;
 import java.util.List;
@@ -11,13 +11,13 @@ import java.util.UUID;
  * @param sequence the sequence number of the command
  * @param userNames none for an operator or an anonymous client
  */
-record Caller(long sequence, Permissions rights, List<String> userNames, Optional<UUID> idempotencyKey) {
+public record Caller(long sequence, Permissions rights, List<String> userNames, Optional<UUID> idempotencyKey) {
     /** Returns an operator or the leader, which have all rights. */
-    static Caller operator(long sequence) {
+    public static Caller operator(long sequence) {
         return new Caller(sequence, Permissions.ALL, List.of(), Optional.empty());
     }
 
-    Caller withKey(Optional<UUID> key) {
+    public Caller withKey(Optional<UUID> key) {
         return new Caller(sequence, rights, userNames, key);
     }
 }

@@ -1,4 +1,4 @@
-package dev.quorumgate.state.apply;
+package dev.quorumgate.state.entry;
 
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.delta.EntryFormat;
@@ -9,7 +9,7 @@ import dev.quorumgate.state.view.EntryWork;
 import dev.quorumgate.state.view.Groups;
 
 /** Everything that the commands of one log entry share: its format and time, its work, and the next view while it is being built. For one thread. */
-final class EntryContext {
+public final class EntryContext {
     private final long index;
     private final long timeNanos;
     private final GroupsDelta groups;
@@ -18,7 +18,7 @@ final class EntryContext {
     private final RunRecorder runs;
     private long sequence;
 
-    EntryContext(Groups view, Batch batch) {
+    public EntryContext(Groups view, Batch batch) {
         this.index = batch.index();
         this.timeNanos = Math.max(view.position().timeNanos(), batch.proposedAtNanos());
         this.sequence = view.position().sequence();
@@ -28,52 +28,52 @@ final class EntryContext {
         this.runs = new RunRecorder(groups, history, timeNanos);
     }
 
-    EntryFormat format() {
+    public EntryFormat format() {
         return groups.format();
     }
 
     /** Returns the time of the entry in Unix nanoseconds. It is never before that of an earlier entry. */
-    long timeNanos() {
+    public long timeNanos() {
         return timeNanos;
     }
 
-    EntryWork work() {
+    public EntryWork work() {
         return groups.work();
     }
 
-    GroupsDelta groups() {
+    public GroupsDelta groups() {
         return groups;
     }
 
-    HistoryDelta history() {
+    public HistoryDelta history() {
         return history;
     }
 
-    TrashDelta trash() {
+    public TrashDelta trash() {
         return history.trash();
     }
 
-    Totals totals() {
+    public Totals totals() {
         return totals;
     }
 
-    RunRecorder runs() {
+    public RunRecorder runs() {
         return runs;
     }
 
     /** See {@link Groups.Position#sequence}. */
-    long sequence() {
+    public long sequence() {
         return sequence;
     }
 
     /** Uses up this number of sequence numbers, and returns the last one. */
-    long advanceSequence(int count) {
+    public long advanceSequence(int count) {
         sequence += count;
         return sequence;
     }
 
     /** Returns the view after the entry. */
-    Groups finish() {
+    public Groups finish() {
         return groups.view(index, sequence, timeNanos, history.finish(), format().stored());
     }
 }

@@ -1,23 +1,21 @@
-package dev.quorumgate.state.apply;
+package dev.quorumgate.state.exports;
 
 import dev.quorumgate.common.text.CodePointOrder;
-import dev.quorumgate.metrics.model.ExportedFamily.Temporality;
 import dev.quorumgate.metrics.model.GroupingKey;
-import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.model.RefusedPoints;
 import dev.quorumgate.metrics.model.Warning;
 import dev.quorumgate.metrics.sum.Aggregation;
-import dev.quorumgate.metrics.sum.GaugeMode;
-import dev.quorumgate.metrics.sum.Increment;
-import dev.quorumgate.metrics.sum.Increments;
 import dev.quorumgate.metrics.sum.NotAddableException;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.delta.SendersDelta;
-import dev.quorumgate.state.exports.ProcessPoints;
+import dev.quorumgate.state.entry.Caller;
+import dev.quorumgate.state.entry.EntryContext;
+import dev.quorumgate.state.entry.PushTransaction;
+import dev.quorumgate.state.entry.Totals;
 import dev.quorumgate.state.series.SeriesTree;
 import dev.quorumgate.state.view.EntryWork;
 import dev.quorumgate.state.view.Group;
@@ -26,15 +24,13 @@ import dev.quorumgate.state.view.Refusal;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Adds the points of an export to their totals. If they are refused together, it splits them until it has stored all that it can. For one use. */
-final class ExportExecutor {
+public final class ExportExecutor {
     /** After this much work, the points of a metric are no longer halved in search of a bad one. This belongs to the format of the log. */
     private static final long SEARCH_STEPS_MAX = EntryWork.COMMAND_STEPS / 2;
 
@@ -52,48 +48,11 @@ final class ExportExecutor {
     private final List<MetricFamily> families;
     private final GroupingKey key;
 
-    /** Null in format 7. */
-    private final @Nullable ProcessExport process;
+    private final ExportAdder adder;
 
     private RefusedPoints refused = RefusedPoints.NONE;
     private Outcome.Cause cause = Outcome.Cause.INCONSISTENT;
     private boolean hasStored;
-
-    /**
-     * Some points of one metric.
-     *
-     * @param starts where each point of that metric begins
-     * @param positions in that metric, in ascending order
-     */
-    private record Slice(Command.Points metric, List<Integer> starts, List<Integer> positions) {
-        static Slice of(Command.Points metric) {
-            List<Integer> starts = new ArrayList<>();
-            for (MetricCursor point = metric.family().cursor(); point.nextMetric(); ) {
-                starts.add(point.metricStart());
-            }
-            return new Slice(
-                    metric, starts, IntStream.range(0, starts.size()).boxed().toList());
-        }
-
-        ProcessPoints.Placed placed() {
-            return new ProcessPoints.Placed(
-                    family(), positions.stream().map(metric.places()::get).toList());
-        }
-
-        /** Returns the points with their values as they were sent. */
-        MetricFamily family() {
-            if (positions.size() == starts.size()) {
-                return metric.family();
-            }
-            MetricFamily.Builder some = new MetricFamily.Builder();
-            MetricCursor point = metric.family().cursor();
-            for (int position : positions) {
-                point.moveTo(starts.get(position));
-                some.add(point);
-            }
-            return some.build(metric.family().metadata());
-        }
-    }
 
     private ExportExecutor(EntryContext entry, Caller caller, Command.Export export) {
         this.entry = entry;
@@ -104,15 +63,15 @@ final class ExportExecutor {
                 new SendersDelta(entry.history(), entry.work(), export.key().job(), entry.timeNanos());
         this.export = export;
         this.aggregation = delta.aggregationOf(export.key()).orElse(Aggregation.DEFAULT);
-        this.families = export.metrics().stream().map(Command.Points::family).toList();
+        this.families = export.families();
         GroupingKey ofTotals = totals.keyFor(export.key(), aggregation);
         this.key = aggregation.droppedLabels().contains("instance") ? ofTotals : totals.fitKey(ofTotals, families);
-        this.process = entry.format().knowsProcesses() && export.process().isPresent()
+        this.adder = entry.format().knowsProcesses() && export.process().isPresent()
                 ? new ProcessExport(entry, caller, export, senders, key, aggregation)
-                : null;
+                : new Format7Export(entry, export, senders, key, aggregation);
     }
 
-    static Outcome apply(EntryContext entry, Caller caller, Command.Export export) {
+    public static Outcome apply(EntryContext entry, Caller caller, Command.Export export) {
         GroupsDelta delta = entry.groups();
         Optional<String> tooLong = delta.tooLong(export.key());
         if (tooLong.isPresent()) {
@@ -137,35 +96,23 @@ final class ExportExecutor {
             // All parts have one sequence number, so of two colliding names the lower one is exposed.
             metrics.sort(Comparator.comparing(metric -> metric.family().name(), CodePointOrder.INSTANCE));
         }
-        store(metrics.stream().map(Slice::of).toList());
+        store(metrics.stream().map(ExportSlice::of).toList());
         cause = refused.isEmpty() ? Outcome.Cause.LIMIT : cause;
         RefusedPoints lost = refused.plus(senders.forgotten(), FORGOTTEN);
-        // Invalid and forgotten points fail the job only in format 7.
-        RefusedPoints all = process == null ? export.refused().plus(lost) : refused;
+        RefusedPoints all = adder.failing(refused, lost);
         if (!all.isEmpty() && delta.group(key) != null) {
             delta.fail(key, new Group.Failure(entry.timeNanos(), all.text(), export.source()), caller.sequence());
         }
-        if (hasStored && process != null) {
-            delta.markExported(Objects.requireNonNull(delta.group(key)));
-            process.finish(!all.isEmpty());
-            senders.finish(export);
-        } else if (hasStored) {
-            senders.finish(export);
-            Group group = Objects.requireNonNull(delta.group(key));
-            delta.markExported(group);
-            if (!all.isEmpty()) {
-                entry.runs().partlyRefused(key, export.source());
-            } else if (!export.isContinuation() || group.runs().problem().isEmpty()) {
-                entry.runs().pushed(asPush(families), key);
-            }
+        if (hasStored) {
+            adder.finish(!all.isEmpty());
         }
-        List<Warning> warnings = process == null ? List.of() : process.warnings();
+        List<Warning> warnings = adder.warnings();
         return lost.isEmpty() && warnings.isEmpty()
                 ? Outcome.ACCEPTED
                 : new Outcome.Exported(lost, cause, senders.forgotten(), warnings);
     }
 
-    private void store(List<Slice> slices) {
+    private void store(List<ExportSlice> slices) {
         Refusal refusal = attempt(slices);
         senders.endAttempt(refusal == null);
         if (refusal == null) {
@@ -179,8 +126,8 @@ final class ExportExecutor {
     }
 
     /** A limit must not stop the series that exist, and one bad series must not stop the others of its metric. */
-    private void storeInParts(Slice slice, Refusal refusal) {
-        List<Integer> all = slice.positions;
+    private void storeInParts(ExportSlice slice, Refusal refusal) {
+        List<Integer> all = slice.positions();
         List<List<Integer>> parts = List.of();
         if (refusal.cause() == Outcome.Cause.LIMIT || refusal.cause() == Outcome.Cause.RULE_LIMIT) {
             parts = existingAndNew(slice);
@@ -191,11 +138,11 @@ final class ExportExecutor {
             cause = refused.isEmpty() ? refusal.cause() : cause;
             refused = refused.plus(all.size(), refusal.reason());
         } else {
-            parts.forEach(part -> store(List.of(new Slice(slice.metric, slice.starts, part))));
+            parts.forEach(part -> store(List.of(new ExportSlice(slice.metric(), slice.starts(), part))));
         }
     }
 
-    private List<List<Integer>> existingAndNew(Slice slice) {
+    private List<List<Integer>> existingAndNew(ExportSlice slice) {
         MetricFamily family = slice.family();
         SeriesTree stored = totals.seriesOf(delta.family(key, family.name()));
         totals.spend(SeriesTree.stepsToSearch(family.metricCount(), family.byteCount()));
@@ -203,76 +150,31 @@ final class ExportExecutor {
         MetricCursor point = family.cursor();
         for (int i = 0; point.nextMetric(); i++) {
             MetricFamily alone = new MetricFamily.Builder().addLabels(point).build(family.metadata());
-            MetricCursor total = increment(alone, slice).family().cursor();
-            parts.get(total.nextMetric() && stored.has(total) ? 0 : 1).add(slice.positions.get(i));
+            MetricCursor total =
+                    slice.increment(alone, aggregation, totals::spend).family().cursor();
+            parts.get(total.nextMetric() && stored.has(total) ? 0 : 1)
+                    .add(slice.positions().get(i));
         }
         return parts;
     }
 
     /** Stores all of these points, or none. Two metrics of an export can have the same name. */
-    private @Nullable Refusal attempt(List<Slice> slices) {
+    private @Nullable Refusal attempt(List<ExportSlice> slices) {
         SortedMap<String, GroupFamily> written = new TreeMap<>(CodePointOrder.INSTANCE);
         try {
-            for (Slice slice : slices) {
-                String name = slice.metric.family().name();
+            for (ExportSlice slice : slices) {
+                String name = slice.metric().family().name();
                 GroupFamily before = written.containsKey(name) ? written.get(name) : delta.family(key, name);
-                written.put(
-                        name,
-                        process != null
-                                ? process.add(before, slice.placed(), slice.metric.temporality())
-                                : totals.add(
-                                        before,
-                                        increment(gains(slice), slice),
-                                        Increment.Origin.EXPORT,
-                                        warning -> {}));
+                written.put(name, adder.add(before, slice));
             }
         } catch (NotAddableException e) {
             return Refusal.because(e);
         }
-        Command.Push push =
-                asPush(written.values().stream().map(GroupFamily::family).toList());
+        Command.Push push = export.asPush(
+                key, written.values().stream().map(GroupFamily::family).toList());
         return new PushTransaction(entry, push, caller.sequence())
                 .apply(written.values().stream()
                         .filter(family -> family.metricCount() > 0)
                         .toList());
-    }
-
-    /** For format 7. */
-    private MetricFamily gains(Slice slice) throws NotAddableException {
-        totals.spend(slice.positions.size());
-        MetricFamily family = slice.family();
-        if (slice.metric.temporality() != Temporality.CUMULATIVE) {
-            return family;
-        }
-        MetricFamily.Builder gains = new MetricFamily.Builder();
-        MetricCursor point = family.cursor();
-        for (int i = 0; point.nextMetric(); i++) {
-            try {
-                gains.add(point, senders.gain(slice.metric.streams().get(slice.positions.get(i)), point.value()));
-            } catch (NotAddableException e) {
-                throw e.about(family.name() + Label.format(point.labels()));
-            }
-        }
-        return gains.build(family.metadata());
-    }
-
-    /** In format 7, the rule cannot make a level add up. */
-    private Increment increment(MetricFamily family, Slice slice) {
-        GaugeMode byRule = Increments.modeOf(family, aggregation, totals::spend);
-        GaugeMode mode = slice.metric.temporality() == Temporality.DELTA
-                ? GaugeMode.SUM
-                : byRule == GaugeMode.SUM ? GaugeMode.LAST : byRule;
-        return Increments.relabelled(new Increment(family, mode, false), aggregation, totals::spend);
-    }
-
-    private Command.Push asPush(List<MetricFamily> pushed) {
-        return new Command.Push(
-                key,
-                pushed,
-                Command.Scope.NAMED_FAMILIES,
-                export.checked(),
-                export.limits(),
-                export.source(),
-                Optional.empty());
     }
 }

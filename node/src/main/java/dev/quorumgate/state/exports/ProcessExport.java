@@ -1,4 +1,4 @@
-package dev.quorumgate.state.apply;
+package dev.quorumgate.state.exports;
 
 import dev.quorumgate.metrics.model.ExportedFamily;
 import dev.quorumgate.metrics.model.ExportedFamily.Temporality;
@@ -7,6 +7,7 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.model.MetricType;
+import dev.quorumgate.metrics.model.RefusedPoints;
 import dev.quorumgate.metrics.model.Warning;
 import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.metrics.sum.Distributions;
@@ -16,10 +17,9 @@ import dev.quorumgate.metrics.sum.Increments;
 import dev.quorumgate.metrics.sum.NotAddableException;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.delta.SendersDelta;
-import dev.quorumgate.state.exports.LevelSums;
-import dev.quorumgate.state.exports.ProcessPoints;
-import dev.quorumgate.state.exports.ProcessSearch;
-import dev.quorumgate.state.exports.RunValues;
+import dev.quorumgate.state.entry.Caller;
+import dev.quorumgate.state.entry.EntryContext;
+import dev.quorumgate.state.entry.Totals;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.runs.Run;
 import dev.quorumgate.state.select.Matching;
@@ -32,11 +32,12 @@ import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Computes the totals for the points of a known process, and records its run. The {@link ExportExecutor} stores them. For one use. */
-final class ProcessExport {
+final class ProcessExport implements ExportAdder {
     private final EntryContext entry;
     private final Totals totals;
     private final SendersDelta senders;
@@ -45,7 +46,8 @@ final class ProcessExport {
     private final Aggregation aggregation;
     private final List<String> levels;
     private final Map<Warning.Kind, Warning> warnings = new EnumMap<>(Warning.Kind.class);
-    private final ProcessSearch search;
+    private final ProcessTables tables;
+    private final Match match;
     private final ProcessPoints points;
     private final RunValues values;
 
@@ -66,27 +68,34 @@ final class ProcessExport {
         this.key = key;
         this.aggregation = aggregation;
         this.levels = rules.levelsOf(export.key(), matching);
-        this.search = new ProcessSearch(senders, export, caller.sequence(), entry.timeNanos());
-        this.points = new ProcessPoints(senders, search, entry.timeNanos(), this::warn);
-        this.values = new RunValues(senders, search.process(), rules.conditionsOf(key, matching), totals::spend);
+        this.tables = new ProcessTables(senders);
+        this.match = ProcessSearch.find(tables, export, caller.sequence(), entry.timeNanos());
+        this.points = new ProcessPoints(senders, tables, match, entry.timeNanos(), this::warn);
+        this.values = new RunValues(tables, match.process(), rules.conditionsOf(key, matching), totals::spend);
     }
 
     private void warn(Warning warning) {
         warnings.putIfAbsent(warning.kind(), warning);
     }
 
-    /** Returns those that the proposer does not know. */
-    List<Warning> warnings() {
+    @Override
+    public RefusedPoints failing(RefusedPoints refused, RefusedPoints lost) {
+        return refused;
+    }
+
+    @Override
+    public List<Warning> warnings() {
         return List.copyOf(warnings.values());
     }
 
-    /** Returns a family after these points were added. It may have no series. */
-    GroupFamily add(@Nullable GroupFamily stored, ProcessPoints.Placed sent, Temporality temporality)
-            throws NotAddableException {
+    @Override
+    public GroupFamily add(@Nullable GroupFamily stored, ExportSlice slice) throws NotAddableException {
+        PlacedPoints sent = slice.placed();
+        Temporality temporality = slice.metric().temporality();
         MetricFamily family = sent.family();
         totals.spend(levels.size() + (1L + values.conditions().size()) * family.metricCount());
         if (temporality == Temporality.CURRENT || (temporality == Temporality.CUMULATIVE && isLevel(family))) {
-            ProcessPoints.Placed latest = points.latestLevels(sent, false);
+            PlacedPoints latest = points.latestLevels(sent, false);
             boolean isDeleted = latest.places().size() < sent.places().size()
                     && storedAmong(stored, family).size() < family.metricCount();
             return replace(stored, isDeleted ? points.latestLevels(sent, true) : latest);
@@ -125,7 +134,7 @@ final class ProcessExport {
                                 : level.equals(family.name()));
     }
 
-    private GroupFamily replace(@Nullable GroupFamily stored, ProcessPoints.Placed latest) throws NotAddableException {
+    private GroupFamily replace(@Nullable GroupFamily stored, PlacedPoints latest) throws NotAddableException {
         values.add(latest, Temporality.CURRENT);
         MetricFamily family = latest.family();
         GaugeMode mode = Increments.modeOf(family, aggregation, totals::spend);
@@ -136,8 +145,7 @@ final class ProcessExport {
             }
             return sum(
                     stored,
-                    new LevelSums(senders, search.process().id(), entry.timeNanos(), this::warn)
-                            .of(latest, aggregation),
+                    new LevelSums(tables, entry.timeNanos(), this::warn).of(match.process(), latest, aggregation),
                     GaugeMode.LAST,
                     Increment.Origin.LEVEL);
         }
@@ -168,16 +176,14 @@ final class ProcessExport {
         return Increments.relabelled(new Increment(family, mode, false), aggregation, totals::spend);
     }
 
-    /**
-     * Records the process, its run and the warnings, after some points were stored.
-     *
-     * @param isRefused whether the stored data or a limit has refused others, which is a failure of the job
-     */
-    void finish(boolean isRefused) {
+    /** Also records the process and the warnings. */
+    @Override
+    public void finish(boolean isRefused) {
+        entry.groups().markExported(Objects.requireNonNull(entry.groups().group(key)));
         Run run = values.run(entry.timeNanos(), export.source(), entry.format().judgesUnsentCounters())
                 .on(entry.format().keepsHosts() ? export.process().orElseThrow().host() : "");
-        search.remember();
-        if (search.isInDoubt()) {
+        match.slots().remember(tables, match);
+        if (match.isInDoubt()) {
             warn(new Warning(Warning.Kind.AMBIGUOUS, ""));
         }
         senders.endAttempt(true);
@@ -185,7 +191,8 @@ final class ProcessExport {
                 .exported(
                         key,
                         run,
-                        search,
+                        match.beginsRun(),
+                        match.isLatest(),
                         isRefused
                                 ? Optional.of(Run.Kind.REFUSED)
                                 : export.isContinuation() ? Optional.empty() : Optional.of(Run.Kind.RECOVERED));
@@ -196,5 +203,6 @@ final class ProcessExport {
             all.add(new Warning(Warning.Kind.FORGOTTEN, ""));
         }
         entry.runs().warned(key, all);
+        senders.finish(export);
     }
 }

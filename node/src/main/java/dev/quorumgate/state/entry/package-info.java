@@ -1,0 +1,5 @@
+/** What the executors of all commands share while one log entry is applied. Start with {@link dev.quorumgate.state.entry.EntryContext}. */
+@NullMarked
+package dev.quorumgate.state.entry;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,118 @@
+package dev.quorumgate.state.exports;
+
+import dev.quorumgate.metrics.model.ExportedFamily.Temporality;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Label;
+import dev.quorumgate.metrics.model.MetricCursor;
+import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.metrics.model.PointStream;
+import dev.quorumgate.metrics.model.RefusedPoints;
+import dev.quorumgate.metrics.model.Warning;
+import dev.quorumgate.metrics.sum.Aggregation;
+import dev.quorumgate.metrics.sum.Gains;
+import dev.quorumgate.metrics.sum.Increment;
+import dev.quorumgate.metrics.sum.NotAddableException;
+import dev.quorumgate.proto.client.Metric;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.delta.SendersDelta;
+import dev.quorumgate.state.entry.EntryContext;
+import dev.quorumgate.state.entry.Totals;
+import dev.quorumgate.state.runs.Run;
+import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.GroupFamily;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Adds an export as log format 7 does, which knows no processes: each export is a run. For one use. */
+final class Format7Export implements ExportAdder {
+    private final EntryContext entry;
+    private final Totals totals;
+    private final SendersDelta senders;
+    private final Command.Export export;
+    private final GroupingKey key;
+    private final Aggregation aggregation;
+
+    /** @param key that of the group with the totals */
+    Format7Export(
+            EntryContext entry, Command.Export export, SendersDelta senders, GroupingKey key, Aggregation aggregation) {
+        this.entry = entry;
+        this.totals = entry.totals();
+        this.senders = senders;
+        this.export = export;
+        this.key = key;
+        this.aggregation = aggregation;
+    }
+
+    @Override
+    public GroupFamily add(@Nullable GroupFamily stored, ExportSlice slice) throws NotAddableException {
+        return totals.add(
+                stored,
+                slice.increment(gains(slice), aggregation, totals::spend),
+                Increment.Origin.EXPORT,
+                warning -> {});
+    }
+
+    private MetricFamily gains(ExportSlice slice) throws NotAddableException {
+        totals.spend(slice.positions().size());
+        MetricFamily family = slice.family();
+        if (slice.metric().temporality() != Temporality.CUMULATIVE) {
+            return family;
+        }
+        MetricFamily.Builder gains = new MetricFamily.Builder();
+        MetricCursor point = family.cursor();
+        for (int i = 0; point.nextMetric(); i++) {
+            try {
+                gains.add(
+                        point,
+                        gain(slice.metric().streams().get(slice.positions().get(i)), point.value()));
+            } catch (NotAddableException e) {
+                throw e.about(family.name() + Label.format(point.labels()));
+            }
+        }
+        return gains.build(family.metadata());
+    }
+
+    /** Returns what a cumulative value adds to its total. For a repeated or a late one, that is a value of zero. */
+    private byte[] gain(PointStream stream, byte[] fields) throws NotAddableException {
+        Metric earlier = senders.latest(stream, fields.length);
+        Metric value = Gains.decode(fields);
+        if (earlier == null ? senders.isLost(stream, value, 0) : !Gains.isAhead(value, earlier)) {
+            return Gains.between(value, value).toByteArray();
+        }
+        senders.remember(stream, value);
+        return earlier == null ? fields : Gains.between(earlier, value).toByteArray();
+    }
+
+    /** Invalid and forgotten points fail the job too. */
+    @Override
+    public RefusedPoints failing(RefusedPoints refused, RefusedPoints lost) {
+        return export.refused().plus(lost);
+    }
+
+    @Override
+    public void finish(boolean hasFailed) {
+        senders.finish(export);
+        Group group = Objects.requireNonNull(entry.groups().group(key));
+        entry.groups().markExported(group);
+        if (hasFailed) {
+            recordRefusal();
+        } else if (!export.isContinuation() || group.runs().problem().isEmpty()) {
+            entry.runs().pushed(export.asPush(key, export.families()), key);
+        }
+    }
+
+    /** The failure of the group has the reason, whose text must stay out of the state hash. */
+    private void recordRefusal() {
+        entry.history().ran(key);
+        entry.history().forgetRefusal(key);
+        Group group = Objects.requireNonNull(entry.groups().group(key));
+        Run refusal = Run.ofPush(Run.Kind.REFUSED, entry.timeNanos(), 0, "", export.source());
+        entry.groups().setRuns(group, entry.runs().counted(key, group.runs()).with(refusal));
+    }
+
+    @Override
+    public List<Warning> warnings() {
+        return List.of();
+    }
+}

@@ -1,0 +1,131 @@
+package dev.quorumgate.state.exports;
+
+import dev.quorumgate.metrics.model.ExportingProcess;
+import dev.quorumgate.metrics.model.Hash64;
+import dev.quorumgate.metrics.model.Label;
+import dev.quorumgate.metrics.model.PointPlace;
+import dev.quorumgate.metrics.model.PointStream;
+import dev.quorumgate.metrics.sum.Gains;
+import dev.quorumgate.proto.client.Metric;
+import dev.quorumgate.state.delta.SendersDelta;
+import dev.quorumgate.state.rules.FailureCondition;
+import dev.quorumgate.state.senders.KnownProcess;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The tables in which the cluster remembers processes. Each is a row of the one table of {@link Senders}, so one limit bounds them all. This class
+ * makes their ids, which belong to the format of the log. A change takes effect with the next {@link SendersDelta#endAttempt}.
+ */
+final class ProcessTables {
+    /** The key in a row that has a single value. */
+    private static final long VALUE = 0;
+
+    /** Distinguishes the levels of a process from its other rows. */
+    private static final long LEVELS = 1;
+
+    private final SendersDelta senders;
+
+    /** The values of one row, by their keys. */
+    record Table<K, V>(
+            SendersDelta.Open row, ToLongFunction<K> idOf, Function<byte[], V> decode, Function<V, byte[]> encode) {
+        Optional<V> get(K key) {
+            return Optional.ofNullable(row.get(idOf.applyAsLong(key))).map(decode);
+        }
+
+        void put(K key, V value) {
+            row.put(idOf.applyAsLong(key), encode.apply(value));
+        }
+    }
+
+    ProcessTables(SendersDelta senders) {
+        this.senders = senders;
+    }
+
+    /** Returns the process under a key, as it was before this export. */
+    @Nullable
+    KnownProcess process(long key) {
+        byte[] encoded = senders.peek(key, VALUE);
+        return encoded == null ? null : KnownProcess.decode(encoded);
+    }
+
+    /** Returns the key for a process whose own key is taken by one with another name. */
+    static long keyWithName(long key, ExportingProcess sent) {
+        return Hash64.mix(key, sent.name());
+    }
+
+    /** Returns the key for a process whose own key is taken by one with the same name. */
+    static long keyWithResource(long key, ExportingProcess sent) {
+        return Hash64.mix(key, sent.resource());
+    }
+
+    /** @param startNanos see {@link Sender#startNanos} */
+    void putProcess(long key, long startNanos, KnownProcess process) {
+        senders.notes(key, startNanos).put(VALUE, process.encode());
+    }
+
+    void removeProcess(long key) {
+        senders.remove(key);
+    }
+
+    /** Returns the last export of a forgotten process; 0 if none with this key was forgotten. */
+    long forgottenNanos(long key) {
+        return senders.markOf(key);
+    }
+
+    /** Returns the value of a stream as it was before this export, and does not renew its sender. */
+    Optional<Metric> valueOf(PointStream stream) {
+        return Optional.ofNullable(senders.peek(stream.sender(), stream.id())).map(Gains::decode);
+    }
+
+    boolean hasValue(PointStream stream) {
+        return senders.peek(stream.sender(), stream.id()) != null;
+    }
+
+    Table<PointPlace, LastLevel> lastLevels(KnownProcess process) {
+        return new Table<>(
+                senders.notes(Hash64.mix(process.id(), LEVELS), 0),
+                PointPlace::series,
+                LastLevel::decode,
+                LastLevel::encode);
+    }
+
+    /** Returns whether a series was a level before this export. */
+    boolean wasLevel(KnownProcess process, PointPlace place) {
+        return senders.peek(Hash64.mix(process.id(), LEVELS), place.series()) != null;
+    }
+
+    /** Returns what the present run of a process has counted for each condition. */
+    Table<FailureCondition, ConditionValues> conditionValues(KnownProcess process) {
+        return new Table<>(
+                senders.notes(Hash64.mix(process.id(), ~process.run()), 0),
+                condition -> Hash64.of(condition.text()),
+                ConditionValues::decode,
+                ConditionValues::encode);
+    }
+
+    /** Returns the id of the {@link LevelPart} that a process has in the sum for a series. */
+    static long partId(KnownProcess process, PointPlace place) {
+        return Hash64.mix(process.id(), place.series());
+    }
+
+    /** Returns the parts of a sum of levels, the latest first. */
+    List<LevelPart> parts(String name, List<Label> labels) {
+        return LevelPart.decode(senders.notes(idOfSum(name, labels), 0).get(VALUE));
+    }
+
+    void putParts(String name, List<Label> labels, List<LevelPart> parts) {
+        senders.notes(idOfSum(name, labels), 0).put(VALUE, LevelPart.encode(parts));
+    }
+
+    private static long idOfSum(String name, List<Label> labels) {
+        long id = Hash64.of(name);
+        for (Label label : labels) {
+            id = Hash64.mix(Hash64.mix(id, Hash64.of(label.name())), Hash64.of(label.value()));
+        }
+        return id;
+    }
+}
