@@ -31,7 +31,7 @@ public final class LogFormat {
     /** Each series has the labels of its grouping key. The work that a request may do grows with its size. The view stores its format. Groups are imported from backups. */
     public static final int FITTING_KEYS = 8;
 
-    /** A group keeps the settings of its pings, the hosts of its runs, and its pace. A run counts once. Checks can be retired. */
+    /** A group keeps the settings of its pings, the hosts of its runs, and its pace. A run counts once. Checks can be retired. An undo merges. Large pushes are packed. */
     public static final int CHECKS = 9;
 
     /** The highest format that the oldest compatible version reads. */

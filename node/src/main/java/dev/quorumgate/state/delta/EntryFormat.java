@@ -195,6 +195,31 @@ public final class EntryFormat {
         return number >= LogFormat.CHECKS;
     }
 
+    /** Whether a level can have any type and temporality. In older entries, only a gauge or a cumulative counter is one. */
+    public boolean hasLevelsOfAnyType() {
+        return number >= LogFormat.CHECKS;
+    }
+
+    /** Whether a process inherits values only from the one that it names as its parent. Format 8 takes the first one with its start. */
+    public boolean needsProofOfAFork() {
+        return number >= LogFormat.CHECKS;
+    }
+
+    /** Whether a moving start, and two processes that look alike, get a warning. Older entries have only the warnings of the proposer for these. */
+    public boolean comparesExports() {
+        return number >= LogFormat.CHECKS;
+    }
+
+    /** Whether a pushed summary or histogram can share its name with exports of the other type. Older entries refuse it. */
+    public boolean sharesNamesWithExports() {
+        return number >= LogFormat.CHECKS;
+    }
+
+    /** Whether an undo merges like the import of a backup, and both bring back settings. Older entries skip a group that was pushed again. */
+    public boolean mergesOnUndo() {
+        return number >= LogFormat.CHECKS;
+    }
+
     /** Returns the {@link Groups#storedFormat} after the entry. */
     public int stored() {
         return number >= LogFormat.FITTING_KEYS ? number : 0;
