@@ -498,7 +498,8 @@ final class NodeAssembly implements Closeable {
     /** The largest request from other nodes and operators, including pushes that only another node accepts. */
     private int messageBytesMax() {
         int commandBytesMax = config.push().commandBytesMax();
-        return Math.max(2 * commandBytesMax, RaftSettings.entryBytesMax(commandBytesMax)) + (1 << 20);
+        int bodyBytesMax = Math.max(2 * commandBytesMax, config.push().bodyBytesMax());
+        return Math.max(bodyBytesMax, RaftSettings.entryBytesMax(commandBytesMax)) + (1 << 20);
     }
 
     private RpcServer startRpcServer(

@@ -142,8 +142,8 @@ enum Flag {
             "--push.drop-timestamps=false",
             "Remove the timestamps of pushed samples. Without this flag, a push with a timestamp is refused."),
     PUSH_MAX_BODY_SIZE(
-            "--push.max-body-size=8MiB",
-            "Maximum size of a push, before and after decompression. Use the same value on all nodes."),
+            "--push.max-body-size=64MiB",
+            "Maximum size of a push, before and after decompression. The heap can set a lower limit. If you give this flag, use one value on all nodes; each then reserves twice that size for its log."),
     PUSH_TIMEOUT(
             "--push.timeout=6s",
             "How long to hold a push while the cluster stores nothing, as during an election, before the answer is"

@@ -128,12 +128,18 @@ public record NodeConfig(
      * @param utf8Names whether names may have any characters
      * @param dropsTimestamps whether the timestamps of samples are removed instead of refused
      * @param bodyBytesMax before and after decompression
+     * @param commandBytesMax in the log, where large pushes are packed
      * @param timeout how long they may wait for a leader
      */
     public record Push(
-            boolean checked, boolean utf8Names, boolean dropsTimestamps, int bodyBytesMax, Duration timeout) {
-        /** Each metric gets the grouping labels, so a push may become larger than its body. */
-        public int commandBytesMax() {
+            boolean checked,
+            boolean utf8Names,
+            boolean dropsTimestamps,
+            int bodyBytesMax,
+            int commandBytesMax,
+            Duration timeout) {
+        /** Each metric gets the grouping labels, so a group may become larger than its body. */
+        public int groupBytesMax() {
             return Math.multiplyExact(2, bodyBytesMax);
         }
     }

@@ -25,6 +25,8 @@ import java.util.TreeMap;
  * mistake with another value.
  */
 public final class NodeConfigReader {
+    private static final int DEFAULT_COMMAND_BYTES = 16 << 20;
+
     /** The spellings of true and false of the Pushgateway, and of Ansible and shell scripts. */
     private static final Set<String> ON = Set.of("true", "t", "1", "yes", "on");
 
@@ -78,12 +80,7 @@ public final class NodeConfigReader {
                 optionalPath(Flag.BACKUP_RESTORE_FROM),
                 duration(Flag.SHUTDOWN_DELAY, Duration.ZERO, Duration.ofMinutes(1)),
                 cluster,
-                new NodeConfig.Push(
-                        !bool(Flag.PUSH_DISABLE_CONSISTENCY_CHECK),
-                        bool(Flag.PUSH_ENABLE_UTF8_NAMES),
-                        bool(Flag.PUSH_DROP_TIMESTAMPS),
-                        (int) bytes(Flag.PUSH_MAX_BODY_SIZE, 1 << 10, 256L << 20),
-                        duration(Flag.PUSH_TIMEOUT, Duration.ofMillis(100), Duration.ofMinutes(5))),
+                push(),
                 new NodeConfig.Otlp(
                         Optional.of(values.get(Flag.OTLP_GRPC_LISTEN_ADDRESS))
                                 .filter(text -> !text.isEmpty())
@@ -356,5 +353,18 @@ public final class NodeConfigReader {
             problems.add(flag, "expected " + expected + ", got '" + values.get(flag) + "'");
         }
         return value.orElse(otherwise);
+    }
+
+    private NodeConfig.Push push() {
+        int bodyBytesMax = (int) bytes(Flag.PUSH_MAX_BODY_SIZE, 1 << 10, 256L << 20);
+        return new NodeConfig.Push(
+                !bool(Flag.PUSH_DISABLE_CONSISTENCY_CHECK),
+                bool(Flag.PUSH_ENABLE_UTF8_NAMES),
+                bool(Flag.PUSH_DROP_TIMESTAMPS),
+                bodyBytesMax,
+                // Ratis keeps a buffer of this size even while idle. The default relies on packing, and a given size
+                // must fit without.
+                values.isGiven(Flag.PUSH_MAX_BODY_SIZE) ? 2 * bodyBytesMax : DEFAULT_COMMAND_BYTES,
+                duration(Flag.PUSH_TIMEOUT, Duration.ofMillis(100), Duration.ofMinutes(5)));
     }
 }

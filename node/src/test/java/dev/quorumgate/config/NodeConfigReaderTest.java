@@ -38,7 +38,8 @@ class NodeConfigReaderTest {
         assertThat(config.cluster().self()).isEqualTo(new Member("n1", "127.0.0.1", 9191, 9192));
         assertThat(config.cluster().listenAddress()).isEqualTo(new ListenAddress("127.0.0.1", 9191));
         assertThat(config.cluster().adminListenAddress()).isEqualTo(new ListenAddress("127.0.0.1", 9192));
-        assertThat(config.push()).isEqualTo(new NodeConfig.Push(true, false, false, 8 << 20, Duration.ofSeconds(6)));
+        assertThat(config.push())
+                .isEqualTo(new NodeConfig.Push(true, false, false, 64 << 20, 16 << 20, Duration.ofSeconds(6)));
         assertThat(config.limits()).isEqualTo(NodeConfig.Limits.UNLIMITED);
         assertThat(config.scrape()).isEqualTo(new NodeConfig.Scrape(Duration.ofSeconds(5), Duration.ZERO));
         assertThat(config.raft()).isEqualTo(new NodeConfig.Raft(Duration.ofSeconds(1), 20_000, 64 << 20));
@@ -137,7 +138,8 @@ class NodeConfigReaderTest {
         assertThat(config.storage()).isEqualTo(Path.of("/var/lib/q"));
         assertThat(config.cluster().self()).isEqualTo(new Member("n7", "q7.example", 2, 3));
         assertThat(config.cluster().listenAddress()).isEqualTo(new ListenAddress("10.0.0.7", 1));
-        assertThat(config.push()).isEqualTo(new NodeConfig.Push(false, true, true, 1 << 20, Duration.ofSeconds(90)));
+        assertThat(config.push())
+                .isEqualTo(new NodeConfig.Push(false, true, true, 1 << 20, 2 << 20, Duration.ofSeconds(90)));
         assertThat(config.scrape()).isEqualTo(new NodeConfig.Scrape(Duration.ofSeconds(2), Duration.ofMinutes(10)));
         assertThat(config.raft()).isEqualTo(new NodeConfig.Raft(Duration.ofMillis(300), 50, 1_000_000));
         assertThat(config.log())

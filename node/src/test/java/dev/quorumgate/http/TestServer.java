@@ -119,7 +119,12 @@ public final class TestServer implements AutoCloseable {
         memory = new MemoryBudget(setup.bodyMemory, 2 * setup.bodyMemory);
         CommandAppender appender = new CommandAppender(log, setup.pauses, setup.held);
         NodeConfig.Push push = new NodeConfig.Push(
-                setup.checked, setup.utf8Names, setup.dropsTimestamps, BODY_BYTES_MAX, Duration.ofSeconds(15));
+                setup.checked,
+                setup.utf8Names,
+                setup.dropsTimestamps,
+                BODY_BYTES_MAX,
+                2 * BODY_BYTES_MAX,
+                Duration.ofSeconds(15));
         PushSettings settings = PushSettings.of(push, setup.limits, new NodeConfig.Otlp(Optional.empty(), 16 << 20));
         services = new NodeServices(
                 NODE,

@@ -9,6 +9,7 @@ import dev.quorumgate.clustertests.harness.Program;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.Waiting;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -69,7 +70,7 @@ class BodySizeTest {
             // The others say once a second what they can store.
             Waiting.until("n2 refuses what the others cannot store", () -> {
                 CompletableFuture<Answer> tooLarge =
-                        cluster.node("n2").gateway().pushAsync("/job/b", body(20));
+                        cluster.node("n2").gateway().pushAsync("/job/b", body(23));
                 assertThat(cluster.node("n3").gateway().push("/job/c", "m 1\n").status())
                         .isEqualTo(200);
                 Answer answer = tooLarge.join();
@@ -97,7 +98,15 @@ class BodySizeTest {
         node.log().awaitSaying("--push.max-body-size: this size needs a heap of more than 72 MiB");
     }
 
+    /** Random characters, so that the log cannot pack it to less than four fifths. */
     private static String body(int mebibytes) {
-        return "# HELP m " + "x".repeat(mebibytes * MEBIBYTE - MEBIBYTE / 2) + "\nm 1\n";
+        return new Random(1)
+                        .ints(mebibytes * MEBIBYTE - MEBIBYTE / 2, '!', '~')
+                        .map(each -> each == '\\' ? '~' : each)
+                        .collect(
+                                () -> new StringBuilder("# HELP m "),
+                                StringBuilder::appendCodePoint,
+                                StringBuilder::append)
+                + "\nm 1\n";
     }
 }

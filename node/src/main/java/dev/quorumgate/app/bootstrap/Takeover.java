@@ -40,7 +40,7 @@ public final class Takeover {
     private Takeover(Path file, NodeConfig config) {
         this.file = file;
         this.mark = new TakeoverMark(config.storage());
-        this.groupBytesMax = config.push().commandBytesMax();
+        this.groupBytesMax = config.push().groupBytesMax();
         this.isJoining = !config.cluster().join().isEmpty();
     }
 

@@ -22,6 +22,7 @@ public final class PushAdmission implements WriteAdmission {
     private final Runnable askOthers;
     private volatile TableRoom roomOfOthers = TableRoom.UNLIMITED;
 
+    private volatile long unpackedBytesOfOthers = Long.MAX_VALUE;
     private volatile Optional<String> own = Optional.empty();
     private volatile Decision received = new Decision(false, -1, System.nanoTime());
 
@@ -62,6 +63,15 @@ public final class PushAdmission implements WriteAdmission {
      */
     void fitTables(List<NodeReport.Heap> heaps, TableRoom forUnknown) {
         roomOfOthers = heaps.stream().map(this::roomIn).reduce(forUnknown, TableRoom::min);
+        unpackedBytesOfOthers = heaps.stream()
+                .mapToLong(heap -> heap.plan().unpackedBytesMax())
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    @Override
+    public long unpackedBytesMax() {
+        return Math.min(ownHeap.get().plan().unpackedBytesMax(), unpackedBytesOfOthers);
     }
 
     private TableRoom roomIn(NodeReport.Heap heap) {

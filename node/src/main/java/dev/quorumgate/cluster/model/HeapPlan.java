@@ -1,5 +1,6 @@
 package dev.quorumgate.cluster.model;
 
+import dev.quorumgate.metrics.format.ParserMemory;
 import dev.quorumgate.state.command.TableRoom;
 import dev.quorumgate.state.view.IdempotencyKeys;
 import java.util.Locale;
@@ -17,9 +18,6 @@ public record HeapPlan(long heapBytes) {
 
     /** An idempotency key in both its indexes. */
     public static final int KEY_BYTES = 128;
-
-    /** Memory for a byte of a body while it is parsed, nearly at worst: a body of nothing but short samples. */
-    public static final int BYTES_PER_BODY_BYTE = 24;
 
     /** The default of {@code --otlp.sender-memory}. */
     private static final long USUAL_SENDER_BYTES = 16L << 20;
@@ -113,9 +111,14 @@ public record HeapPlan(long heapBytes) {
         return heapBytes / 2;
     }
 
-    /** Returns the size of the largest body that can be parsed. */
+    /** Returns the size of the largest body that can be parsed, if its lines are long and repeat their labels. */
     public long bodyBytesMax() {
-        return parsedAloneBytes() / (BYTES_PER_BODY_BYTE + 1);
+        return parsedAloneBytes() / (ParserMemory.LEAST_BYTES_PER_BYTE + 2);
+    }
+
+    /** Returns the size that a packed command may have when it is unpacked. A member holds it twice: as it is stored now, and as it will be. */
+    public long unpackedBytesMax() {
+        return heapBytes / 8;
     }
 
     /** Returns the most that senders may take with this {@code --otlp.sender-memory}. A raised value takes room from the groups. */

@@ -100,8 +100,7 @@ public final class RaftNode implements GroupsReader, PeerRequests, Membership, C
                 settings.self(),
                 () -> settings.beganEmpty() && configuration().all().size() <= 1,
                 System::nanoTime);
-        this.leaderPath =
-                new LeaderPath(link, whyNotStarted, () -> latest().position().appliedIndex(), this::participation);
+        this.leaderPath = new LeaderPath(link, whyNotStarted, this::latest, this::participation);
         this.batcher = new Batcher(
                 settings.commandBytesMax(),
                 settings.pushTimeout(),

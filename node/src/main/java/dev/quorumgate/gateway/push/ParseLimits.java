@@ -1,11 +1,11 @@
 package dev.quorumgate.gateway.push;
 
-import dev.quorumgate.cluster.model.HeapPlan;
 import dev.quorumgate.common.text.Utf8Length;
 import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.Reason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.metrics.format.ByteBuilder;
+import dev.quorumgate.metrics.format.ParserMemory;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.PushedFamily;
@@ -19,7 +19,10 @@ final class ParseLimits {
     private static final int BYTES_PER_LABEL_BYTE = 4;
 
     /** With the body itself, and some grouping labels. */
-    private static final int USUAL_BYTES_PER_BODY_BYTE = HeapPlan.BYTES_PER_BODY_BYTE + 4;
+    private static final int USUAL_BYTES_PER_BODY_BYTE = ParserMemory.WORST_BYTES_PER_BYTE + 4;
+
+    /** The admin port has its own limits, which are enough for a body of this size. */
+    private static final int OPERATOR_BYTES_MAX = 8 << 20;
 
     private final MemoryBudget memory;
     private final long labelBytesMax;
@@ -37,6 +40,7 @@ final class ParseLimits {
     final class Usage {
         private final Client client;
         private final MemoryBudget.Share share = memory.share();
+        private boolean isCounted;
         private long wanted;
         private long labelBytes;
         private PushResult.Size size = PushResult.Size.NONE;
@@ -47,7 +51,8 @@ final class ParseLimits {
 
         /** Runs a parser when there is memory for it, and then gives the memory back. The parser may be run more than once. */
         <T> CompletableFuture<T> parse(ByteBuilder body, Supplier<T> parser) {
-            if (client.isOperator()) {
+            isCounted = !client.isOperator() || body.length() > OPERATOR_BYTES_MAX;
+            if (!isCounted) {
                 return CompletableFuture.completedFuture(parser.get());
             }
             return parse(body, parser, USUAL_BYTES_PER_BODY_BYTE * (long) body.length());
@@ -76,9 +81,9 @@ final class ParseLimits {
             }
         }
 
-        /** Takes the memory to parse so many decompressed bytes. */
+        /** Takes the memory for a parser that does not count its own, for so many decompressed bytes. */
         void takeBody(int bytes) {
-            take((long) HeapPlan.BYTES_PER_BODY_BYTE * bytes);
+            take((long) ParserMemory.WORST_BYTES_PER_BYTE * bytes);
         }
 
         /**
@@ -116,8 +121,8 @@ final class ParseLimits {
             return size;
         }
 
-        private void take(long bytes) {
-            if (!client.isOperator()) {
+        void take(long bytes) {
+            if (isCounted) {
                 wanted += bytes;
                 share.take(bytes);
             }

@@ -34,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 
 /**
  * Takes a push from its bytes to its result, for every protocol. It checks the client's rights, reads the body, has {@link PushBody}
@@ -94,7 +95,8 @@ public final class PushService {
                 .thenRun(() -> requireShortLabels(key))
                 .thenCompose(allowed -> body.read()
                         .get()
-                        .thenCompose(bytes -> usage.parse(bytes, () -> ping.outputIn(decode(bytes, body, usage))))
+                        .thenCompose(bytes ->
+                                usage.parse(bytes, () -> ping.outputIn(decode(bytes, body, usage::takeBody))))
                         .exceptionallyCompose(failure -> withoutOutput(refusal(failure), append)))
                 .thenCompose(append)
                 .exceptionally(
@@ -148,16 +150,15 @@ public final class PushService {
         return requireRight(client, key)
                 .thenCompose(allowed -> body.read().get())
                 .thenCompose(bytes ->
-                        usage.parse(bytes, () -> command(client, push, decode(bytes, body, usage), usage)))
+                        usage.parse(bytes, () -> command(client, push, decode(bytes, body, usage::take), usage)))
                 .thenCompose(append)
                 .thenApply(outcome -> result(key, outcome, usage))
                 .exceptionally(failure -> refused(refusal(failure).about(key), usage));
     }
 
-    private PushBody decode(ByteBuilder bytes, RawBody body, ParseLimits.Usage usage) {
+    private PushBody decode(ByteBuilder bytes, RawBody body, IntConsumer memory) {
         try {
-            return PushBody.decode(
-                    bytes.array(), bytes.length(), body.encoding(), settings.bodyBytesMax(), usage::takeBody);
+            return PushBody.decode(bytes.array(), bytes.length(), body.encoding(), settings.bodyBytesMax(), memory);
         } catch (MalformedPushException e) {
             throw malformed(e);
         } catch (BodyTooLargeException e) {
@@ -172,7 +173,7 @@ public final class PushService {
             boolean isFromBackup =
                     push.importedTimes().flatMap(Command.Times::saved).isPresent();
             List<PushedFamily> families =
-                    body.parse(push.contentType(), isFromBackup ? NameRules.UTF8 : settings.names());
+                    body.parse(push.contentType(), isFromBackup ? NameRules.UTF8 : settings.names(), usage::take);
             usage.addFamilies(push.key(), families);
             if (settings.dropsTimestamps()) {
                 families =
@@ -236,7 +237,7 @@ public final class PushService {
                             .thenCompose(bytes -> usage.parse(
                                     bytes,
                                     () -> MultiPush.of(
-                                            read(parts, decode(bytes, body, usage)),
+                                            read(parts, decode(bytes, body, usage::takeBody)),
                                             part -> commandOfPart(client, rights, part, usage))));
                 });
     }
@@ -253,7 +254,7 @@ public final class PushService {
         // The right comes first, so that no other refusal is listed under the job of somebody else.
         RefusedPush.keyOf(part.labels()).ifPresent(key -> Access.refuse(rights.denial(Right.PUSH, key)));
         Push push = part.checked(settings.names());
-        usage.takeBody(part.body().length);
+        usage.take(part.body().length);
         return command(client, push, PushBody.of(part.body()), usage);
     }
 
@@ -273,8 +274,9 @@ public final class PushService {
                         rights -> rights.denialForAny(Right.PUSH).isEmpty())
                 .thenAccept(rights -> Access.refuse(rights.denialForAny(Right.PUSH)))
                 .thenCompose(allowed -> body.read().get())
-                .thenCompose(bytes ->
-                        usage.parse(bytes, () -> resources(client, encoding, decode(bytes, body, usage), usage)))
+                .thenCompose(bytes -> usage.parse(
+                        bytes,
+                        () -> resources(client, encoding, userAgent, decode(bytes, body, usage::takeBody), usage)))
                 .thenCompose(resources -> resources.stream()
                         .map(resource -> store(client, resource))
                         .reduce((earlier, later) -> earlier.thenCombine(later, ExportResult::plus))

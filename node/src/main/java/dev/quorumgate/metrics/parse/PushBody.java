@@ -4,6 +4,7 @@ import dev.quorumgate.common.text.UnicodeText;
 import dev.quorumgate.metrics.format.BodyTooLargeException;
 import dev.quorumgate.metrics.format.MalformedPushException;
 import dev.quorumgate.metrics.format.NameRules;
+import dev.quorumgate.metrics.format.ParserMemory;
 import dev.quorumgate.metrics.model.PushedFamily;
 import dev.quorumgate.metrics.parse.openmetrics.OpenMetricsParser;
 import dev.quorumgate.metrics.parse.protobuf.ProtobufParser;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.IntConsumer;
+import java.util.function.LongConsumer;
 
 /**
  * The body of a push: first decompressed, then parsed. The {@code PushService} hands its families to {@code PushCommands}.
@@ -84,12 +86,14 @@ public final class PushBody {
      * line is {@code # EOF} is OpenMetrics, unless it breaks the rules of that: the Pushgateway parses it as text 0.0.4.
      *
      * @param contentType value of the header, empty if there is none
+     * @param memory is called before memory is used for the result, with the number of bytes, and may throw
      * @throws MalformedPushException at the first mistake
      */
-    public List<PushedFamily> parse(String contentType, NameRules rules) throws MalformedPushException {
+    public List<PushedFamily> parse(String contentType, NameRules rules, LongConsumer memory)
+            throws MalformedPushException {
         Optional<MediaType> type = MediaType.parse(contentType);
         try {
-            return parse(type, rules);
+            return parse(type, rules, ParserMemory.forBody(length, memory));
         } catch (MalformedPushException e) {
             if (isOfUnknownEncoding) {
                 throw e.with(ErrorHints.UNKNOWN_ENCODING);
@@ -98,19 +102,25 @@ public final class PushBody {
         }
     }
 
-    private List<PushedFamily> parse(Optional<MediaType> type, NameRules rules) throws MalformedPushException {
+    /** The same without a limit on memory. */
+    public List<PushedFamily> parse(String contentType, NameRules rules) throws MalformedPushException {
+        return parse(contentType, rules, bytes -> {});
+    }
+
+    private List<PushedFamily> parse(Optional<MediaType> type, NameRules rules, ParserMemory memory)
+            throws MalformedPushException {
         if (type.filter(PushBody::isProtobuf).isPresent()) {
-            return ProtobufParser.parse(bytes, length);
+            return ProtobufParser.parse(bytes, length, memory);
         }
         UnicodeText text = text();
         if (!OpenMetricsParser.isTerminated(text.bytes(), text.length())) {
-            return TextParser.parse(text.bytes(), text.length(), rules);
+            return TextParser.parse(text.bytes(), text.length(), rules, memory);
         }
         try {
-            return OpenMetricsParser.parse(text.bytes(), text.length(), rules);
+            return OpenMetricsParser.parse(text.bytes(), text.length(), rules, memory);
         } catch (MalformedPushException mistake) {
             try {
-                return TextParser.parse(text.bytes(), text.length(), rules);
+                return TextParser.parse(text.bytes(), text.length(), rules, memory);
             } catch (MalformedPushException asText) {
                 throw type.filter(PushBody::isOpenMetrics).isPresent() ? mistake : asText;
             }

@@ -24,11 +24,23 @@ import java.util.OptionalLong;
 /** Encodes and decodes log entries. The meaning of an entry never changes; see {@code log_entry.proto}. */
 public final class CommandCodec {
 
+    /** The format and the unpacked size of an entry are within its first bytes. */
+    public static final int HEAD_BYTES = 16;
+
     private CommandCodec() {}
 
     public static EncodedCommand encode(Command command) {
-        dev.quorumgate.proto.log.Command encoded = command.match(CommandEncoder.INSTANCE);
-        return new EncodedCommand(encoded.toByteString(), formatOf(encoded), stores(encoded));
+        return encode(command, Integer.MAX_VALUE);
+    }
+
+    /** The same, but a push above this size is packed, which needs {@link LogFormat#CHECKS}. */
+    public static EncodedCommand encode(Command command, int plainBytesMax) {
+        dev.quorumgate.proto.log.Command plain = command.match(CommandEncoder.INSTANCE);
+        int size = plain.getSerializedSize();
+        dev.quorumgate.proto.log.Command packed = size > plainBytesMax ? PackedPushes.pack(plain) : plain;
+        return packed.getSerializedSize() < size
+                ? new EncodedCommand(packed.toByteString(), LogFormat.CHECKS, stores(plain), size)
+                : new EncodedCommand(plain.toByteString(), formatOf(plain), stores(plain), 0);
     }
 
     /**
@@ -38,12 +50,19 @@ public final class CommandCodec {
      */
     public static byte[] encode(List<EncodedCommand> commands) {
         int format = commands.stream().mapToInt(EncodedCommand::format).max().orElse(LogFormat.FIRST);
-        int size = CodedOutputStream.computeUInt32Size(LogEntry.FORMAT_VERSION_FIELD_NUMBER, format);
+        int unpacked = commands.stream().mapToInt(EncodedCommand::unpackedBytes).sum();
+        int size = CodedOutputStream.computeUInt32Size(LogEntry.FORMAT_VERSION_FIELD_NUMBER, format)
+                + (unpacked == 0
+                        ? 0
+                        : CodedOutputStream.computeUInt32Size(LogEntry.UNPACKED_BYTES_FIELD_NUMBER, unpacked));
         for (EncodedCommand command : commands) {
             size += CodedOutputStream.computeBytesSize(LogEntry.COMMANDS_FIELD_NUMBER, command.bytes());
         }
         return WireBytes.of(size, out -> {
             out.writeUInt32(LogEntry.FORMAT_VERSION_FIELD_NUMBER, format);
+            if (unpacked != 0) {
+                out.writeUInt32(LogEntry.UNPACKED_BYTES_FIELD_NUMBER, unpacked);
+            }
             for (EncodedCommand command : commands) {
                 out.writeBytes(LogEntry.COMMANDS_FIELD_NUMBER, command.bytes());
             }
@@ -85,6 +104,23 @@ public final class CommandCodec {
         try {
             CodedInputStream in = CodedInputStream.newInstance(entry);
             return in.readTag() >>> 3 == LogEntry.FORMAT_VERSION_FIELD_NUMBER ? in.readUInt32() : LogFormat.NEWEST;
+        } catch (IOException e) {
+            throw new IllegalStateException("an entry that was checked cannot be read", e);
+        }
+    }
+
+    /**
+     * Returns the size of the packed commands of an entry when they are unpacked, which is its second field; 0 if it has none.
+     *
+     * @param head at least the first {@link #HEAD_BYTES} of the entry
+     */
+    public static int unpackedBytes(byte[] head) {
+        try {
+            CodedInputStream in = CodedInputStream.newInstance(head);
+            if (in.readTag() >>> 3 != LogEntry.FORMAT_VERSION_FIELD_NUMBER || in.readUInt32() < LogFormat.CHECKS) {
+                return 0;
+            }
+            return in.readTag() >>> 3 == LogEntry.UNPACKED_BYTES_FIELD_NUMBER ? in.readUInt32() : 0;
         } catch (IOException e) {
             throw new IllegalStateException("an entry that was checked cannot be read", e);
         }

@@ -205,8 +205,18 @@ final class CommandDecoder {
         return families;
     }
 
+    private List<MetricFamily> unpacked(ByteString packed) throws IOException {
+        try {
+            return PackedPushes.unpack(packed);
+        } catch (IOException e) {
+            throw unknown("a packed family (" + e.getMessage() + ")");
+        }
+    }
+
     private Command.Push decode(Push push) throws IOException {
-        List<MetricFamily> families = families(push.getFamiliesList());
+        List<MetricFamily> families = push.getPackedFamilies().isEmpty()
+                ? families(push.getFamiliesList())
+                : unpacked(push.getPackedFamilies());
         Command.Scope scope = switch (push.getScope()) {
             case GROUP -> Command.Scope.GROUP;
             case NAMED_FAMILIES -> Command.Scope.NAMED_FAMILIES;

@@ -35,7 +35,10 @@ final class FamilyCodec {
      * @throws IOException if it is damaged or has an unknown type
      */
     static MetricFamily decode(ByteString encoded) throws IOException {
-        byte[] bytes = encoded.toByteArray();
+        return decode(encoded.toByteArray());
+    }
+
+    static MetricFamily decode(byte[] bytes) throws IOException {
         CodedInputStream in = CodedInputStream.newInstance(bytes);
         int headerLength = 0;
         int tag = in.readTag();

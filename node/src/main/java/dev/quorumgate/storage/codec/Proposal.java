@@ -36,6 +36,11 @@ public final class Proposal {
         return id;
     }
 
+    /** Returns the size of the entry as a node holds it when it applies it. */
+    public int unpackedBytes() {
+        return Math.max(entry.length, CommandCodec.unpackedBytes(entry));
+    }
+
     public byte[] entry() {
         return entry;
     }

@@ -2,6 +2,7 @@ package dev.quorumgate.cluster.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.metrics.format.ParserMemory;
 import dev.quorumgate.state.command.TableRoom;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,7 +40,9 @@ class HeapPlanTest {
                 .sum();
 
         assertThat(HeapPlan.BASE_BYTES + shares + groups * GROUP_BYTES).isLessThanOrEqualTo(plan.heapBytes());
-        assertThat(plan.bodyBytesMax()).isGreaterThanOrEqualTo(bytes(cells.get(5)));
+        assertThat(plan.parsedAloneBytes() / (ParserMemory.WORST_BYTES_PER_BYTE + 1))
+                .isGreaterThanOrEqualTo(bytes(cells.get(5)));
+        assertThat(plan.bodyBytesMax()).isGreaterThanOrEqualTo(bytes(cells.get(6)));
     }
 
     @Test

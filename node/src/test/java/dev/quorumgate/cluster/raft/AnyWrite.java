@@ -32,6 +32,11 @@ public class AnyWrite implements WriteAdmission {
     }
 
     @Override
+    public long unpackedBytesMax() {
+        return Long.MAX_VALUE;
+    }
+
+    @Override
     public void askOthers() {}
 
     @Override

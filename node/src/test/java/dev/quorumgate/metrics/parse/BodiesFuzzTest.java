@@ -7,6 +7,7 @@ import dev.quorumgate.metrics.format.BodyTooLargeException;
 import dev.quorumgate.metrics.format.ByteBuilder;
 import dev.quorumgate.metrics.format.MalformedPushException;
 import dev.quorumgate.metrics.format.NameRules;
+import dev.quorumgate.metrics.format.ParserMemory;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.model.PushedFamily;
 import dev.quorumgate.metrics.parse.openmetrics.OpenMetricsParser;
@@ -36,12 +37,13 @@ class BodiesFuzzTest {
 
     @FuzzTest(maxDuration = "5m")
     void text(byte[] body) {
-        assertReadable(body, TextParser::parse);
+        assertReadable(body, (bytes, length, names) -> TextParser.parse(bytes, length, names, ParserMemory.UNCOUNTED));
     }
 
     @FuzzTest(maxDuration = "5m")
     void openMetrics(byte[] body) {
-        assertReadable(body, OpenMetricsParser::parse);
+        assertReadable(
+                body, (bytes, length, names) -> OpenMetricsParser.parse(bytes, length, names, ParserMemory.UNCOUNTED));
     }
 
     @FuzzTest(maxDuration = "5m")
@@ -49,7 +51,9 @@ class BodiesFuzzTest {
         // Protobuf always has UTF-8 names.
         assertReadable(
                 body,
-                (bytes, length, rules) -> rules == NameRules.UTF8 ? ProtobufParser.parse(bytes, length) : List.of());
+                (bytes, length, rules) -> rules == NameRules.UTF8
+                        ? ProtobufParser.parse(bytes, length, ParserMemory.UNCOUNTED)
+                        : List.of());
     }
 
     @FuzzTest(maxDuration = "5m")
@@ -95,12 +99,22 @@ class BodiesFuzzTest {
     private static void assertStays(List<PushedFamily> pushed, NameRules rules) {
         List<MetricFamily> stored = stored(pushed);
         byte[] protobuf = protobuf(stored);
-        assertThat(stored(accepted(protobuf, rules, (bytes, length, unused) -> ProtobufParser.parse(bytes, length))))
+        assertThat(stored(accepted(
+                        protobuf,
+                        rules,
+                        (bytes, length, unused) -> ProtobufParser.parse(bytes, length, ParserMemory.UNCOUNTED))))
                 .isEqualTo(stored);
         if (rules == NameRules.LEGACY) {
             byte[] text = text(stored);
-            byte[] again = text(stored(accepted(text, rules, TextParser::parse)));
-            assertThat(text(stored(accepted(again, rules, TextParser::parse)))).isEqualTo(again);
+            byte[] again = text(stored(accepted(
+                    text,
+                    rules,
+                    (bytes, length, names) -> TextParser.parse(bytes, length, names, ParserMemory.UNCOUNTED))));
+            assertThat(text(stored(accepted(
+                            again,
+                            rules,
+                            (bytes, length, names) -> TextParser.parse(bytes, length, names, ParserMemory.UNCOUNTED)))))
+                    .isEqualTo(again);
         }
     }
 

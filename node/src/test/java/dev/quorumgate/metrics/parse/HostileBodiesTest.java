@@ -6,6 +6,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.quorumgate.metrics.format.MalformedPushException;
 import dev.quorumgate.metrics.format.NameRules;
+import dev.quorumgate.metrics.format.ParserMemory;
 import dev.quorumgate.metrics.format.Shown;
 import dev.quorumgate.metrics.model.PushedFamily;
 import dev.quorumgate.metrics.parse.protobuf.NativeHistogramTest;
@@ -70,7 +71,7 @@ class HostileBodiesTest {
                     random);
             NameRules rules = random.nextBoolean() ? NameRules.LEGACY : NameRules.UTF8;
             try {
-                assertValid(TextParser.parse(body, body.length, rules));
+                assertValid(TextParser.parse(body, body.length, rules, ParserMemory.UNCOUNTED));
             } catch (MalformedPushException e) {
                 assertThat(e).hasMessageMatching("(?s)text format parsing error in line \\d+: .*");
             }
@@ -84,7 +85,7 @@ class HostileBodiesTest {
         for (int i = 0; i < 5_000; i++) {
             byte[] body = mutate(PROTOBUF, new byte[] {0, 1, 8, 0x0A, 0x12, 0x7F, -1, (byte) 0x80}, random);
             try {
-                assertValid(ProtobufParser.parse(body, body.length));
+                assertValid(ProtobufParser.parse(body, body.length, ParserMemory.UNCOUNTED));
             } catch (MalformedPushException e) {
                 assertThat(e.getMessage()).isNotEmpty();
             }
@@ -137,7 +138,7 @@ class HostileBodiesTest {
     void takesTimeInProportionToTheBody(String name, byte[] body) {
         assertTimeoutPreemptively(Duration.ofSeconds(20), () -> {
             try {
-                TextParser.parse(body, body.length, NameRules.LEGACY);
+                TextParser.parse(body, body.length, NameRules.LEGACY, ParserMemory.UNCOUNTED);
             } catch (MalformedPushException e) {
                 assertThat(e.getMessage()).hasSizeLessThan(600);
             }

@@ -149,7 +149,7 @@ public final class GroupStateMachine extends BaseStateMachine {
             tableRoom = batch.room();
             Transition step = CommandExecutor.apply(view(), batch);
             // First, so that requests that wait for the index find it.
-            state = new AppliedState(step.next(), entry.getTerm(), state.logBytes() + data.size());
+            state = new AppliedState(step.next(), entry.getTerm(), state.logBytes() + unpackedBytes(data));
             if (batch.commands().isEmpty()) {
                 marked.set(step.next());
             }
@@ -299,6 +299,13 @@ public final class GroupStateMachine extends BaseStateMachine {
                 .setIndex(index)
                 .setConfigurationEntry(members)
                 .build());
+    }
+
+    /** The memory that waits for the store, and the time of a replay, grow with this size. */
+    private static int unpackedBytes(ByteString entry) {
+        byte[] head = entry.substring(0, Math.min(entry.size(), CommandCodec.HEAD_BYTES))
+                .toByteArray();
+        return Math.max(entry.size(), CommandCodec.unpackedBytes(head));
     }
 
     /** Configuration entries advance the index without a command of ours. */

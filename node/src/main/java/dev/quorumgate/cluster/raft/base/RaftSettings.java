@@ -57,7 +57,7 @@ public record RaftSettings(
     /** The timeout after failed attempts, for slow networks. */
     public static final Duration TRY_TIMEOUT_MAX = Duration.ofSeconds(8);
 
-    /** Each node accepts commands of this size from other members, whatever its own limit is. It is the largest command with the default limit. */
+    /** Each node accepts commands of this size from other members, whatever its own limit is. It is the largest command without the flag for that limit. */
     private static final int COMMAND_BYTES_OF_ALL = 16 << 20;
 
     /** For how long after its first attempt a batch may be sent again. Its first result must be kept for this time. */

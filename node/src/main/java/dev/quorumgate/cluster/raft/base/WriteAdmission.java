@@ -20,6 +20,9 @@ public interface WriteAdmission {
     /** The room for the replicated tables, which fits the member with the least memory. */
     TableRoom tableRoom();
 
+    /** The size to which the member with the least memory can unpack an entry. */
+    long unpackedBytesMax();
+
     /** Makes a new leader ask the others immediately. */
     void askOthers();
 

@@ -93,6 +93,9 @@ public final class Batcher implements CommandLog, AutoCloseable {
 
         /** The index of the last entry that this node has applied. */
         long appliedIndex();
+
+        /** The highest format of the entries that this node has applied. All members read it. */
+        int logFormat();
     }
 
     /**
@@ -117,13 +120,18 @@ public final class Batcher implements CommandLog, AutoCloseable {
 
     @Override
     public CompletableFuture<Outcome> append(Command command, Duration waited, BooleanSupplier isWanted) {
-        EncodedCommand encoded = CommandCodec.encode(command);
+        // During an upgrade, only a push that would be refused otherwise is packed.
+        EncodedCommand encoded = CommandCodec.encode(
+                command,
+                sender.logFormat() >= LogFormat.CHECKS
+                        ? CommandQueue.BATCH_BYTES_MAX
+                        : Math.max(commandBytesMax, CommandQueue.BATCH_BYTES_MAX));
         if (encoded.size() > commandBytesMax) {
             return CompletableFuture.failedFuture(new TooLargeException("it takes " + encoded.size()
                     + " bytes in the log, with the grouping labels on each metric; the limit is " + commandBytesMax));
         }
         // commands that a leader of an earlier version refuses must not delay others that may be in the log already
-        boolean alone = encoded.format() > appliedFormat;
+        boolean alone = encoded.format() > appliedFormat || encoded.unpackedBytes() > 0;
         HeldCommand arrived = new HeldCommand(
                 encoded,
                 progress.arrival(clock.get(), waited),

@@ -175,7 +175,7 @@ public final class EntryAppender implements AutoCloseable {
     }
 
     private static boolean isLarge(Proposal batch) {
-        return batch.entry().length > CommandQueue.BATCH_BYTES_MAX / 2
+        return batch.unpackedBytes() > CommandQueue.BATCH_BYTES_MAX / 2
                 || CommandCodec.countCommands(batch.entry()) >= Linger.ENOUGH_COMMANDS;
     }
 
@@ -184,9 +184,9 @@ public final class EntryAppender implements AutoCloseable {
         List<Attempt> next = new ArrayList<>();
         long bytes = 0;
         do {
-            bytes += waiting.element().batch.entry().length;
+            bytes += waiting.element().batch.unpackedBytes();
             next.add(waiting.remove());
-        } while (!waiting.isEmpty() && bytes + waiting.element().batch.entry().length <= bytesMax);
+        } while (!waiting.isEmpty() && bytes + waiting.element().batch.unpackedBytes() <= bytesMax);
         return next;
     }
 

@@ -1,5 +1,6 @@
 package dev.quorumgate.cluster.raft.write;
 
+import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.raft.apply.CommonFormat;
 import dev.quorumgate.cluster.raft.base.ProposeResult;
 import dev.quorumgate.cluster.raft.base.RaftSettings;
@@ -75,7 +76,22 @@ public final class LeaderChecks {
                     "it takes " + bytes + " bytes in the log, and the leader can store " + entryBytesMax
                             + "; push less at a time, or give all nodes the same --push.max-body-size"));
         }
-        return admission.refusesEntryBecause(bytes).map(ProposeResult.Unreadable::new);
+        return admission
+                .refusesEntryBecause(bytes)
+                .or(() -> unfitForAHeap(batch))
+                .map(ProposeResult.Unreadable::new);
+    }
+
+    /** A member that ran out of memory over an entry would do so again at each start. What fits into the log unpacked is always taken. */
+    private Optional<String> unfitForAHeap(Proposal batch) {
+        int bytes = batch.unpackedBytes();
+        if ((bytes <= entryBytesMax && admission.refusesEntryBecause(bytes).isEmpty())
+                || bytes <= admission.unpackedBytesMax()) {
+            return Optional.empty();
+        }
+        return Optional.of("each member has to hold " + bytes
+                + " bytes for it, and the one with the least memory has room for " + admission.unpackedBytesMax()
+                + "; push less at a time, or give all nodes more memory (" + Alarm.HEAP_SETTING + ")");
     }
 
     private static boolean stores(Proposal batch) {

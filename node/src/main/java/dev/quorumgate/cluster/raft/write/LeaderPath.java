@@ -7,6 +7,7 @@ import dev.quorumgate.cluster.raft.base.ProposeResult;
 import dev.quorumgate.cluster.raft.ratis.Division;
 import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.common.concurrent.Moment;
+import dev.quorumgate.state.view.Groups;
 import dev.quorumgate.storage.codec.Proposal;
 import java.time.Duration;
 import java.util.Comparator;
@@ -16,7 +17,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +34,7 @@ public final class LeaderPath implements Batcher.Sender {
 
     private final PeerLink link;
     private final Supplier<String> whyNotStarted;
-    private final LongSupplier appliedIndex;
+    private final Supplier<Groups> latest;
     private final Supplier<Participation> participation;
 
     /** Null until Raft has started. */
@@ -60,10 +60,10 @@ public final class LeaderPath implements Batcher.Sender {
     public LeaderPath(
             PeerLink link,
             Supplier<String> whyNotStarted,
-            LongSupplier appliedIndex,
+            Supplier<Groups> latest,
             Supplier<Participation> participation) {
         this.participation = participation;
-        this.appliedIndex = appliedIndex;
+        this.latest = latest;
         this.link = link;
         this.whyNotStarted = whyNotStarted;
     }
@@ -147,7 +147,12 @@ public final class LeaderPath implements Batcher.Sender {
 
     @Override
     public long appliedIndex() {
-        return appliedIndex.getAsLong();
+        return latest.get().position().appliedIndex();
+    }
+
+    @Override
+    public int logFormat() {
+        return latest.get().format();
     }
 
     private CompletableFuture<ProposeResult> watched(Optional<Member> leader, CompletableFuture<ProposeResult> result) {

@@ -2,6 +2,7 @@ package dev.quorumgate.metrics.parse.openmetrics;
 
 import dev.quorumgate.metrics.format.MalformedPushException;
 import dev.quorumgate.metrics.format.NameRules;
+import dev.quorumgate.metrics.format.ParserMemory;
 import dev.quorumgate.metrics.model.PushedFamily;
 import dev.quorumgate.metrics.parse.text.TextScanner;
 import dev.quorumgate.metrics.parse.text.TextStrings;
@@ -32,9 +33,10 @@ public final class OpenMetricsParser {
      * @return in the order in which they appear, names unique; those without samples are left out
      * @throws MalformedPushException at the first mistake, with its line
      */
-    public static List<PushedFamily> parse(byte[] body, int length, NameRules rules) throws MalformedPushException {
+    public static List<PushedFamily> parse(byte[] body, int length, NameRules rules, ParserMemory memory)
+            throws MalformedPushException {
         OptionalInt terminator = terminator(body, length);
-        TextScanner scanner = new TextScanner(body, terminator.orElse(length));
+        TextScanner scanner = new TextScanner(body, terminator.orElse(length), memory);
         TextStrings strings = new TextStrings(scanner, rules);
         OpenMetricsFamilies families = new OpenMetricsFamilies(scanner);
         OpenMetricsDescriptor descriptor = new OpenMetricsDescriptor(scanner, strings, families);

@@ -2,6 +2,7 @@ package dev.quorumgate.metrics.parse.protobuf;
 
 import dev.quorumgate.metrics.format.GoQuote;
 import dev.quorumgate.metrics.format.MalformedPushException;
+import dev.quorumgate.metrics.format.ParserMemory;
 import dev.quorumgate.metrics.model.Label;
 
 /** Reads the {@code LabelPair} messages of one metric family, which stand in metrics and in exemplars. */
@@ -13,8 +14,10 @@ final class LabelPairs {
 
     private final WireReader reader;
     private final String metricName;
+    private final ParserMemory memory;
 
-    LabelPairs(WireReader reader, String metricName) {
+    LabelPairs(WireReader reader, String metricName, ParserMemory memory) {
+        this.memory = memory;
         this.reader = reader;
         this.metricName = metricName;
     }
@@ -32,7 +35,7 @@ final class LabelPairs {
             }
         }
         reader.leave(entered);
-        return new Label(name, value);
+        return memory.label(name, value);
     }
 
     /** Walks through an {@code Exemplar} message. */

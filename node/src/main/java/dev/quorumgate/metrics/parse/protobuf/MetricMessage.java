@@ -2,6 +2,7 @@ package dev.quorumgate.metrics.parse.protobuf;
 
 import dev.quorumgate.metrics.format.GoQuote;
 import dev.quorumgate.metrics.format.MalformedPushException;
+import dev.quorumgate.metrics.format.ParserMemory;
 import dev.quorumgate.metrics.model.FamilyMetadata;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricType;
@@ -42,11 +43,11 @@ public final class MetricMessage {
     /** The first mistake in the values of the metric, which is reported when all its labels are known. */
     private @Nullable String mistake;
 
-    MetricMessage(byte[] body, WireReader reader, FamilyMetadata family) {
+    MetricMessage(byte[] body, WireReader reader, FamilyMetadata family, ParserMemory memory) {
         this.body = body;
         this.reader = reader;
         this.family = family;
-        this.pairs = new LabelPairs(reader, family.name());
+        this.pairs = new LabelPairs(reader, family.name(), memory);
     }
 
     /** Reads the metric that the field just begun holds. */

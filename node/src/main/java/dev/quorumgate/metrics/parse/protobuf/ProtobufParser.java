@@ -2,6 +2,7 @@ package dev.quorumgate.metrics.parse.protobuf;
 
 import dev.quorumgate.metrics.format.GoQuote;
 import dev.quorumgate.metrics.format.MalformedPushException;
+import dev.quorumgate.metrics.format.ParserMemory;
 import dev.quorumgate.metrics.model.FamilyMetadata;
 import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.metrics.model.PushedFamily;
@@ -32,13 +33,15 @@ public final class ProtobufParser {
 
     private final byte[] body;
     private final WireReader reader;
+    private final ParserMemory memory;
 
     /** For error messages: the name of the family once it is known, and the number of the metric. */
     private String family = "";
 
     private int metric;
 
-    private ProtobufParser(byte[] body, int length) {
+    private ProtobufParser(byte[] body, int length, ParserMemory memory) {
+        this.memory = memory;
         this.body = body;
         this.reader = new WireReader(body, length);
     }
@@ -50,13 +53,14 @@ public final class ProtobufParser {
      * @return names unique: of several families of one name the last is kept; those without metrics are kept too
      * @throws MalformedPushException at the first mistake
      */
-    public static List<PushedFamily> parse(byte[] body, int length) throws MalformedPushException {
-        return new ProtobufParser(body, length).parse();
+    public static List<PushedFamily> parse(byte[] body, int length, ParserMemory memory) throws MalformedPushException {
+        return new ProtobufParser(body, length, memory).parse();
     }
 
     private List<PushedFamily> parse() throws MalformedPushException {
         Map<String, PushedFamily> families = new LinkedHashMap<>();
         for (int message = 1; reader.hasMore(); message++) {
+            memory.countItem();
             int outerEnd = enterMessage(message);
             family = "";
             metric = 0;
@@ -99,11 +103,12 @@ public final class ProtobufParser {
         // order.
         reader.returnTo(start);
         family = metadata.name();
-        MetricMessage message = new MetricMessage(body, reader, metadata);
+        MetricMessage message = new MetricMessage(body, reader, metadata, memory);
         List<PushedMetric> metrics = new ArrayList<>(1);
         for (int tag = reader.nextTag(); tag != 0; tag = reader.nextTag()) {
             if (tag == METRIC) {
                 metric++;
+                memory.countItem();
                 metrics.add(message.read());
             } else {
                 reader.skip(tag);

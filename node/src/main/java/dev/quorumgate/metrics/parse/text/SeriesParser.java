@@ -141,7 +141,7 @@ public final class SeriesParser<F extends SampleFamily> {
         if (value == null) {
             throw scanner.error("invalid label value ", valueToken, "label values are UTF-8");
         }
-        Label label = new Label(name, value);
+        Label label = scanner.memory().label(name, value);
         if (separates) {
             separate(label);
         } else {

@@ -2,6 +2,7 @@ package dev.quorumgate.metrics.parse.text;
 
 import dev.quorumgate.metrics.format.MalformedPushException;
 import dev.quorumgate.metrics.format.NameRules;
+import dev.quorumgate.metrics.format.ParserMemory;
 import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.metrics.model.PushedFamily;
 import java.util.List;
@@ -22,8 +23,8 @@ public final class TextParser {
     private final CommentLine comment;
 
     /** @param types that are known from TYPE lines, wherever these are */
-    private TextParser(byte[] body, int length, NameRules rules, Map<String, MetricType> types) {
-        this.scanner = new TextScanner(body, length);
+    private TextParser(byte[] body, int length, NameRules rules, ParserMemory memory, Map<String, MetricType> types) {
+        this.scanner = new TextScanner(body, length, memory);
         this.strings = new TextStrings(scanner, rules);
         this.families = new TextFamilies(scanner, types);
         this.series = new SeriesParser<>(scanner, strings, families);
@@ -37,13 +38,14 @@ public final class TextParser {
      * @return the metric families in the order in which they appear, names unique; those without samples are left out
      * @throws MalformedPushException at the first mistake, with its line
      */
-    public static List<PushedFamily> parse(byte[] body, int length, NameRules rules) throws MalformedPushException {
-        TextParser parser = new TextParser(body, length, rules, Map.of());
+    public static List<PushedFamily> parse(byte[] body, int length, NameRules rules, ParserMemory memory)
+            throws MalformedPushException {
+        TextParser parser = new TextParser(body, length, rules, memory, Map.of());
         parser.parseLines(true);
         if (parser.families.mustBeReadAgain()) {
-            TextParser types = new TextParser(body, length, rules, Map.of());
+            TextParser types = new TextParser(body, length, rules, ParserMemory.UNCOUNTED, Map.of());
             types.parseLines(false);
-            parser = new TextParser(body, length, rules, types.families.types());
+            parser = new TextParser(body, length, rules, memory, types.families.types());
             parser.parseLines(true);
         }
         return parser.families.close();

@@ -3,6 +3,7 @@ package dev.quorumgate.metrics.parse.text;
 import dev.quorumgate.common.text.UnicodeText;
 import dev.quorumgate.metrics.format.MalformedPushException;
 import dev.quorumgate.metrics.format.NameRules;
+import dev.quorumgate.metrics.format.ParserMemory;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * carriage return before that are not part of it. Used by one thread.
  */
 public final class TextScanner {
+    private final ParserMemory memory;
     private final byte[] body;
     private final int end;
     private final Token token = new Token();
@@ -28,9 +30,14 @@ public final class TextScanner {
     /** Where the last token begins. */
     private int tokenStart;
 
-    public TextScanner(byte[] body, int length) {
+    public TextScanner(byte[] body, int length, ParserMemory memory) {
+        this.memory = memory;
         this.body = body;
         this.end = length;
+    }
+
+    ParserMemory memory() {
+        return memory;
     }
 
     /** Moves to the first byte of the next line that is not blank; false if there is no further line. */
@@ -40,6 +47,7 @@ public final class TextScanner {
         if (position >= end) {
             return false;
         }
+        memory.countItem();
         int lineFeed = position;
         while (lineFeed < end && body[lineFeed] != '\n') {
             lineFeed++;

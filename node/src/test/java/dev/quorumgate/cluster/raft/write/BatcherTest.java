@@ -13,6 +13,7 @@ import dev.quorumgate.cluster.raft.base.RaftSettings;
 import dev.quorumgate.common.concurrent.Moment;
 import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.storage.codec.CommandCodec;
 import dev.quorumgate.storage.codec.OutcomeCodec;
@@ -670,6 +671,11 @@ class BatcherTest {
         @Override
         public long appliedIndex() {
             return 0;
+        }
+
+        @Override
+        public int logFormat() {
+            return LogFormat.READ_BY_ALL;
         }
     }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.quorumgate.metrics.format.MalformedPushException;
 import dev.quorumgate.metrics.format.NameRules;
+import dev.quorumgate.metrics.format.ParserMemory;
 import dev.quorumgate.metrics.format.Shown;
 import dev.quorumgate.metrics.model.PushedFamily;
 import dev.quorumgate.metrics.parse.PushBody;
@@ -323,7 +324,7 @@ class OpenMetricsParserTest {
 
     private static List<PushedFamily> parse(String body) throws MalformedPushException {
         byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
-        return OpenMetricsParser.parse(bytes, bytes.length, NameRules.LEGACY);
+        return OpenMetricsParser.parse(bytes, bytes.length, NameRules.LEGACY, ParserMemory.UNCOUNTED);
     }
 
     private static List<PushedFamily> pushed(String body, String contentType) throws Exception {

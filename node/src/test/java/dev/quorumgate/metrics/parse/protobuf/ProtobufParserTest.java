@@ -9,6 +9,7 @@ import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.UnknownFieldSet;
 import dev.quorumgate.metrics.format.MalformedPushException;
+import dev.quorumgate.metrics.format.ParserMemory;
 import dev.quorumgate.metrics.format.Shown;
 import dev.quorumgate.metrics.model.PushedFamily;
 import dev.quorumgate.proto.client.Bucket;
@@ -311,7 +312,8 @@ public class ProtobufParserTest {
     void acceptsAnyUtf8Name() throws Exception {
         byte[] body = delimited(List.of(family("m.n", MetricType.GAUGE, gauge(1, "a-b", "c"))));
 
-        assertThat(Shown.lines(ProtobufParser.parse(body, body.length))).containsExactly("gauge m.n{a-b=\"c\"} 1");
+        assertThat(Shown.lines(ProtobufParser.parse(body, body.length, ParserMemory.UNCOUNTED)))
+                .containsExactly("gauge m.n{a-b=\"c\"} 1");
     }
 
     @Test
@@ -354,7 +356,7 @@ public class ProtobufParserTest {
     void refusesWhatIsNoProtobuf(String name, String hex, String message) {
         byte[] body = HexFormat.of().parseHex(hex.replace(" ", ""));
 
-        assertThatThrownBy(() -> ProtobufParser.parse(body, body.length))
+        assertThatThrownBy(() -> ProtobufParser.parse(body, body.length, ParserMemory.UNCOUNTED))
                 .message()
                 .startsWith(message + "\n");
     }
@@ -451,6 +453,6 @@ public class ProtobufParserTest {
     }
 
     static List<PushedFamily> parse(byte[] body) throws MalformedPushException {
-        return ProtobufParser.parse(body, body.length);
+        return ProtobufParser.parse(body, body.length, ParserMemory.UNCOUNTED);
     }
 }

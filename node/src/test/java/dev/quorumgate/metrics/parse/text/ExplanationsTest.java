@@ -6,6 +6,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.quorumgate.metrics.format.MalformedPushException;
 import dev.quorumgate.metrics.format.NameRules;
+import dev.quorumgate.metrics.format.ParserMemory;
 import dev.quorumgate.metrics.parse.protobuf.ProtobufParser;
 import dev.quorumgate.metrics.parse.protobuf.ProtobufParserTest;
 import dev.quorumgate.proto.client.MetricType;
@@ -107,7 +108,7 @@ class ExplanationsTest {
                 ProtobufParserTest.family(
                         "b", MetricType.GAUGE, ProtobufParserTest.gauge(1), ProtobufParserTest.gauge(2, "", "1"))));
 
-        assertThatThrownBy(() -> ProtobufParser.parse(body, body.length))
+        assertThatThrownBy(() -> ProtobufParser.parse(body, body.length, ParserMemory.UNCOUNTED))
                 .hasMessage("invalid label name \"\" of metric \"b\"\nmessage 2 (\"b\"), metric 2, before byte "
                         + (body.length - 11) + " of the decoded body");
     }
@@ -117,7 +118,7 @@ class ExplanationsTest {
         boolean utf8 = body.codePoints().anyMatch(c -> c > 0xFF) || body.contains("é");
         byte[] bytes = body.getBytes(utf8 ? StandardCharsets.UTF_8 : StandardCharsets.ISO_8859_1);
         try {
-            TextParser.parse(bytes, bytes.length, NameRules.LEGACY);
+            TextParser.parse(bytes, bytes.length, NameRules.LEGACY, ParserMemory.UNCOUNTED);
             throw new AssertionError("accepted");
         } catch (MalformedPushException e) {
             return String.valueOf(e.getMessage());

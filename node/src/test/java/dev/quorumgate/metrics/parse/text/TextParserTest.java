@@ -6,6 +6,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.quorumgate.metrics.format.MalformedPushException;
 import dev.quorumgate.metrics.format.NameRules;
+import dev.quorumgate.metrics.format.ParserMemory;
 import dev.quorumgate.metrics.format.Shown;
 import dev.quorumgate.metrics.model.PushedFamily;
 import java.io.ByteArrayOutputStream;
@@ -506,8 +507,10 @@ class TextParserTest {
     void readsOnlyToTheStatedLength() throws Exception {
         byte[] body = "m 1\nn 2\n".getBytes(StandardCharsets.US_ASCII);
 
-        assertThat(Shown.lines(TextParser.parse(body, 4, NameRules.LEGACY))).containsExactly("untyped m{} 1");
-        assertThat(Shown.lines(TextParser.parse(body, 3, NameRules.LEGACY))).containsExactly("untyped m{} 1");
+        assertThat(Shown.lines(TextParser.parse(body, 4, NameRules.LEGACY, ParserMemory.UNCOUNTED)))
+                .containsExactly("untyped m{} 1");
+        assertThat(Shown.lines(TextParser.parse(body, 3, NameRules.LEGACY, ParserMemory.UNCOUNTED)))
+                .containsExactly("untyped m{} 1");
     }
 
     private static Arguments accepts(String name, String body, String... expected) {
@@ -528,6 +531,6 @@ class TextParserTest {
                 bytes.writeBytes(Character.toString(c).getBytes(StandardCharsets.UTF_8));
             }
         });
-        return TextParser.parse(bytes.toByteArray(), bytes.size(), rules);
+        return TextParser.parse(bytes.toByteArray(), bytes.size(), rules, ParserMemory.UNCOUNTED);
     }
 }

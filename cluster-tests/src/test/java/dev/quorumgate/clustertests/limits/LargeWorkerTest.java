@@ -1,0 +1,138 @@
+package dev.quorumgate.clustertests.limits;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.clustertests.harness.Answer;
+import dev.quorumgate.clustertests.harness.ClusterNode;
+import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.Program;
+import dev.quorumgate.clustertests.harness.TestCluster;
+import dev.quorumgate.clustertests.harness.TestRun;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.FutureTask;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Goal: with default flags and the heap of the chart, three nodes take a push of 32 MiB every ten seconds, while small pushes go on.
+ *
+ * <p>Method: the body has the labels of a Flink worker. It goes to each node in turn, and a scrape follows it.
+ */
+@ClusterTest
+@Tag("long")
+class LargeWorkerTest {
+    private static final int BODY_BYTES = 32 << 20;
+    private static final int METRICS = 70;
+    private static final int ROUNDS = 9;
+    private static final Duration INTERVAL = Duration.ofSeconds(10);
+
+    private volatile boolean isEnding;
+
+    @Test
+    void threeNodesTakeALargeWorkerBesideSmallPushes(TestRun run) throws Exception {
+        TestCluster cluster = run.cluster()
+                .program(Program.withHeap("512m"))
+                .flagsOfTheProduct()
+                .start();
+        List<ClusterNode> nodes = cluster.all();
+        String leader = cluster.leader().name();
+        run.atEnd(() -> isEnding = true);
+        FutureTask<List<Long>> small = new FutureTask<>(() -> pushSmall(nodes));
+        new Thread(small, "small pushes").start();
+
+        List<Long> large = new ArrayList<>();
+        for (int round = 0; round < ROUNDS; round++) {
+            String body = body(round);
+            long begun = System.nanoTime();
+            Answer answer = nodes.get(round % 3).gateway().push("/job/flink-a30fb05a9ac18e05110b6380aabfea80", body);
+            large.add(Duration.ofNanos(System.nanoTime() - begun).toMillis());
+            assertThat(answer.status()).as(answer.text()).isEqualTo(200);
+            assertThat(nodes.get((round + 1) % 3)
+                            .gateway()
+                            .scrapePushed()
+                            .text()
+                            .lines()
+                            .filter(line -> line.startsWith("flink_")))
+                    .hasSize((int)
+                            body.lines().filter(line -> !line.startsWith("#")).count())
+                    .allMatch(line -> line.endsWith("} " + (large.size() - 1)));
+            Awaitility.await("the next report is due")
+                    .atMost(INTERVAL.multipliedBy(2))
+                    .until(() -> System.nanoTime() - begun > INTERVAL.toNanos());
+        }
+        isEnding = true;
+
+        List<Long> times = small.get().stream().sorted().toList();
+        run.note("large pushes in ms: " + large + "; " + times.size() + " small ones, median "
+                + times.get(times.size() / 2) + " ms, slowest " + times.get(times.size() - 1) + " ms");
+        assertThat(cluster.leader().name()).isEqualTo(leader);
+        ClusterNode killed = nodes.get(0);
+        killed.kill();
+        killed.start();
+        cluster.awaitAllReady();
+        cluster.cli().require("verify");
+    }
+
+    @Test
+    void aMemberWithLittleMemoryGetsNoEntryThatItCannotHold(TestRun run) throws Exception {
+        TestCluster cluster = run.cluster().program(Program.withHeap("512m")).start();
+        ClusterNode old = cluster.node("n3");
+        assertThat(old.process().stop()).isZero();
+        cluster.withProgram(old, Program.withHeap("51m")).start();
+        cluster.awaitAllReady();
+        cluster.cli().require("leader", "transfer", "n3");
+
+        Answer answer = cluster.node("n1").gateway().push("/job/flink", body(1));
+
+        assertThat(answer.status()).isEqualTo(503);
+        assertThat(answer.text()).contains("the one with the least memory");
+        assertThat(cluster.node("n3").gateway().push("/job/small", "m 1\n").status())
+                .isEqualTo(200);
+    }
+
+    /** Returns the time of each push in milliseconds. */
+    private List<Long> pushSmall(List<ClusterNode> nodes) {
+        List<Long> times = new ArrayList<>();
+        Awaitility.await("the large pushes have ended")
+                .atMost(Duration.ofMinutes(10))
+                .pollInSameThread()
+                .pollInterval(Duration.ofMillis(50))
+                .until(() -> {
+                    long begun = System.nanoTime();
+                    Answer answer =
+                            nodes.get(times.size() % 3).gateway().push("/job/small", "m " + times.size() + "\n");
+                    assertThat(answer.status()).as(answer.text()).isEqualTo(200);
+                    times.add(Duration.ofNanos(System.nanoTime() - begun).toMillis());
+                    return isEnding;
+                });
+        return times;
+    }
+
+    private static String body(int value) {
+        StringBuilder body = new StringBuilder(BODY_BYTES + (1 << 20));
+        for (int metric = 0; metric < METRICS; metric++) {
+            String name = "flink_taskmanager_job_task_operator_metric" + metric;
+            body.append("# TYPE ").append(name).append(" gauge\n");
+            for (int subtask = 0; body.length() < (long) BODY_BYTES * (metric + 1) / METRICS; subtask++) {
+                body.append(name)
+                        .append(
+                                "{job_id=\"e68ca7f851a96a1fa30dc1523a4e15d6\",task_id=\"cbc357ccb763df2852fee8c4fc7d55f2\",")
+                        .append("task_attempt_id=\"245c40685bb8e4fdacaa2907737a564c_cbc357ccb763df2852fee8c4fc7d55f2_")
+                        .append(subtask)
+                        .append(
+                                "_0\",host=\"worker_1\",operator_id=\"570f707193e0fe32f4d86d067aba243b\",operator_name=\"count\",")
+                        .append(
+                                "task_name=\"Source:_Sequence_Source____count____Sink:_Writer\",task_attempt_num=\"0\",job_name=\"etl\",")
+                        .append("tm_id=\"ea591b58_c598_48bb_a589_3ea3752c2339\",subtask_index=\"")
+                        .append(subtask)
+                        .append("\",} ")
+                        .append(value)
+                        .append(".0\n");
+            }
+        }
+        return body.toString();
+    }
+}

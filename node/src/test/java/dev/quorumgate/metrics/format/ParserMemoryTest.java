@@ -1,0 +1,42 @@
+package dev.quorumgate.metrics.format;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.metrics.parse.PushBody;
+import java.nio.charset.StandardCharsets;
+import java.util.function.IntFunction;
+import org.junit.jupiter.api.Test;
+
+/** Goal: a large body is charged for what it has, and never for more than the worst case. */
+class ParserMemoryTest {
+    private static final int BYTES = 2 << 20;
+
+    private static double chargedForEachByte(IntFunction<String> line) throws MalformedPushException {
+        StringBuilder text = new StringBuilder();
+        for (int i = 0; text.length() < BYTES; i++) {
+            text.append(line.apply(i));
+        }
+        long[] charged = {text.length()};
+        PushBody.of(text.toString().getBytes(StandardCharsets.UTF_8))
+                .parse("", NameRules.LEGACY, bytes -> charged[0] += bytes);
+        return (double) charged[0] / text.length();
+    }
+
+    @Test
+    void longLabelsThatRepeatAreCheap() throws MalformedPushException {
+        assertThat(chargedForEachByte(
+                        i -> "m" + i / 100 + "{task=\"" + "x".repeat(400) + "\",i=\"" + i % 100 + "\"} 1\n"))
+                .isBetween(3.0, 5.0);
+    }
+
+    @Test
+    void labelsThatDifferCostMore() throws MalformedPushException {
+        assertThat(chargedForEachByte(i -> "m{task=\"" + "x".repeat(400) + i + "\"} 1\n"))
+                .isBetween(6.0, 8.0);
+    }
+
+    @Test
+    void shortSamplesCostTheWorstCase() throws MalformedPushException {
+        assertThat(chargedForEachByte(i -> "m" + i + " 1\n")).isEqualTo(ParserMemory.WORST_BYTES_PER_BYTE);
+    }
+}
